@@ -17,6 +17,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -88,23 +89,27 @@ final class ExchangeHandler implements HttpHandler {
     private void answer(HttpServerExchange exchange, Optional<String> body) {
         CompletableFuture<Response> answer =
                 endpoint.answer(request(exchange, body)).toCompletableFuture();
+        BiConsumer<Response, Throwable> send =
+                (response, failure) -> send(exchange, response, failure);
         if (answer.isDone()) {
-            sendWhenThere(exchange, answer);
+            answer.whenComplete(send);
         } else {
-            exchange.dispatch(SameThreadExecutor.INSTANCE, () -> sendWhenThere(exchange, answer));
+            // Only on the connection's own thread: while another one ends an exchange, Undertow
+            // lets this
+            // one spin on the next request of a kept connection, and all its other clients wait.
+            exchange.dispatch(
+                    SameThreadExecutor.INSTANCE,
+                    () -> answer.whenCompleteAsync(send, exchange.getIoThread()));
         }
     }
 
-    private void sendWhenThere(HttpServerExchange exchange, CompletableFuture<Response> answer) {
-        answer.whenComplete(
-                (response, failure) -> {
-                    if (failure == null) {
-                        send(exchange, response);
-                    } else {
-                        LOG.error("a request could not be answered", failure);
-                        send(exchange, Response.text(500, "internal error"));
-                    }
-                });
+    private void send(HttpServerExchange exchange, Response response, Throwable failure) {
+        if (failure == null) {
+            send(exchange, response);
+        } else {
+            LOG.error("a request could not be answered", failure);
+            send(exchange, Response.text(500, "internal error"));
+        }
     }
 
     private static Request request(HttpServerExchange exchange, Optional<String> body) {
