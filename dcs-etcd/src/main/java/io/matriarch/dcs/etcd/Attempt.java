@@ -7,10 +7,12 @@ import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
 import io.grpc.ClientStreamTracer;
 import io.grpc.Context;
+import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /**
@@ -78,11 +80,31 @@ final class Attempt {
                     options.withoutWaitForReady()
                             .withDeadlineAfter(attempt.remainingNanos(), TimeUnit.NANOSECONDS);
             // A request for a token changes nothing in the store.
-            return next.newCall(
-                    method,
-                    method.getServiceName().endsWith("Auth")
-                            ? bounded
-                            : bounded.withStreamTracerFactory(new Sent(attempt)));
+            ClientCall<Q, A> call =
+                    next.newCall(
+                            method,
+                            method.getServiceName().endsWith("Auth")
+                                    ? bounded
+                                    : bounded.withStreamTracerFactory(new Sent(attempt)));
+            return method.getFullMethodName().endsWith("/LeaseKeepAlive")
+                    ? new OneMessage<>(call)
+                    : call;
+        }
+    }
+
+    /** The library ends the stream of a single keep-alive by sending it once more. */
+    private static final class OneMessage<Q, A> extends SimpleForwardingClientCall<Q, A> {
+        private final AtomicBoolean sent = new AtomicBoolean();
+
+        OneMessage(ClientCall<Q, A> call) {
+            super(call);
+        }
+
+        @Override
+        public void sendMessage(Q message) {
+            if (!sent.getAndSet(true)) {
+                super.sendMessage(message);
+            }
         }
     }
 

@@ -15,7 +15,9 @@ import io.matriarch.spi.EntryKind;
 import io.matriarch.spi.Ticker;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -40,8 +42,9 @@ final class ScopeWatch implements Runnable, AutoCloseable {
     private static final Duration PAUSE = Duration.ofMillis(250);
 
     private static final Duration SHORTEST_CHECK = Duration.ofSeconds(1);
-    private static final int CHECKS_IN_TTL = 12;
-    private static final int SILENT_CHECKS = 1;
+
+    /** A busy machine may keep a sound server's answer waiting for less. */
+    private static final Duration LEAST_PATIENCE = Duration.ofSeconds(2);
 
     private final Keys keys;
     private final Calls calls;
@@ -54,12 +57,15 @@ final class ScopeWatch implements Runnable, AutoCloseable {
     private volatile Duration rediscovery;
 
     /**
-     * How often the watch is asked for a sign of life. An endpoint that froze is left after two to
-     * three of them, a quarter of the ttl, be it that the third goes into a read because no sign
-     * was seen before: what happens meanwhile is told that late. Each member asks so often for as
-     * long as it runs, so it is not asked more often than that.
+     * How often the watch is asked for a sign of life. With the {@link #patience} that is a quarter
+     * of the ttl, after which an endpoint that froze is left: what happens meanwhile is told that
+     * late. Each member asks so often for as long as it runs, so it is not asked more often than
+     * that.
      */
     private volatile Duration check;
+
+    /** How long a sign of life may take. */
+    private volatile Duration patience = LEAST_PATIENCE;
 
     /** Used by the watch's thread, and by a stream's callbacks while that stream is the current. */
     private volatile long next;
@@ -92,8 +98,8 @@ final class ScopeWatch implements Runnable, AutoCloseable {
 
     void timing(Duration ttl) {
         rediscovery = ttl.multipliedBy(10);
-        Duration share = ttl.dividedBy(CHECKS_IN_TTL);
-        check = share.compareTo(SHORTEST_CHECK) > 0 ? share : SHORTEST_CHECK;
+        patience = Collections.max(List.of(ttl.dividedBy(12), LEAST_PATIENCE));
+        check = Collections.max(List.of(ttl.dividedBy(4).minus(patience), SHORTEST_CHECK));
     }
 
     @Override
@@ -156,39 +162,30 @@ final class ScopeWatch implements Runnable, AutoCloseable {
     }
 
     private void supervise(Stream stream) throws InterruptedException {
-        int silent = 0;
         long discovered = ticker.nanos();
         // At once, so that a server which freezes soon is known to answer while it lives.
-        stream.heard = false;
-        stream.watcher.requestProgress();
-        while (!stream.ended.await(check.toNanos(), TimeUnit.NANOSECONDS)) {
-            silent = stream.heard ? 0 : silent + 1;
-            if (silent > SILENT_CHECKS && (answersProbes || !answersReads(stream.client))) {
+        do {
+            if (!stream.answers() && (answersProbes || !answersReads(stream.client))) {
                 LOG.warn("etcd does not answer on the watch's connection, connecting anew");
                 connections.discard(stream.client);
                 return;
-            }
-            stream.heard = false;
-            if (silent == 0) {
-                // One question at a time: a slow store is not to be buried under them.
-                stream.watcher.requestProgress();
             }
             if (ticker.nanos() - discovered > rediscovery.toNanos()) {
                 discovered = ticker.nanos();
                 topology.discover();
             }
-        }
+        } while (!stream.ended.await(check.toNanos(), TimeUnit.NANOSECONDS));
     }
 
     /** For a server that has not shown yet whether it knows probes, which came with etcd 3.4. */
     private boolean answersReads(Client client) throws InterruptedException {
         GetOption anyState = GetOption.builder().withSerializable(true).build();
-        long patience = check.toNanos();
+        long budget = check.toNanos();
         CompletableFuture<GetResponse> answer =
-                new Attempt(patience)
+                new Attempt(budget)
                         .start(() -> client.getKVClient().get(keys.of(EntryKind.LEADER), anyState));
         try {
-            answer.get(patience, TimeUnit.NANOSECONDS);
+            answer.get(budget, TimeUnit.NANOSECONDS);
             return true;
         } catch (ExecutionException e) {
             LOG.debug("etcd did not carry out a read on the watch's connection", e);
@@ -219,7 +216,9 @@ final class ScopeWatch implements Runnable, AutoCloseable {
         private final CountDownLatch ended = new CountDownLatch(1);
         private final CompletableFuture<Stream> opened = new CompletableFuture<>();
         private volatile Watch.Watcher watcher;
-        private volatile boolean heard = true;
+
+        /** Falls with whatever comes on this stream, its end too. */
+        private volatile CountDownLatch heard = new CountDownLatch(1);
 
         Stream(Client client) {
             this.client = client;
@@ -244,8 +243,23 @@ final class ScopeWatch implements Runnable, AutoCloseable {
             return opened;
         }
 
-        void close() {
+        /** Asks for a sign of life and waits for it. An end is no silence. */
+        boolean answers() throws InterruptedException {
+            heard = new CountDownLatch(1);
+            if (ended.getCount() == 0) {
+                return true;
+            }
+            watcher.requestProgress();
+            return heard.await(patience.toNanos(), TimeUnit.NANOSECONDS);
+        }
+
+        private void end() {
             ended.countDown();
+            heard.countDown();
+        }
+
+        void close() {
+            end();
             Watch.Watcher mine = watcher;
             if (mine != null) {
                 mine.close();
@@ -255,7 +269,7 @@ final class ScopeWatch implements Runnable, AutoCloseable {
 
         @Override
         public void onNext(WatchResponse response) {
-            heard = true;
+            heard.countDown();
             if (response.isCreatedNotify()) {
                 opened.complete(this);
             } else if (response.isProgressNotify()) {
@@ -313,13 +327,13 @@ final class ScopeWatch implements Runnable, AutoCloseable {
                 LOG.debug("the watch of etcd ended", failure);
             }
             opened.completeExceptionally(failure);
-            ended.countDown();
+            end();
         }
 
         @Override
         public void onCompleted() {
             opened.completeExceptionally(new IllegalStateException("the watch was closed"));
-            ended.countDown();
+            end();
         }
     }
 }

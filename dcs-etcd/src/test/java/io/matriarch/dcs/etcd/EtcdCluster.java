@@ -31,6 +31,8 @@ import java.util.stream.Stream;
 final class EtcdCluster implements ThreeServersConformance.Servers, AutoCloseable {
     private static final Pattern VERSION = Pattern.compile("\"version\":\"([^\"]+)\"");
 
+    private static final Pattern KEEP_ALIVES =
+            Pattern.compile("grpc_server_msg_received_total.*\"LeaseKeepAlive\".* (\\d+)");
     private static final Pattern WATCHERS =
             Pattern.compile("(?m)^etcd_debugging_mvcc_watcher_total (\\d+)$");
 
@@ -305,13 +307,22 @@ final class EtcdCluster implements ThreeServersConformance.Servers, AutoCloseabl
 
     /** How many watches a member serves. */
     int watchers(int member) {
+        return metric(member, WATCHERS);
+    }
+
+    /** How many messages a server has got that prolong a lease. */
+    int keepAlives(int member) {
+        return metric(member, KEEP_ALIVES);
+    }
+
+    private int metric(int member, Pattern line) {
         try (InputStream metrics = URI.create(url(member) + "/metrics").toURL().openStream()) {
             String text = new String(metrics.readAllBytes(), StandardCharsets.UTF_8);
-            Matcher watchers = WATCHERS.matcher(text);
-            if (!watchers.find()) {
-                throw new IllegalStateException("etcd does not count its watchers");
+            Matcher count = line.matcher(text);
+            if (!count.find()) {
+                throw new IllegalStateException("etcd does not count " + line);
             }
-            return Integer.parseInt(watchers.group(1));
+            return Integer.parseInt(count.group(1));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -69,6 +69,18 @@ class EtcdWireTest {
     }
 
     @Test
+    void aRenewalProlongsTheLeaseOnce() {
+        acquired(a);
+        int before = etcd.keepAlives(0);
+
+        for (int i = 0; i < 5; i++) {
+            a.renew(Snapshot.empty(0), LeaderUpdate.NONE, Opening.within(5));
+        }
+
+        assertThat(etcd.keepAlives(0) - before).isEqualTo(5);
+    }
+
+    @Test
     void theRecordsOfAMemberAreOfOneSession() {
         acquired(a);
         a.touch(Opening.replica("a", "{\"role\":\"primary\"}"), Opening.within(5));
