@@ -1,5 +1,6 @@
 package io.matriarch.dcs.etcd;
 
+import io.matriarch.spi.tls.NoTls;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -28,9 +29,7 @@ record PlainHttp(Function<Endpoint, SSLContext> tls) {
             throws IOException, InterruptedException {
         HttpClient.Builder client =
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(budget);
-        if (endpoint.tls()) {
-            client.sslContext(tls.apply(endpoint));
-        }
+        client.sslContext(endpoint.tls() ? tls.apply(endpoint) : new NoTls());
         HttpRequest.Builder request = HttpRequest.newBuilder(endpoint.http(path)).timeout(budget);
         credentials.ifPresent(who -> request.header("Authorization", basic(who)));
         return client.build().send(request.build(), HttpResponse.BodyHandlers.ofString());

@@ -2,6 +2,7 @@ package io.matriarch.engine.rest;
 
 import io.matriarch.engine.codec.Product;
 import io.matriarch.engine.config.CtlConfig;
+import io.matriarch.spi.tls.NoTls;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.UnknownHostException;
@@ -35,21 +36,36 @@ import javax.net.ssl.SSLContext;
 public final class RestClient {
     private static final int THREADS = 3;
 
-    private final ThreadPoolExecutor executor = executor();
-    private final HttpClient client;
+    /** In place of a name: the server is called by its own, or need not prove one. */
+    private static final String ANY = "";
 
-    /** Makes the client for a server that is called by its address and has to prove its name. */
+    private final ThreadPoolExecutor executor = executor();
+    private final HttpClient plain;
+    private final boolean insecure;
+
+    /**
+     * Makes a client for TLS, with the name that a server has to prove if it is called by its
+     * address.
+     */
     private final Function<String, HttpClient> maker;
 
     private final Map<String, HttpClient> byName = new ConcurrentHashMap<>();
     private final Optional<String> authorization;
 
     private RestClient(CtlConfig config, boolean insecure, Duration connectTimeout) {
-        client = client(TlsContexts.client(config, insecure), connectTimeout);
+        this.insecure = insecure;
+        plain = client(new NoTls(), connectTimeout);
         maker =
-                insecure
-                        ? name -> client
-                        : name -> client(TlsContexts.clientOf(config, name), connectTimeout);
+                name ->
+                        client(
+                                name.equals(ANY)
+                                        ? TlsContexts.client(config, insecure)
+                                        : TlsContexts.clientOf(config, name),
+                                connectTimeout);
+        if (config.certFile().isPresent() || config.caCert().isPresent()) {
+            // A file that cannot be used is told at once.
+            byName.computeIfAbsent(ANY, maker);
+        }
         authorization =
                 config.username()
                         .map(
@@ -171,14 +187,19 @@ public final class RestClient {
             ApiAddress to, String path, Exchange exchange, Function<URI, HttpRequest> request) {
         HttpResponse.BodyHandler<String> text =
                 HttpResponse.BodyHandlers.ofString(StandardCharsets.UTF_8);
-        if (to.isPlain()) {
-            return exchange.begin(() -> client.sendAsync(request.apply(to.named(path)), text));
+        // The caller waits neither for a name service nor for TLS to be set up.
+        if (to.isPlain() && (!isTls(to) || byName.containsKey(ANY))) {
+            return exchange.begin(
+                    () -> clientOf(to).sendAsync(request.apply(to.named(path)), text));
         }
-        return CompletableFuture.supplyAsync(() -> resolved(to, path), executor)
-                .thenCompose(
-                        uri ->
-                                exchange.begin(
-                                        () -> clientOf(to).sendAsync(request.apply(uri), text)));
+        return CompletableFuture.supplyAsync(
+                        () -> {
+                            HttpClient client = clientOf(to);
+                            URI uri = to.isPlain() ? to.named(path) : resolved(to, path);
+                            return exchange.begin(() -> client.sendAsync(request.apply(uri), text));
+                        },
+                        executor)
+                .thenCompose(sent -> sent);
     }
 
     private static URI resolved(ApiAddress to, String path) {
@@ -190,9 +211,15 @@ public final class RestClient {
     }
 
     private HttpClient clientOf(ApiAddress to) {
-        return to.scheme().equals("https")
-                ? byName.computeIfAbsent(to.place().asciiHost(), maker)
-                : client;
+        if (!isTls(to)) {
+            return plain;
+        }
+        return byName.computeIfAbsent(
+                insecure || to.isPlain() ? ANY : to.place().asciiHost(), maker);
+    }
+
+    private static boolean isTls(ApiAddress to) {
+        return to.scheme().equals("https");
     }
 
     private Answer call(
