@@ -129,7 +129,11 @@ public final class MemberProcess {
         reloadable(new StoreSection(dcs::reload, config.dcs()));
         ClusterStore store =
                 new ClusterStore(dcs, config.scope(), decision, () -> retryTimeout(first));
-        if (!new TwinCheck(store, client, stopped, this::serverRuns).pass(config.name())) {
+        // A member that waits for its store has started. The members' own store begins only with
+        // the last of them,
+        // so whoever starts one after the other must not be kept waiting by the first.
+        Runnable waits = () -> manager.running(decision);
+        if (!new TwinCheck(store, client, stopped, this::serverRuns, waits).pass(config.name())) {
             return 0;
         }
         return serve(decision, relay, postgres, dcs, store);

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,6 +30,7 @@ final class ServiceManager implements AutoCloseable {
 
     private final Optional<Process> program;
     private final Optional<Duration> pulse;
+    private final AtomicBoolean ready = new AtomicBoolean();
 
     /** A program that does not read must not hold up decisions. */
     private final ExecutorService lane =
@@ -74,8 +76,14 @@ final class ServiceManager implements AutoCloseable {
                 .map(text -> Duration.ofNanos(Long.parseLong(text) * 1000 / 3));
     }
 
-    /** The member runs; from now on each sign of life comes from this lane. */
+    /**
+     * The member runs; from now on each sign of life comes from this lane. A second call changes
+     * nothing.
+     */
     void running(Scheduler decision) {
+        if (ready.getAndSet(true)) {
+            return;
+        }
         tell("READY=1");
         pulse.ifPresent(each -> beat(decision, each));
     }

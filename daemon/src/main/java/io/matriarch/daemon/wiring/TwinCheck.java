@@ -28,20 +28,24 @@ final class TwinCheck {
     private final RestClient client;
     private final CountDownLatch stopped;
     private final BooleanSupplier serverRuns;
+    private final Runnable waits;
 
     /**
      * @param stopped falls when the daemon is told to end
      * @param serverRuns whether PostgreSQL runs in the data directory
+     * @param waits hears each time that the store has not answered and is waited for
      */
     TwinCheck(
             ClusterStore store,
             RestClient client,
             CountDownLatch stopped,
-            BooleanSupplier serverRuns) {
+            BooleanSupplier serverRuns,
+            Runnable waits) {
         this.store = store;
         this.client = client;
         this.stopped = stopped;
         this.serverRuns = serverRuns;
+        this.waits = waits;
     }
 
     /**
@@ -80,6 +84,7 @@ final class TwinCheck {
                 LOG.warn("PostgreSQL runs here already: going on to watch it without the store");
                 return Optional.empty();
             }
+            waits.run();
             try {
                 if (stopped.await(BETWEEN.toMillis(), TimeUnit.MILLISECONDS)) {
                     return Optional.empty();
