@@ -1,21 +1,26 @@
 package io.matriarch.endtoend;
 
+import static org.awaitility.Awaitility.await;
+
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.opentest4j.TestAbortedException;
 
 /**
  * Machines with one root file system at their beginning, each with its own processes, on a network
- * that reaches nothing else. systemd does not run on them: a script of the same name starts what
- * the unit says, as the user that it names.
+ * that reaches nothing else. They are booted by systemd-nspawn. Where that is not possible a script
+ * stands in for systemd: it starts what the unit says, as the user that it names.
  */
 final class BareMachines implements AutoCloseable {
     private static final String NETWORK =
@@ -26,19 +31,34 @@ final class BareMachines implements AutoCloseable {
             while read -r _; do :; done
             """;
 
-    private static final String MACHINE =
+    private static final String DISK =
             """
             mkdir -p "$2"/{changes,work,root}
             mount -t overlay overlay -o "lowerdir=$1,upperdir=$2/changes,workdir=$2/work" "$2/root"
+            """;
+
+    /** Each systemd takes the control group that it finds itself in for its own. */
+    private static final String BOOT =
+            """
+            for group in "${@:3}"; do mkdir "$group"; echo 0 >"$group/cgroup.procs"; done
+            mount -t tmpfs tmpfs /run
+            exec systemd-nspawn --quiet --boot --register=no --keep-unit --link-journal=no \\
+                --resolv-conf=off --console=passive --machine "$0" --directory "$2/root"
+            """;
+
+    private static final String UNBOOTED =
+            """
+            printf %s "$3" >"$2/root/usr/local/sbin/systemctl"
+            chmod 755 "$2/root/usr/local/sbin/systemctl"
             mount -t proc proc "$2/root/proc"
             mount --rbind /dev "$2/root/dev"
             exec chroot "$2/root" bash -c 'echo ready; while read -r _; do :; done'
             """;
 
-    static final String SYSTEMD =
+    private static final String SYSTEMD =
             """
             #!/bin/bash
-            unit=/usr/lib/systemd/system/matriarch.service
+            unit=$(ls {/etc,/usr/lib}/systemd/system/matriarch.service 2>/dev/null)
             says() { sed -n "s/^$1=//p" $unit; }
             start() {
                 install -d -m 700 -o "$(says User)" "/var/lib/$(says StateDirectory)"
@@ -62,6 +82,8 @@ final class BareMachines implements AutoCloseable {
     private final Path root;
     private final List<Process> inits = new ArrayList<>();
     private final Map<String, Long> machines = new TreeMap<>();
+    private final List<String> groups = new ArrayList<>();
+    private boolean booted = true;
 
     /**
      * @param folder for what they change
@@ -97,12 +119,64 @@ final class BareMachines implements AutoCloseable {
         return innermost.pid();
     }
 
-    void add(String name) throws IOException {
+    void add(String name) throws Exception {
+        booted = booted && boot(name);
+        if (!booted) {
+            machines.put(name, init(machine(name, UNBOOTED, List.of(SYSTEMD))));
+        }
+    }
+
+    /** Whether a real systemd runs on all of them. */
+    boolean areBooted() {
+        return booted;
+    }
+
+    private List<String> machine(String name, String script, List<String> arguments) {
         List<String> words = new ArrayList<>(entrance("", "--mount", "--pid"));
-        words.addAll(
-                List.of("unshare", "--mount", "--pid", "--fork", "--", "bash", "-ec", MACHINE));
+        words.addAll(List.of("unshare", "--mount", "--pid", "--fork", "--mount-proc", "--"));
+        words.addAll(List.of("bash", "-ec", DISK + script));
         words.addAll(List.of(name, root.toString(), folder.resolve(name).toString()));
-        machines.put(name, init(words));
+        words.addAll(arguments);
+        return words;
+    }
+
+    private boolean boot(String name) throws Exception {
+        List<String> own =
+                Stream.of("", "systemd", "unified")
+                        .map(Path.of("/sys/fs/cgroup")::resolve)
+                        .filter(tree -> Files.exists(tree.resolve("cgroup.procs")))
+                        .map(tree -> tree.resolve(folder.getFileName() + "-" + name).toString())
+                        .toList();
+        groups.addAll(own);
+        Path log = folder.resolve(name + ".log");
+        Process process =
+                new ProcessBuilder(machine(name, BOOT, own))
+                        .redirectErrorStream(true)
+                        .redirectOutput(log.toFile())
+                        .start();
+        inits.add(process);
+        await(name + " booted")
+                .atMost(Duration.ofMinutes(2))
+                .until(() -> !process.isAlive() || isUp(name, process));
+        System.out.println(
+                name
+                        + (process.isAlive()
+                                ? " is booted"
+                                : " does not boot: " + Files.readString(log)));
+        return process.isAlive();
+    }
+
+    /** Some services of Debian fail in a container, which makes it "degraded". */
+    private boolean isUp(String name, Process process) throws Exception {
+        Optional<ProcessHandle> init =
+                process.descendants()
+                        .filter(each -> each.info().command().orElse("").endsWith("/systemd"))
+                        .findFirst();
+        init.ifPresent(first -> machines.put(name, first.pid()));
+        return init.isPresent()
+                && type(name, "systemctl is-system-running")
+                        .text()
+                        .matches("(running|degraded)\\s*");
     }
 
     private List<String> entrance(String name, String... also) {
@@ -116,8 +190,8 @@ final class BareMachines implements AutoCloseable {
 
     /** Types this there, as root. */
     Said type(String name, String command) throws Exception {
-        List<String> words = entrance(name, "--mount", "--pid", "--root", "--wd=/root");
-        words.addAll(typed(command));
+        List<String> words = entrance(name, "--mount", "--pid", "--uts", "--ipc", "--root", "--wd");
+        words.addAll(typed("cd /root; " + command));
         return run(words);
     }
 
@@ -152,12 +226,15 @@ final class BareMachines implements AutoCloseable {
     /** All processes end with the first ones. */
     @Override
     public void close() throws IOException {
-        for (int i = inits.size() - 1; i >= 0; i--) {
-            Process init = inits.get(i);
+        for (Process init : inits) {
             init.getOutputStream().close();
             init.onExit().completeOnTimeout(init, 10, TimeUnit.SECONDS).join();
             init.descendants().forEach(ProcessHandle::destroyForcibly);
             init.destroyForcibly();
+        }
+        for (String group : groups) {
+            // One is removed with its files, and after those that it holds.
+            new ProcessBuilder("find", group, "-type", "d", "-delete").start().onExit().join();
         }
     }
 }

@@ -7,19 +7,22 @@ import io.matriarch.endtoend.BareMachines.Said;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Follows {@code docs/install.md} word by word, on three machines of Debian 12 without a Java, from
- * the package to a failover, an upgrade and the removal. PostgreSQL runs through the last two.
+ * the package to a failover, an upgrade and the removal. PostgreSQL runs through the last two. Then
+ * the same from the archive.
  */
 @Tag("real")
 @Tag("long")
@@ -30,28 +33,69 @@ class PackageTest {
     private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final String NETWORK = "192.168.1.1";
 
-    @TempDir private Path folder;
+    /** What all machines have at their beginning. */
+    @TempDir private static Path root;
 
+    @TempDir private Path folder;
     private BareMachines machines;
+
+    @BeforeEach
+    void startMachines() throws Exception {
+        machines = new BareMachines(folder, root, List.of(NETWORK + 1, NETWORK + 2, NETWORK + 3));
+        for (int i = 1; i <= 3; i++) {
+            machines.add("node" + i);
+        }
+    }
+
+    @AfterEach
+    void endMachines() throws Exception {
+        if (machines != null) {
+            machines.close();
+        }
+    }
 
     @Test
     void fromThePackageToTheRemoval() throws Exception {
-        Assumptions.assumeTrue("root".equals(System.getProperty("user.name")), "needs root");
-        Path root = install();
-        try (BareMachines all =
-                new BareMachines(folder, root, List.of(NETWORK + 1, NETWORK + 2, NETWORK + 3))) {
-            machines = all;
-            List<Manual.Block> page = Manual.chapter(PAGE, START);
-            for (int i = 1; i <= 3; i++) {
-                all.add("node" + i);
-                write(i, page.get(1).text());
-            }
-            onEach(page.get(2));
-            awaitWhole("node1");
-            failover(page);
-            upgrade(Manual.chapter(PAGE, "Upgrade"));
-            remove();
+        List<Manual.Block> page = Manual.chapter(PAGE, START);
+        onEach(page.get(1));
+        start(page);
+        failover(page);
+        upgrade(Manual.chapter(PAGE, "Upgrade"));
+        remove();
+    }
+
+    @Test
+    void fromTheArchiveToADaemonThatIsKilled() throws Exception {
+        List<Manual.Block> page = Manual.chapter(PAGE, START);
+        onEach(Manual.chapter(PAGE, "Without a package manager").get(0));
+        start(page);
+        failover(page);
+        Assumptions.assumeTrue(
+                machines.areBooted(),
+                "systemd-nspawn boots no machine here: a stand-in ran the unit's ExecStart as its User");
+
+        String leader = leader(list("node1"));
+        String server = postmaster(leader);
+        good(machines.type(leader, "systemctl kill --kill-whom=main -s KILL matriarch"));
+        await().atMost(PATIENCE)
+                .untilAsserted(
+                        () ->
+                                assertThat(
+                                                good(
+                                                        machines.type(
+                                                                leader,
+                                                                "systemctl show -p NRestarts -p SubState matriarch")))
+                                        .contains("NRestarts=1", "SubState=running"));
+        assertThat(leader(awaitWhole(leader))).isEqualTo(leader);
+        assertThat(postmaster(leader)).isEqualTo(server);
+    }
+
+    private void start(List<Manual.Block> page) throws Exception {
+        for (int i = 1; i <= 3; i++) {
+            write(i, page.get(2).text());
         }
+        onEach(page.get(3));
+        awaitWhole("node1");
     }
 
     private static String good(Said said) {
@@ -60,18 +104,20 @@ class PackageTest {
     }
 
     /** With this machine's network, because the packages of PostgreSQL come from there. */
-    private Path install() throws Exception {
-        Path deb = deb();
-        Path root = folder.resolve("debian");
+    @BeforeAll
+    static void installPostgres() throws Exception {
+        Assumptions.assumeTrue("root".equals(System.getProperty("user.name")), "needs root");
         Said made = BareMachines.run(List.of("../dev/debian-root", root.toString()));
         Assumptions.assumeTrue(made.code() == 0, made.text());
-        Files.copy(deb, root.resolve("root").resolve(deb.getFileName()));
+        putPackages(root.resolve("root").toString());
         Files.copy(
                 Path.of("/etc/resolv.conf").toRealPath(),
                 root.resolve("etc/resolv.conf"),
                 StandardCopyOption.REPLACE_EXISTING);
         String typed =
-                "mount -t proc proc /proc; cd /root; apt-get update -q; " + commands(START, 0);
+                "mount -t proc proc /proc; cd /root; apt-get update -q;"
+                        + " apt-get install -y --no-install-recommends systemd-sysv dbus; "
+                        + commands(START, 0);
         List<String> words =
                 new ArrayList<>(List.of("unshare", "--mount", "--pid", "--fork", "--"));
         words.addAll(List.of("chroot", root.toString()));
@@ -80,22 +126,16 @@ class PackageTest {
         try (Stream<Path> data = Files.list(root.resolve("var/lib/postgresql"))) {
             assertThat(data).as("nothing was made that would have to be taken over").isEmpty();
         }
-        Path systemd = root.resolve("usr/local/sbin/systemctl");
-        Files.writeString(systemd, BareMachines.SYSTEMD);
-        Files.setPosixFilePermissions(systemd, PosixFilePermissions.fromString("rwxr-xr-x"));
-        return root;
     }
 
-    /** Made now, unless a folder with packages is named. */
-    private Path deb() throws Exception {
+    /** They are made now, unless a folder with packages is named. */
+    private static void putPackages(String into) throws Exception {
         String made = System.getProperty("matriarch.packages", "");
-        Path packages = made.isEmpty() ? folder.resolve("packages") : Path.of(made);
-        if (made.isEmpty()) {
-            good(BareMachines.run(List.of("../dev/package", packages.toString())));
-        }
-        try (Stream<Path> files = Files.list(packages)) {
-            return files.filter(file -> file.toString().endsWith(".deb")).findFirst().orElseThrow();
-        }
+        good(
+                BareMachines.run(
+                        made.isEmpty()
+                                ? List.of("../dev/package", into)
+                                : List.of("cp", "-rT", made, into)));
     }
 
     private static String commands(String chapter, int block) throws Exception {
@@ -140,10 +180,10 @@ class PackageTest {
     private void failover(List<Manual.Block> page) throws Exception {
         String first = leader(list("node1"));
         String other = first.equals("node1") ? "node2" : "node1";
-        good(machines.type(first, page.get(4).text()));
+        good(machines.type(first, page.get(5).text()));
         await().atMost(PATIENCE)
                 .until(() -> leader(list(other)), next -> !next.isEmpty() && !next.equals(first));
-        good(machines.type(first, page.get(5).text()));
+        good(machines.type(first, page.get(6).text()));
         awaitWhole(other);
     }
 
@@ -158,7 +198,7 @@ class PackageTest {
                 """
                 dpkg-deb -R matriarch_*.deb next
                 sed -i 's/^Version: .*/&.1/' next/DEBIAN/control
-                dpkg-deb -b next next.deb >/dev/null
+                dpkg-deb -Znone -b next next.deb >/dev/null
                 dpkg -i next.deb
                 """;
         List<String> before = new ArrayList<>();

@@ -42,7 +42,7 @@ class PackagedFilesTest {
                         .toList();
         try (Stream<Path> files = Files.walk(Product.home())) {
             assertThat(files.map(file -> file.getFileName().toString()))
-                    .filteredOn(name -> name.endsWith(".jar"))
+                    .filteredOn(name -> name.endsWith(".jar") && !name.equals("jrt-fs.jar"))
                     .allSatisfy(name -> assertThat(known).anyMatch(name::startsWith));
         }
     }
