@@ -36,8 +36,7 @@ final class AtRest {
      * @param during how long it is measured
      */
     RestCost measure(Duration settle, Duration during) throws LabException, InterruptedException {
-        lab.start();
-        awaitWhole();
+        RestCost.Start start = start();
         pause(settle);
         Look before = look();
         pause(during);
@@ -56,11 +55,32 @@ final class AtRest {
                 lab.plan().store(),
                 lab.storeTitle(),
                 lab.plan().product(),
+                start,
                 Duration.ofNanos(after.at() - before.at()),
                 withoutOurs(after.counts().since(before.counts())),
                 daemons,
                 lab.storeServers().stream().map(s -> used(s.pid(), before, after)).toList(),
                 ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage());
+    }
+
+    private RestCost.Start start() throws LabException, InterruptedException {
+        lab.start();
+        long begun = System.nanoTime();
+        while (!someoneAnswers() && System.nanoTime() - begun < PATIENCE.toNanos()) {
+            pause(LOOK);
+        }
+        Duration answered = Duration.ofNanos(System.nanoTime() - begun);
+        awaitWhole();
+        return new RestCost.Start(answered, Duration.ofNanos(System.nanoTime() - begun));
+    }
+
+    private boolean someoneAnswers() throws InterruptedException {
+        for (LabMember member : lab.members()) {
+            if (lab.rest().cluster(member).isPresent()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** ZooKeeper counts the second of the two questions that were put to it itself. */

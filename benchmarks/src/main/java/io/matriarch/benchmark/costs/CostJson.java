@@ -32,6 +32,8 @@ final class CostJson {
                         .put("store", CostText.name(cost.store()))
                         .put("product", cost.product().name().toLowerCase(Locale.ROOT))
                         .put("seconds", cost.took().toMillis() / 1000.0)
+                        .put("start_to_answer_ms", cost.start().answered().toMillis())
+                        .put("start_to_whole_ms", cost.start().whole().toMillis())
                         .put("members", cost.daemons().size())
                         .put("requests_per_member_minute", cost.requestsPerMemberMinute())
                         .put("load", cost.load());

@@ -25,6 +25,7 @@ final class CostText {
         CostText made = new CostText(results);
         made.addRest();
         made.addKinds();
+        made.addStarts();
         made.addCrowds();
         made.addEnvironment();
         return made.text.toString();
@@ -100,6 +101,24 @@ final class CostText {
         results.atRest().forEach(cost -> stores.add(cost.store()));
         for (Store store : stores) {
             add("- %s: %s.%n", name(store), StoreCounters.method(store));
+        }
+        text.append('\n');
+    }
+
+    private void addStarts() {
+        if (results.atRest().isEmpty()) {
+            return;
+        }
+        text.append("## Three daemons without data start at once\n\n")
+                .append("| Store | Daemon | REST answers, s | Two standbys stream, s |\n")
+                .append("|---|---|---|---|\n");
+        for (RestCost cost : results.atRest()) {
+            add(
+                    "| %s | %s | %.1f | %.1f |%n",
+                    name(cost.store()),
+                    name(cost.product()),
+                    cost.start().answered().toMillis() / 1000.0,
+                    cost.start().whole().toMillis() / 1000.0);
         }
         text.append('\n');
     }

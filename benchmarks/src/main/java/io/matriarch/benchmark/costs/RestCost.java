@@ -9,6 +9,7 @@ import java.util.List;
  * What a cluster at rest cost.
  *
  * @param title the store, for people
+ * @param start how soon it was there
  * @param took how long it was looked at
  * @param requests all that the store got of all members meanwhile
  * @param daemons one a member
@@ -19,11 +20,20 @@ record RestCost(
         Store store,
         String title,
         Product product,
+        Start start,
         Duration took,
         Counts requests,
         List<Daemon> daemons,
         List<Used> servers,
         double load) {
+    /**
+     * From the moment at which three daemons without data were started at once.
+     *
+     * @param answered until the REST API of one answered
+     * @param whole until two standbys streamed
+     */
+    record Start(Duration answered, Duration whole) {}
+
     /** A process over that time. */
     record Used(ProcessUse atEnd, Duration cpu) {}
 

@@ -33,6 +33,7 @@ class CostTextTest {
                 Store.ETCD3,
                 "etcd",
                 product,
+                new RestCost.Start(Duration.ofMillis(1200), Duration.ofMillis(5700)),
                 Duration.ofMinutes(2),
                 new Counts(new TreeMap<>(Map.of("Range", requests))),
                 List.of(
@@ -71,6 +72,7 @@ class CostTextTest {
                 .contains(
                         "| etcd3 | Matriarch | 20.0 | 102 (108) | 92 | 82 | 0.25 (0.40) | 30 | 0.75"
                                 + " |")
+                .contains("| etcd3 | peer | 1.2 | 5.7 |")
                 .contains("| etcd3 | peer | 10.0 | 53 (59) | 43 | 33 |")
                 .contains("ours / peer's: requests 2.00, memory of a standby's daemon 1.92")
                 .contains("- etcd3, Matriarch: Range 20.0");
