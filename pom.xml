@@ -150,6 +150,11 @@
           <artifactId>maven-install-plugin</artifactId>
           <version>3.1.4</version>
         </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-antrun-plugin</artifactId>
+          <version>3.2.0</version>
+        </plugin>
         <!-- These two for modules that others build on; the distribution takes what they make into repo/. -->
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>

@@ -24,24 +24,4 @@
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>test</scope></dependency>
   </dependencies>
-  <build>
-    <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <configuration>
-          <!-- Linking each concatenation at its first use takes a good part of a short run. -->
-          <compilerArgs combine.children="append"><arg>-XDstringConcat=inline</arg></compilerArgs>
-        </configuration>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-jar-plugin</artifactId>
-        <configuration>
-          <!-- The launcher names this jar alone: each jar on the class path costs a start some time. -->
-          <archive><manifest><addClasspath>true</addClasspath></manifest></archive>
-        </configuration>
-      </plugin>
-    </plugins>
-  </build>
 </project>

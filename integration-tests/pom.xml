@@ -13,6 +13,9 @@
   <properties>
     <!-- More than two cores need: clusters wait for leases to run out. -->
     <tests.forks>3</tests.forks>
+    <!-- The product under test. ./test has it installed in a folder of its own first. -->
+    <tests.home>${project.basedir}/../distribution/target/matriarch</tests.home>
+    <tests.stage.skip>true</tests.stage.skip>
   </properties>
   <dependencies>
     <dependency><groupId>io.matriarch</groupId><artifactId>matriarch-daemon</artifactId><scope>test</scope></dependency>
@@ -27,6 +30,7 @@
     <!-- The end-to-end tests run the built distribution; this makes Maven build it first. -->
     <dependency><groupId>io.matriarch</groupId><artifactId>matriarch-distribution</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>jackson-dataformat-yaml</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
@@ -36,12 +40,28 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>stage</id>
+            <phase>process-test-classes</phase>
+            <goals><goal>run</goal></goals>
+            <configuration>
+              <skip>${tests.stage.skip}</skip>
+              <target>
+                <exec executable="${project.basedir}/../dev/stage" failonerror="true"><arg value="${tests.home}"/></exec>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- Classes that start no cluster come last, so that no process waits long for the others. -->
           <runOrder>reversealphabetical</runOrder>
-          <!-- Daemons are started all the time here: quickly, and never mind how quick their first switchover is. -->
-          <environmentVariables><MATRIARCH_JAVA_OPTS>-XX:CompileThresholdScaling=1</MATRIARCH_JAVA_OPTS></environmentVariables>
+          <systemPropertyVariables><matriarch.home>${tests.home}</matriarch.home></systemPropertyVariables>
         </configuration>
       </plugin>
     </plugins>

@@ -36,12 +36,30 @@ class ClassArchiveTest {
         assertThat(lists).isNotEmpty();
         for (Path list : lists) {
             Set<String> there = classes(list.getParent());
-            List<String> named = Files.readAllLines(list).stream().filter(n -> !ofJava(n)).toList();
+            List<String> named =
+                    Files.readAllLines(list).stream()
+                            .map(line -> line.replace('/', '.'))
+                            .filter(name -> !name.startsWith("@") && !ofJava(name))
+                            .toList();
             long gone = named.stream().filter(name -> !there.contains(name)).count();
             assertThat(gone)
                     .as("%s: %d of %d are gone; run dev/classes", list, gone, named.size())
                     .isLessThanOrEqualTo(named.size() / 20);
         }
+    }
+
+    @Test
+    @DisplayName("the product's classes and lambdas come from the archive, and so does a plug-in")
+    void theArchiveIsUsed() throws Exception {
+        said(new ProcessBuilder(Product.home().resolve("bin/java-setup").toString()).start());
+        List<String> loaded =
+                said(launch(Product.home(), "-Xlog:class+load", "--generate-sample-config"));
+
+        assertThat(loaded)
+                .filteredOn(line -> line.matches(".*] io\\.matriarch\\.(engine|daemon)\\..*"))
+                .anyMatch(line -> line.contains("$$Lambda"))
+                .allMatch(line -> line.contains("source: shared objects file"));
+        assertThat(loaded).anyMatch(line -> line.contains("EtcdProvider source: shared"));
     }
 
     /** Those differ by release. */
@@ -80,7 +98,7 @@ class ClassArchiveTest {
         Path archive =
                 await().atMost(Duration.ofMinutes(5)).until(() -> made(home), p -> p != null);
         assertThat(said(version(home, "-Xlog:class+load")))
-                .anyMatch(line -> line.matches(".*io.matriarch.daemon.Main source: shared.*top.*"));
+                .anyMatch(line -> line.matches(".*io.matriarch.daemon.Main source: shared.*"));
 
         long whole = Files.size(archive);
         assertThat(archive.toFile().setWritable(true)).isTrue();
@@ -103,15 +121,18 @@ class ClassArchiveTest {
 
     private static Path made(Path home) throws IOException {
         try (Stream<Path> lib = Files.list(home.resolve("lib"))) {
-            return lib.filter(file -> file.getFileName().toString().matches("matriarch-java-.*jsa"))
+            return lib.filter(file -> file.getFileName().toString().matches("stores-java-.*jsa"))
                     .findFirst()
                     .orElse(null);
         }
     }
 
     private static Process version(Path home, String flags) throws IOException {
-        ProcessBuilder builder =
-                new ProcessBuilder(home.resolve("bin/matriarch").toString(), "--version");
+        return launch(home, flags, "--version");
+    }
+
+    private static Process launch(Path home, String flags, String word) throws IOException {
+        ProcessBuilder builder = new ProcessBuilder(home.resolve("bin/matriarch").toString(), word);
         builder.environment().put("MATRIARCH_JAVA_OPTS", flags);
         return builder.redirectErrorStream(true).start();
     }

@@ -1,7 +1,6 @@
 package io.matriarch.postgres;
 
-import com.fasterxml.jackson.core.type.TypeReference;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.matriarch.engine.codec.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,7 +11,7 @@ import org.slf4j.LoggerFactory;
 /** The last dynamic configuration, kept in the data directory for a start without the store. */
 final class DynamicCache {
     private static final Logger log = LoggerFactory.getLogger(DynamicCache.class);
-    private static final ObjectMapper JSON = new ObjectMapper();
+
     private static final String NAME = "patroni.dynamic.json";
 
     private DynamicCache() {}
@@ -21,11 +20,8 @@ final class DynamicCache {
     static Map<String, Object> read(Path dataDirectory) {
         Path file = dataDirectory.resolve(NAME);
         try {
-            return Files.exists(file)
-                    ? JSON.readValue(
-                            Files.readString(file), new TypeReference<Map<String, Object>>() {})
-                    : Map.of();
-        } catch (IOException e) {
+            return Files.exists(file) ? Json.object(Files.readString(file)) : Map.of();
+        } catch (IOException | IllegalArgumentException e) {
             log.warn("{} is unusable: {}", file, e.toString());
             return Map.of();
         }
@@ -36,7 +32,7 @@ final class DynamicCache {
         Path directory = instance.dataPath();
         try {
             if (Files.exists(directory.resolve("PG_VERSION"))) {
-                instance.files().update(directory.resolve(NAME), JSON.writeValueAsString(document));
+                instance.files().update(directory.resolve(NAME), Json.compact(document));
             }
             return true;
         } catch (IOException e) {

@@ -1,8 +1,6 @@
 package io.matriarch.postgres;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.type.TypeReference;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.StandbyNames;
 import io.matriarch.engine.port.PostgresStatus;
@@ -25,8 +23,6 @@ import java.util.TreeMap;
  * asks for positions makes it do so: it is prepared once a connection.
  */
 final class StatusQuery {
-    private static final ObjectMapper JSON = new ObjectMapper();
-    private static final TypeReference<List<Map<String, Object>>> ROWS = new TypeReference<>() {};
     private static final int TIMELINE_DIGITS = 8;
     private static final String NAME = "matriarch_status";
 
@@ -88,8 +84,8 @@ final class StatusQuery {
           (SELECT pg_catalog.max(ws.flush_lsn)::text
              FROM pg_catalog.pg_stat_get_wal_senders() ws WHERE ws.state = 'streaming'),
           pg_catalog.current_setting('synchronous_standby_names'),
-          (SELECT pg_catalog.json_agg(pg_catalog.json_build_array(
-                    a.application_name, ws.sync_state,
+          (SELECT pg_catalog.json_agg(pg_catalog.json_build_object(
+                    'name', a.application_name, 'state', ws.sync_state, 'lsn',
                     CASE pg_catalog.current_setting('synchronous_commit')
                       WHEN 'remote_apply' THEN ws.replay_lsn
                       WHEN 'remote_write' THEN ws.write_lsn
@@ -145,7 +141,7 @@ final class StatusQuery {
                         "streaming".equals(row.getString(10)),
                         lsn(row, 11),
                         !Optional.ofNullable(row.getString(12)).orElse("").isEmpty(),
-                        senders(row.getString(17)),
+                        rows(row.getString(17)),
                         new SynchronousStandbys(
                                 StandbyNames.parse(row.getString(21)), standbys(row.getString(22))),
                         slots(row.getString(18)),
@@ -158,8 +154,11 @@ final class StatusQuery {
     }
 
     private static Lsn lsn(ResultSet row, int column) throws SQLException {
-        String text = row.getString(column);
-        return text == null ? Lsn.ZERO : Lsn.parse(text);
+        return lsn(row.getString(column));
+    }
+
+    private static Lsn lsn(Object text) {
+        return text == null ? Lsn.ZERO : Lsn.parse(text.toString());
     }
 
     private static int timeline(String walFile) {
@@ -168,44 +167,26 @@ final class StatusQuery {
                 : Integer.parseUnsignedInt(walFile.substring(0, TIMELINE_DIGITS), 16);
     }
 
-    private static List<Map<String, Object>> senders(String json) throws SQLException {
-        try {
-            return json == null ? List.of() : JSON.readValue(json, ROWS);
-        } catch (JsonProcessingException e) {
-            throw new SQLException("the server's list of WAL senders is no JSON", e);
-        }
+    /** An aggregate of no rows is null. */
+    private static List<Map<String, Object>> rows(String json) {
+        return json == null ? List.of() : Json.objects(json);
     }
 
-    private static List<Standby> standbys(String json) throws SQLException {
-        try {
-            return json == null
-                    ? List.of()
-                    : JSON.readValue(json, new TypeReference<List<List<String>>>() {}).stream()
-                            .map(
-                                    row ->
-                                            new Standby(
-                                                    row.get(0),
-                                                    row.get(1),
-                                                    row.get(2) == null
-                                                            ? Lsn.ZERO
-                                                            : Lsn.parse(row.get(2))))
-                            .toList();
-        } catch (JsonProcessingException e) {
-            throw new SQLException("the server's list of streaming standbys is no JSON", e);
-        }
+    private static List<Standby> standbys(String json) {
+        return rows(json).stream()
+                .map(
+                        row ->
+                                new Standby(
+                                        (String) row.get("name"),
+                                        (String) row.get("state"),
+                                        lsn(row.get("lsn"))))
+                .toList();
     }
 
-    private static Map<String, Lsn> slots(String json) throws SQLException {
+    private static Map<String, Lsn> slots(String json) {
         Map<String, Lsn> slots = new TreeMap<>();
-        try {
-            if (json != null) {
-                JSON.readValue(json, new TypeReference<Map<String, String>>() {})
-                        .forEach(
-                                (name, text) ->
-                                        slots.put(name, text == null ? Lsn.ZERO : Lsn.parse(text)));
-            }
-        } catch (JsonProcessingException e) {
-            throw new SQLException("the server's list of slots is no JSON", e);
+        if (json != null) {
+            Json.object(json).forEach((name, text) -> slots.put(name, lsn(text)));
         }
         return slots;
     }

@@ -37,7 +37,21 @@ public final class Json {
      * @throws IllegalArgumentException if the text is no JSON object; one sentence that says why
      */
     public static Map<String, Object> object(String text) {
-        Object value = value(text);
+        return asObject(value(text));
+    }
+
+    /**
+     * @throws IllegalArgumentException if the text is no list of JSON objects; one sentence that
+     *     says why
+     */
+    public static List<Map<String, Object>> objects(String text) {
+        if (value(text) instanceof List<?> list) {
+            return list.stream().map(Json::asObject).toList();
+        }
+        throw new IllegalArgumentException("expected a list of JSON objects");
+    }
+
+    private static Map<String, Object> asObject(Object value) {
         if (value instanceof Map<?, ?> map) {
             return keyed(map);
         }

@@ -12,12 +12,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Loads classes ahead of their use, for the archive that the launcher has Java make. Of the
- * product's own jars, and of a plug-in's, that is all of them, so no list of those can be out of
- * date. Of libraries it is what a file beside their jars names. What is not there is left out: it
- * is then loaded when it is needed.
+ * Loads classes of plug-ins ahead of their use, for the archive that the launcher has Java make. Of
+ * a plug-in's own jar that is all of them, so no list of those can be out of date. Of libraries it
+ * is what a file beside their jars names. What is not there is left out: it is then loaded when it
+ * is needed.
  */
-public final class ClassList {
+final class ClassList {
     private static final Logger LOG = LoggerFactory.getLogger(ClassList.class);
 
     /** One name a line. */
@@ -26,16 +26,10 @@ public final class ClassList {
     /** More are a jar with libraries in it, few of which are ever used. */
     private static final int MOST_OF_ONE_JAR = 2000;
 
-    /**
-     * Rules are tables, which are filled when their class is initialized. That is harmless here
-     * alone: this package does nothing but decide.
-     */
-    private static final String TABLES = "io.matriarch.engine.decide.";
-
     private ClassList() {}
 
     /** Those that the list in the folder names, if it has one. */
-    public static void load(Path folder, ClassLoader loader) {
+    static void load(Path folder, ClassLoader loader) {
         Path file = folder.resolve(FILE);
         if (!Files.isRegularFile(file)) {
             return;
@@ -48,7 +42,7 @@ public final class ClassList {
     }
 
     /** All classes of the jar that this one came from. */
-    public static void loadJarOf(Class<?> one, ClassLoader loader) {
+    static void loadJarOf(Class<?> one, ClassLoader loader) {
         Path jar;
         try {
             jar = Path.of(one.getProtectionDomain().getCodeSource().getLocation().toURI());
@@ -75,7 +69,7 @@ public final class ClassList {
         for (String name : names) {
             try {
                 // Java keeps only classes that are linked, and to ask for constructors links one.
-                Class.forName(name, name.startsWith(TABLES), loader).getDeclaredConstructors();
+                Class.forName(name, false, loader).getDeclaredConstructors();
             } catch (ClassNotFoundException | LinkageError e) {
                 missing++;
                 LOG.debug("{} is not loaded ahead: {}", name, e.toString());
