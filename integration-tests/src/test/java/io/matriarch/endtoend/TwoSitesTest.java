@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
  * follows the first, and the writes move there and back while clients go on.
  */
 @Tag("real")
+@Tag("long")
 class TwoSitesTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Duration PACE = Duration.ofMillis(25);
@@ -71,7 +72,6 @@ class TwoSitesTest {
     }
 
     @Test
-    @Tag("long")
     void aLostStandbyLeaderIsReplacedAndComesBack() throws Exception {
         String lost = second.picture().standbyLeader().orElseThrow();
         second.loseNode(lost);
@@ -85,7 +85,6 @@ class TwoSitesTest {
 
     /** Each time some server dies on the way. */
     @Test
-    @Tag("long")
     void writesMoveWhileServersDie() throws Exception {
         Random random = new Random();
         List<Lab> turns = new ArrayList<>(List.of(first, second));

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
  * Two sites of three members, each on a host of its own, with a long way between the sites. In each
  * round both sites lose their leader's host, the way is cut, and the writes move there and back.
  */
-@Tag("long")
+@Tag("real")
 class SiteRoundsTest {
     private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final Duration WAY = Duration.ofMillis(20);
@@ -92,7 +92,16 @@ class SiteRoundsTest {
 
     @Test
     void oneSiteAtMostTakesWritesAndMovesLoseNoRow() throws Exception {
-        int rounds = Integer.getInteger("sites.rounds", 20);
+        play(1);
+    }
+
+    @Test
+    @Tag("long")
+    void alsoInManyRounds() throws Exception {
+        play(Integer.getInteger("sites.rounds", 20));
+    }
+
+    private void play(int rounds) throws Exception {
         for (int round = 1; round <= rounds; round++) {
             say("round %d of %d", round, rounds);
             loseLeader(second, first);
