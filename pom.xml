@@ -15,6 +15,7 @@
     <module>spi</module>
     <module>conformance-tests</module>
     <module>peer-keys</module>
+    <module>backend-parts</module>
     <module>dcs-etcd</module>
     <module>dcs-raft</module>
     <module>dcs-kubernetes</module>
@@ -89,6 +90,7 @@
       <dependency><groupId>io.matriarch</groupId><artifactId>matriarch-conformance-tests</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.matriarch</groupId><artifactId>matriarch-conformance-containers</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.matriarch</groupId><artifactId>matriarch-peer-keys</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.matriarch</groupId><artifactId>matriarch-backend-parts</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.testcontainers</groupId><artifactId>testcontainers</artifactId><version>${testcontainers.version}</version></dependency>
       <dependency><groupId>io.matriarch</groupId><artifactId>matriarch-dcs-etcd</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.matriarch</groupId><artifactId>matriarch-dcs-raft</artifactId><version>${project.version}</version></dependency>

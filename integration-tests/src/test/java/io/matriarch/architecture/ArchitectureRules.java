@@ -57,7 +57,8 @@ final class ArchitectureRules {
                                 "javax.net..",
                                 "org.slf4j..")
                         .because("a plug-in must never meet a library version that we chose"));
-        arrow("dcs", "spi").because("a backend that needs more shows a hole in the SPI");
+        arrow("backend", "spi").because("what backends share knows no store");
+        arrow("dcs", "spi", "backend").because("a backend that needs more shows a hole in the SPI");
         arrow("conformance", "spi").because("the kit judges every backend and knows none");
         arrow("peer", "conformance", "spi")
                 .because("the bytes of the peer are the same for every backend");
@@ -149,7 +150,7 @@ final class ArchitectureRules {
                 "leases know no wall clock",
                 noClasses()
                         .that()
-                        .resideInAPackage(under("dcs.raft"))
+                        .resideInAnyPackage(under("dcs.raft"), under("backend"))
                         .should()
                         .accessTargetWhere(readsTheWallClock())
                         .because("a member whose clock is set must end no lease"));

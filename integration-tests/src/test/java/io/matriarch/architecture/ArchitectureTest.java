@@ -29,6 +29,7 @@ class ArchitectureTest {
                     "spi",
                     "conformance",
                     "peer",
+                    "backend",
                     "dcs.etcd",
                     "dcs.kubernetes",
                     "dcs.consul",
@@ -56,7 +57,8 @@ class ArchitectureTest {
                     Map.entry(
                             "spi sees the JDK and slf4j only",
                             Set.of("spi.UsesALibrary", "spi.KnowsTheEngine")),
-                    Map.entry("dcs -> spi", Set.of("dcs.etcd.KnowsTheEngine")),
+                    Map.entry("backend -> spi", Set.of("backend.KnowsABackend")),
+                    Map.entry("dcs -> spi, backend", Set.of("dcs.etcd.KnowsTheEngine")),
                     Map.entry("conformance -> spi", Set.of("conformance.KnowsABackend")),
                     Map.entry("peer -> conformance, spi", Set.of("peer.KnowsABackend")),
                     Map.entry("engine -> spi", Set.of("engine.port.KnowsPostgres")),
