@@ -5,6 +5,7 @@ import com.ecwid.consul.transport.HttpResponse;
 import com.ecwid.consul.transport.TransportException;
 import com.ecwid.consul.v1.ConsulRawClient;
 import com.ecwid.consul.v1.Request;
+import io.matriarch.backend.Daemons;
 import io.matriarch.spi.Deadline;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
@@ -48,13 +49,7 @@ final class Agent implements AutoCloseable {
         this.address = address;
         this.token = token;
         this.connections = connections;
-        this.threads =
-                Executors.newCachedThreadPool(
-                        task -> {
-                            Thread thread = new Thread(task, "consul-" + purpose);
-                            thread.setDaemon(true);
-                            return thread;
-                        });
+        this.threads = Executors.newCachedThreadPool(Daemons.named("consul-" + purpose));
     }
 
     /** Sends a request once. */

@@ -1,11 +1,13 @@
 package io.matriarch.dcs.consul;
 
+import io.matriarch.backend.Attempts;
+import io.matriarch.backend.Backoff;
+import io.matriarch.backend.Doubt;
+import io.matriarch.backend.Lifetime;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.Deadline;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,8 +18,6 @@ import org.slf4j.LoggerFactory;
 final class Calls implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Calls.class);
     private static final Duration SMALLEST_SHARE = Duration.ofSeconds(1);
-    private static final long FIRST_PAUSE = TimeUnit.MILLISECONDS.toNanos(50);
-    private static final long LONGEST_PAUSE = TimeUnit.MILLISECONDS.toNanos(800);
 
     /** What may be done about a change whose reply was lost. */
     enum Repeat {
@@ -29,7 +29,7 @@ final class Calls implements AutoCloseable {
 
     private final Agent agent;
     private final Optional<String> datacenter;
-    private final CountDownLatch closed = new CountDownLatch(1);
+    private final Lifetime lifetime = new Lifetime("Consul");
     private volatile Duration share = SMALLEST_SHARE;
 
     /**
@@ -59,12 +59,7 @@ final class Calls implements AutoCloseable {
 
     /** Waits, but not beyond the deadline or {@link #close}. */
     void pause(long nanos, Deadline deadline) {
-        try {
-            closed.await(Math.min(nanos, deadline.remainingNanos()), TimeUnit.NANOSECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new DcsException.NotApplied("interrupted while waiting for Consul", e);
-        }
+        lifetime.pause(nanos, deadline);
     }
 
     /**
@@ -78,69 +73,50 @@ final class Calls implements AutoCloseable {
                         + " ("
                         + why
                         + "); correct consul.token or the rights of its token";
-        return doubtful
-                ? new DcsException.OutcomeUnknown(message)
-                : new DcsException.Misconfigured(message);
-    }
-
-    boolean isClosed() {
-        return closed.getCount() == 0;
+        return Doubt.told(doubtful, new DcsException.Misconfigured(message));
     }
 
     @Override
     public void close() {
-        closed.countDown();
+        lifetime.end();
         agent.close();
     }
 
     /** One call with all its attempts. Used by one thread. */
-    private final class Call {
+    private final class Call extends Attempts<Answer> {
         private final String what;
         private final Repeat repeat;
         private final Ask ask;
-        private final Deadline deadline;
-        private boolean mayHaveBeenApplied;
-        private long pause = FIRST_PAUSE;
+        private final Backoff backoff = new Backoff();
         private String last = "nothing was sent before the deadline";
 
         Call(String what, Repeat repeat, Ask ask, Deadline deadline) {
+            super(lifetime, deadline);
             this.what = what;
             this.repeat = repeat;
             this.ask = ask;
-            this.deadline = deadline;
         }
 
-        Answer run() {
-            try {
-                return answered().doubtful(mayHaveBeenApplied);
-            } catch (DcsException.NotApplied | DcsException.Misconfigured e) {
-                throw mayHaveBeenApplied ? new DcsException.OutcomeUnknown(e.getMessage(), e) : e;
-            }
-        }
-
-        private Answer answered() {
-            while (!deadline.passed() && !isClosed()) {
-                Optional<Answer> answer = attempt();
-                if (answer.isPresent()) {
-                    return answer.get();
+        @Override
+        protected Optional<Answer> attempt() {
+            Optional<Answer> answer = send();
+            if (answer.isEmpty()) {
+                if (doubt.isRaised() && repeat == Repeat.NEVER) {
+                    throw unanswered();
                 }
-                if (mayHaveBeenApplied && repeat == Repeat.NEVER) {
-                    break;
-                }
-                pause(pause, deadline);
-                pause = Math.min(2 * pause, LONGEST_PAUSE);
+                pause(backoff.next());
             }
-            throw noAnswer();
+            return answer;
         }
 
-        private Optional<Answer> attempt() {
+        private Optional<Answer> send() {
             try {
                 Answer answer = agent.send(ask, deadline.atMost(share));
                 if (answer.forbidden()) {
-                    throw forbidden(what, answer.toString(), mayHaveBeenApplied);
+                    throw forbidden(what, answer.toString(), doubt.isRaised());
                 }
                 if (!answer.busy() || answer.aboutASession() || answer.lacksACheck()) {
-                    return Optional.of(answer);
+                    return Optional.of(answer.doubtful(doubt.isRaised()));
                 }
                 if (answer.withoutPath() && datacenter.isPresent()) {
                     mustBeKnown(datacenter.get());
@@ -178,14 +154,12 @@ final class Calls implements AutoCloseable {
         private void failed(String why, boolean mayHaveEffect) {
             LOG.debug("{}: {}", what, why);
             last = why;
-            mayHaveBeenApplied |= mayHaveEffect && !ask.reads();
+            doubt.raiseIf(mayHaveEffect && !ask.reads());
         }
 
-        private DcsException noAnswer() {
-            String message = what + ": " + last;
-            return mayHaveBeenApplied
-                    ? new DcsException.OutcomeUnknown(message)
-                    : new DcsException.NotApplied(message);
+        @Override
+        protected DcsException unanswered() {
+            return new DcsException.NotApplied(what + ": " + last);
         }
     }
 }

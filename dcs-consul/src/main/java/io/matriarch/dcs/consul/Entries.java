@@ -1,5 +1,6 @@
 package io.matriarch.dcs.consul;
 
+import io.matriarch.backend.Doubt;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.Deadline;
 import io.matriarch.spi.EntryKind;
@@ -36,12 +37,7 @@ final class Entries {
             throw new IllegalArgumentException(kind + " is written by lease and touch only");
         }
         Write write = new Write(kind, value.map(Value::text), guard, deadline);
-        try {
-            return write.run();
-        } catch (DcsException.NotApplied | DcsException.Misconfigured | StoreRejected e) {
-            // This attempt did nothing; an earlier one may have, or still may.
-            throw write.unknown ? new DcsException.OutcomeUnknown(e.getMessage(), e) : e;
-        }
+        return write.doubt.over(write::run);
     }
 
     /** One call of {@link #write}. */
@@ -51,7 +47,7 @@ final class Entries {
         private final Guard guard;
         private final Deadline deadline;
         private final String what;
-        private boolean unknown;
+        private final Doubt doubt = new Doubt();
 
         Write(EntryKind kind, Optional<String> text, Guard guard, Deadline deadline) {
             this.key = keys.of(kind);
@@ -97,7 +93,7 @@ final class Entries {
                 try {
                     return judged(expected, send(expected));
                 } catch (DcsException.OutcomeUnknown e) {
-                    unknown = true;
+                    doubt.raise();
                     Optional<Stored> now = store.get(key, what, deadline);
                     if (now.map(Stored::index).orElse(ABSENT) != expected) {
                         return resolved(now, expected, e);
@@ -128,7 +124,7 @@ final class Entries {
             }
             // Consul's words for a refused guard are not a promise, so the key itself is asked.
             Optional<Stored> now = store.get(key, what, deadline);
-            if (unknown) {
+            if (doubt.isRaised()) {
                 return resolved(
                         now, expected, new DcsException.OutcomeUnknown(what + ": reply was lost"));
             }

@@ -1,5 +1,7 @@
 package io.matriarch.dcs.consul;
 
+import io.matriarch.backend.Doubt;
+import io.matriarch.backend.LateWrites;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.Deadline;
 import io.matriarch.spi.EntryKind;
@@ -56,11 +58,7 @@ final class LeaderRecord {
     private final Ticker ticker;
     private volatile Optional<Held> held = Optional.empty();
 
-    /**
-     * Whether a request of an earlier call may still be on its way. The record is then written once
-     * more before it is relied on: the new index makes the late request do nothing.
-     */
-    private volatile boolean suspect;
+    private final LateWrites lateWrites = new LateWrites();
 
     LeaderRecord(
             String name,
@@ -83,28 +81,11 @@ final class LeaderRecord {
     /** Takes the record if it is free or carries my name, and proves it. */
     Outcome<Lease> claim(String what, LeaderUpdate update, Deadline deadline) {
         Claim claim = new Claim(what, deadline);
-        try {
-            Outcome<Lease> outcome = claim.run();
-            if (outcome.isApplied()) {
-                write(update, claim.id, deadline.atMost(FOR_EXTRAS));
-            }
-            return outcome;
-        } catch (DcsException.OutcomeUnknown e) {
-            suspect = true;
-            throw e;
-        } catch (DcsException.NotApplied | DcsException.Misconfigured | StoreRejected e) {
-            throw told(e, claim.mayHaveWritten);
+        Outcome<Lease> outcome = lateWrites.over(claim.doubt, claim::run);
+        if (outcome.isApplied()) {
+            write(update, claim.id, deadline.atMost(FOR_EXTRAS));
         }
-    }
-
-    /** An earlier attempt may have written although the last one did not. */
-    private RuntimeException told(RuntimeException failure, boolean mayHaveWritten) {
-        boolean doubtful = failure instanceof StoreRejected rejected && rejected.doubtful();
-        if (!mayHaveWritten && !doubtful) {
-            return failure;
-        }
-        suspect = true;
-        return new DcsException.OutcomeUnknown(failure.getMessage(), failure);
+        return outcome;
     }
 
     /** One acquire or renew. */
@@ -115,7 +96,7 @@ final class LeaderRecord {
         private boolean withMember = true;
 
         /** Whether an attempt whose reply was lost may have written. */
-        private boolean mayHaveWritten;
+        private final Doubt doubt = new Doubt();
 
         Claim(String what, Deadline deadline) {
             this.what = what;
@@ -147,7 +128,8 @@ final class LeaderRecord {
         }
 
         private boolean isBound(Optional<Stored> seen) {
-            return !suspect && seen.filter(s -> s.text().equals(name) && s.heldBy(id)).isPresent();
+            return !lateWrites.arePossible()
+                    && seen.filter(s -> s.text().equals(name) && s.heldBy(id)).isPresent();
         }
 
         private Optional<Held> recognised(Stored record) {
@@ -160,7 +142,7 @@ final class LeaderRecord {
             List<Txn.Op> more = withMember ? member.move(id) : List.of();
             Txn.End end = store.txn(what, Calls.Repeat.HARMLESS, new Txn(own).with(more), deadline);
             if (end instanceof Txn.Done done) {
-                suspect = false;
+                lateWrites.overtaken();
                 if (!more.isEmpty()) {
                     member.moved(id, done.index());
                 }
@@ -174,7 +156,7 @@ final class LeaderRecord {
         /** A lost session is replaced; what rides along must not cost the proof. */
         private void inTheWay(Txn.Refused refused, int own) {
             LOG.debug("{}: {}", what, refused.why());
-            mayHaveWritten |= refused.doubtful();
+            doubt.raiseIf(refused.doubtful());
             if (refused.sessionGone()) {
                 session.forget(id);
             } else if (refused.op() >= own) {
@@ -244,14 +226,7 @@ final class LeaderRecord {
     /** Deletes the record if it is mine, and writes the last status in the same moment. */
     Outcome<Outcome.Done> release(Optional<Value> lastStatus, Deadline deadline) {
         Release release = new Release(lastStatus, deadline);
-        try {
-            return release.run();
-        } catch (DcsException.OutcomeUnknown e) {
-            suspect = true;
-            throw e;
-        } catch (DcsException.NotApplied | DcsException.Misconfigured | StoreRejected e) {
-            throw told(e, release.mayHaveWritten);
-        }
+        return lateWrites.over(release.doubt, release::run);
     }
 
     /** One release with its repetitions. */
@@ -260,7 +235,7 @@ final class LeaderRecord {
 
         private final Deadline deadline;
         private Optional<Value> status;
-        private boolean mayHaveWritten;
+        private final Doubt doubt = new Doubt();
 
         Release(Optional<Value> lastStatus, Deadline deadline) {
             this.status = lastStatus;
@@ -276,12 +251,7 @@ final class LeaderRecord {
                 }
                 if (!seen.get().text().equals(name)) {
                     held = Optional.empty();
-                    String names = "the leader record names " + seen.get().text();
-                    if (mayHaveWritten) {
-                        throw new DcsException.OutcomeUnknown(
-                                WHAT + ": the reply was lost, and " + names);
-                    }
-                    return Outcome.refused(Outcome.Refusal.NOT_MINE, names);
+                    return doubt.notMine(WHAT, seen.get().text());
                 }
                 try {
                     if (delete(seen.get())) {
@@ -290,7 +260,7 @@ final class LeaderRecord {
                     }
                     store.pause(deadline);
                 } catch (StoreRejected e) {
-                    mayHaveWritten |= e.doubtful();
+                    doubt.raiseIf(e.doubtful());
                     if (status.isEmpty()) {
                         throw e;
                     }
@@ -310,7 +280,7 @@ final class LeaderRecord {
                             .orElse(List.of());
             Txn.End end = store.txn(WHAT, Calls.Repeat.HARMLESS, txn.with(last), deadline);
             if (end instanceof Txn.Refused refused) {
-                mayHaveWritten |= refused.doubtful();
+                doubt.raiseIf(refused.doubtful());
                 return false;
             }
             status.ifPresent(

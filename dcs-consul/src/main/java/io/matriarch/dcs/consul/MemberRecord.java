@@ -1,8 +1,9 @@
 package io.matriarch.dcs.consul;
 
-import io.matriarch.spi.DcsException;
+import io.matriarch.backend.Doubt;
 import io.matriarch.spi.Deadline;
 import io.matriarch.spi.MemberEntry;
+import io.matriarch.spi.Outcome;
 import java.util.List;
 import java.util.Optional;
 
@@ -31,27 +32,27 @@ final class MemberRecord {
         if (!me.name().equals(name)) {
             throw new IllegalArgumentException("not the member " + name + ": " + me.name());
         }
-        boolean doubtful = false;
-        try {
-            String id = session.alive(deadline);
-            Optional<Stored> seen = memory.last(key);
-            while (true) {
-                Optional<Txn.Refused> refused = put(me.value().text(), id, seen, deadline);
-                if (refused.isEmpty()) {
-                    return;
-                }
-                doubtful |= refused.get().doubtful();
-                if (refused.get().sessionGone()) {
-                    session.forget(id);
-                    id = session.alive(deadline);
-                } else {
-                    store.pause(deadline);
-                    seen = store.get(key, "reading the member record", deadline);
-                    memory.saw(key, seen);
-                }
+        Doubt doubt = new Doubt();
+        doubt.over(() -> bind(me.value().text(), doubt, deadline));
+    }
+
+    private Outcome<Outcome.Done> bind(String text, Doubt doubt, Deadline deadline) {
+        String id = session.alive(deadline);
+        Optional<Stored> seen = memory.last(key);
+        while (true) {
+            Optional<Txn.Refused> refused = put(text, id, seen, deadline);
+            if (refused.isEmpty()) {
+                return Outcome.done();
             }
-        } catch (DcsException.NotApplied | DcsException.Misconfigured | StoreRejected e) {
-            throw doubtful ? new DcsException.OutcomeUnknown(e.getMessage(), e) : e;
+            doubt.raiseIf(refused.get().doubtful());
+            if (refused.get().sessionGone()) {
+                session.forget(id);
+                id = session.alive(deadline);
+            } else {
+                store.pause(deadline);
+                seen = store.get(key, "reading the member record", deadline);
+                memory.saw(key, seen);
+            }
         }
     }
 

@@ -1,5 +1,6 @@
 package io.matriarch.dcs.consul;
 
+import io.matriarch.backend.WatchThread;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.DcsListener;
 import io.matriarch.spi.Deadline;
@@ -11,8 +12,6 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,9 +24,8 @@ import org.slf4j.LoggerFactory;
  * kind: that covers what was changed between a snapshot and the first answer, and wakes a member
  * that lost sight of the store.
  */
-final class ScopeWatch implements Runnable, AutoCloseable {
+final class ScopeWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ScopeWatch.class);
-    private static final Duration PAUSE = Duration.ofMillis(250);
     private static final Duration LOOK = Duration.ofSeconds(1);
     private static final Duration SHORTEST = Duration.ofSeconds(1);
     private static final Duration LONGEST = Duration.ofSeconds(10);
@@ -43,9 +41,7 @@ final class ScopeWatch implements Runnable, AutoCloseable {
     private final Agent agent;
     private final Ask list;
     private final Ticker ticker;
-    private final DcsListener listener;
-    private final Thread thread;
-    private final CountDownLatch closed = new CountDownLatch(1);
+    private final WatchThread thread;
     private volatile Duration wait = SHORTEST;
 
     ScopeWatch(
@@ -59,13 +55,11 @@ final class ScopeWatch implements Runnable, AutoCloseable {
         Ask here = KeyValues.list(keys.folder());
         this.list = datacenter.map(name -> here.with("dc", name)).orElse(here);
         this.ticker = ticker;
-        this.listener = listener;
-        this.thread = new Thread(this, "consul-watch");
-        this.thread.setDaemon(true);
+        this.thread = new WatchThread("Consul", listener);
     }
 
     void start() {
-        thread.start();
+        thread.start(this::watchUntilItEnds);
     }
 
     /** An agent that went silent is noticed after the wait: half a loop at most. */
@@ -75,41 +69,29 @@ final class ScopeWatch implements Runnable, AutoCloseable {
         wait = atLeast.compareTo(LONGEST) > 0 ? LONGEST : atLeast;
     }
 
-    @Override
-    public void run() {
-        try {
-            do {
-                watchUntilItEnds();
-            } while (!closed.await(PAUSE.toMillis(), TimeUnit.MILLISECONDS));
-        } catch (InterruptedException e) {
-            LOG.warn("the watch of Consul was interrupted and is not started again", e);
-        }
-    }
-
-    private void watchUntilItEnds() {
+    private Duration watchUntilItEnds() {
         try {
             watchOnce();
         } catch (Unanswered | StoreRejected | DcsException e) {
-            if (!isClosed()) {
+            if (!thread.isClosed()) {
                 LOG.debug("cannot watch Consul: {}", e.getMessage());
             }
-        } catch (RuntimeException e) {
-            LOG.error("the watch of Consul failed and is started again", e);
         }
+        return WatchThread.PAUSE;
     }
 
     private void watchOnce() throws Unanswered {
         KeyValues.Listing last = KeyValues.listing(agent.send(list, Deadline.after(ticker, LOOK)));
-        tell(Set.of());
-        while (!isClosed()) {
+        thread.tell(Set.of());
+        while (!thread.isClosed()) {
             KeyValues.Listing now = next(last.index());
             if (Long.compareUnsigned(now.index(), last.index()) < 0) {
                 LOG.info("the index of Consul went back, looking at everything");
-                tell(Set.of());
+                thread.tell(Set.of());
             } else {
                 Set<EntryKind> hint = difference(last, now);
                 if (!hint.isEmpty()) {
-                    tell(hint);
+                    thread.tell(hint);
                 }
             }
             last = now;
@@ -159,25 +141,10 @@ final class ScopeWatch implements Runnable, AutoCloseable {
         return members;
     }
 
-    private void tell(Set<EntryKind> hint) {
-        if (isClosed()) {
-            return;
-        }
-        try {
-            listener.changed(hint);
-        } catch (RuntimeException e) {
-            LOG.error("the listener failed on a change of {}", hint, e);
-        }
-    }
-
-    private boolean isClosed() {
-        return closed.getCount() == 0;
-    }
-
     /** The thread ends when its request does, which closing the agent ends. */
     @Override
     public void close() {
-        closed.countDown();
+        thread.close();
         agent.close();
     }
 }

@@ -1,5 +1,8 @@
 package io.matriarch.dcs.kubernetes;
 
+import io.matriarch.backend.Attempts;
+import io.matriarch.backend.Backoff;
+import io.matriarch.backend.Lifetime;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.Deadline;
 import java.time.Duration;
@@ -7,7 +10,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -23,8 +25,6 @@ import org.slf4j.LoggerFactory;
 final class Calls implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Calls.class);
     private static final long SMALLEST_SHARE = TimeUnit.SECONDS.toNanos(1);
-    private static final long FIRST_PAUSE = TimeUnit.MILLISECONDS.toNanos(50);
-    private static final long LONGEST_PAUSE = TimeUnit.MILLISECONDS.toNanos(800);
 
     /** The client library ends the request itself; the wait for its word is this much longer. */
     private static final long GRACE = TimeUnit.MILLISECONDS.toNanos(30);
@@ -35,7 +35,7 @@ final class Calls implements AutoCloseable {
     private final Wire wire;
     private final Servers servers;
     private final Set<Integer> retriable;
-    private final CountDownLatch closed = new CountDownLatch(1);
+    private final Lifetime lifetime = new Lifetime("Kubernetes");
 
     Calls(Wire wire, Servers servers, Set<Integer> retriable) {
         this.wire = wire;
@@ -58,25 +58,19 @@ final class Calls implements AutoCloseable {
 
     /** Waits, but not beyond the deadline or {@link #close}. */
     void pause(long nanos, Deadline deadline) {
-        try {
-            closed.await(Math.min(nanos, deadline.remainingNanos()), TimeUnit.NANOSECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new DcsException.NotApplied("interrupted while waiting for Kubernetes", e);
-        }
+        lifetime.pause(nanos, deadline);
     }
 
     @Override
     public void close() {
-        closed.countDown();
+        lifetime.end();
     }
 
     /** One call: all its tries. */
-    private final class Trip {
+    private final class Trip extends Attempts<Reply> {
         private final ApiRequest request;
-        private final Deadline deadline;
+        private final Backoff backoff = new Backoff();
         private final boolean patient;
-        private boolean doubtful;
         private boolean credentialsRead;
 
         /** Whether a server that said it was ready lacked the right. */
@@ -87,54 +81,44 @@ final class Calls implements AutoCloseable {
         private Exception last = new TimeoutException("nothing was sent before the deadline");
 
         Trip(ApiRequest request, Deadline deadline, boolean patient) {
+            super(lifetime, deadline);
             this.request = request;
-            this.deadline = deadline;
             this.patient = patient;
         }
 
-        Reply run() {
-            try {
-                return answered();
-            } catch (DcsException.NotApplied | DcsException.Misconfigured e) {
-                throw doubtful ? new DcsException.OutcomeUnknown(e.getMessage(), e) : e;
-            }
-        }
-
-        private Reply answered() {
-            long pause = FIRST_PAUSE;
-            while (!over()) {
-                List<Server> round = servers.order();
-                int badTls = 0;
-                for (int i = 0; i < round.size() && !over(); i++) {
-                    Server server = round.get(i);
-                    try {
-                        int left = round.size() - i;
-                        Reply reply = attempt(request, server, left);
-                        if (isForbidden(reply)) {
-                            forbidden(reply, server, left);
-                        } else if (settles(reply)) {
-                            servers.answered(server);
-                            return reply.doubtful(doubtful);
-                        }
-                        servers.failed(server);
-                    } catch (ExecutionException | TimeoutException e) {
-                        servers.failed(server);
-                        remember(e);
-                        doubtful |= request.writes() && !Failure.beforeSending(e);
-                        badTls += Failure.badTls(e) ? 1 : 0;
+        /** One lap over the servers. */
+        @Override
+        protected Optional<Reply> attempt() {
+            List<Server> round = servers.order();
+            int badTls = 0;
+            for (int i = 0; i < round.size() && !timeIsUp(); i++) {
+                Server server = round.get(i);
+                try {
+                    int left = round.size() - i;
+                    Reply reply = send(request, server, left);
+                    if (isForbidden(reply)) {
+                        forbidden(reply, server, left);
+                    } else if (settles(reply)) {
+                        servers.answered(server);
+                        return Optional.of(reply.doubtful(doubt.isRaised()));
                     }
+                    servers.failed(server);
+                } catch (ExecutionException | TimeoutException e) {
+                    servers.failed(server);
+                    remember(e);
+                    doubt.raiseIf(request.writes() && !Failure.beforeSending(e));
+                    badTls += Failure.badTls(e) ? 1 : 0;
                 }
-                if (badTls > 0 && badTls == round.size()) {
-                    throw new DcsException.Misconfigured(
-                            "the Kubernetes API at %s and this member do not agree on TLS (%s); check cacert and the certificates"
-                                    .formatted(round, Failure.text(last)),
-                            last);
-                }
-                pause(wanted.map(Duration::toNanos).orElse(pause), deadline);
-                wanted = Optional.empty();
-                pause = Math.min(2 * pause, LONGEST_PAUSE);
             }
-            throw unanswered();
+            if (badTls > 0 && badTls == round.size()) {
+                throw new DcsException.Misconfigured(
+                        "the Kubernetes API at %s and this member do not agree on TLS (%s); check cacert and the certificates"
+                                .formatted(round, Failure.text(last)),
+                        last);
+            }
+            pause(wanted.map(Duration::toNanos).orElse(backoff.next()));
+            wanted = Optional.empty();
+            return Optional.empty();
         }
 
         /** What a server said tells more than that the time ran out over the next try. */
@@ -145,11 +129,7 @@ final class Calls implements AutoCloseable {
             }
         }
 
-        private boolean over() {
-            return deadline.passed() || closed.getCount() == 0;
-        }
-
-        private Reply attempt(ApiRequest request, Server server, int left)
+        private Reply send(ApiRequest request, Server server, int left)
                 throws ExecutionException, TimeoutException {
             int tries = Math.max(left, TRIES_OF_ONE);
             long remaining = deadline.remainingNanos();
@@ -162,9 +142,8 @@ final class Calls implements AutoCloseable {
                 return sent.answer().get(patience, TimeUnit.NANOSECONDS);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw request.writes()
-                        ? new DcsException.OutcomeUnknown(request.what() + ": interrupted", e)
-                        : new DcsException.NotApplied(request.what() + ": interrupted", e);
+                doubt.raiseIf(request.writes());
+                throw new DcsException.NotApplied(request.what() + ": interrupted", e);
             } finally {
                 sent.giveUp().run();
             }
@@ -186,7 +165,7 @@ final class Calls implements AutoCloseable {
             if (again) {
                 last = new IllegalStateException(reply.message());
                 // A server that lost its store in the middle cannot tell what became of a write.
-                doubtful |= request.writes() && reply.status() >= Reply.SERVER_ERROR;
+                doubt.raiseIf(request.writes() && reply.status() >= Reply.SERVER_ERROR);
                 wanted = reply.retryAfter();
             }
             return !again;
@@ -214,7 +193,7 @@ final class Calls implements AutoCloseable {
 
         private boolean isReady(Server server, int left) {
             try {
-                return !over() && attempt(ApiRequest.readiness(), server, left).good();
+                return !timeIsUp() && send(ApiRequest.readiness(), server, left).good();
             } catch (ExecutionException | TimeoutException e) {
                 LOG.debug("{} does not say whether it is ready: {}", server, Failure.text(e));
                 return false;
@@ -243,16 +222,15 @@ final class Calls implements AutoCloseable {
                     last);
         }
 
-        private DcsException unanswered() {
-            if (forbidden && !doubtful) {
+        @Override
+        protected DcsException unanswered() {
+            if (forbidden && !doubt.isRaised()) {
                 return forbidden();
             }
             String message =
                     "%s: no answer from the Kubernetes API at %s (%s)"
                             .formatted(request.what(), servers.order(), Failure.text(last));
-            return doubtful
-                    ? new DcsException.OutcomeUnknown(message, last)
-                    : new DcsException.NotApplied(message, last);
+            return new DcsException.NotApplied(message, last);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.matriarch.dcs.kubernetes;
 
+import io.matriarch.backend.Doubt;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.Deadline;
 import io.matriarch.spi.EntryKind;
@@ -33,12 +34,7 @@ final class Entries {
 
     Outcome<Version> write(EntryKind kind, Optional<Value> value, Guard guard, Deadline deadline) {
         Write write = new Write(Layout.of(kind), value, guard, deadline);
-        try {
-            return write.run();
-        } catch (DcsException.NotApplied | DcsException.Misconfigured e) {
-            // A later request failed, after a try that may have taken effect.
-            throw write.doubtful ? new DcsException.OutcomeUnknown(e.getMessage(), e) : e;
-        }
+        return write.doubt.over(write::run);
     }
 
     /** One write with its repetitions. */
@@ -50,7 +46,7 @@ final class Entries {
         private final Guard guard;
         private final Deadline deadline;
         private final String mark = UUID.randomUUID().toString();
-        private boolean doubtful;
+        private final Doubt doubt = new Doubt();
 
         Write(Layout layout, Optional<Value> value, Guard guard, Deadline deadline) {
             this.layout = layout;
@@ -79,12 +75,12 @@ final class Entries {
                     return applied(applied.object());
                 }
                 if (written instanceof Store.Unacceptable bad) {
-                    doubtful |= bad.doubtful();
+                    doubt.raiseIf(bad.doubtful());
                     throw new DcsException.NotApplied(bad.message());
                 }
-                doubtful |= ((Store.Conflict) written).doubtful();
+                doubt.raiseIf(((Store.Conflict) written).doubtful());
                 now = look();
-                if (doubtful) {
+                if (doubt.isRaised()) {
                     return resolved(now);
                 }
             }

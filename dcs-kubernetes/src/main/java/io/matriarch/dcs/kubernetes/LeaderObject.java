@@ -1,5 +1,6 @@
 package io.matriarch.dcs.kubernetes;
 
+import io.matriarch.backend.Doubt;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.Deadline;
 import io.matriarch.spi.LeaderUpdate;
@@ -91,12 +92,7 @@ final class LeaderObject {
     }
 
     private static Outcome<Lease> claimed(Claim claim) {
-        try {
-            return claim.run();
-        } catch (DcsException.NotApplied | DcsException.Misconfigured e) {
-            // An earlier try may have written although the last request did not.
-            throw claim.doubtful ? new DcsException.OutcomeUnknown(e.getMessage(), e) : e;
-        }
+        return claim.doubt.over(claim::run);
     }
 
     private Optional<StoredObject> look(String what, Deadline deadline) {
@@ -122,7 +118,7 @@ final class LeaderObject {
         private final Map<String, Long> tries = new HashMap<>();
 
         private boolean withUpdate = true;
-        private boolean doubtful;
+        private final Doubt doubt = new Doubt();
 
         Claim(String what, boolean mayTake, LeaderUpdate update, Deadline deadline) {
             this.what = what;
@@ -192,7 +188,7 @@ final class LeaderObject {
                 return Optional.of(applied(applied.object(), sentAt));
             }
             if (written instanceof Store.Unacceptable bad) {
-                doubtful |= bad.doubtful();
+                doubt.raiseIf(bad.doubtful());
                 if (!withUpdate || update.equals(LeaderUpdate.NONE)) {
                     throw new DcsException.NotApplied(bad.message());
                 }
@@ -200,7 +196,7 @@ final class LeaderObject {
                 tries.clear();
                 return Optional.empty();
             }
-            doubtful |= ((Store.Conflict) written).doubtful();
+            doubt.raiseIf(((Store.Conflict) written).doubtful());
             return Optional.empty();
         }
 
@@ -266,11 +262,7 @@ final class LeaderObject {
     /** Empties the record if it is mine, in one write with the last status. */
     Outcome<Outcome.Done> release(Optional<Value> lastStatus, Deadline deadline) {
         Release release = new Release(lastStatus, deadline);
-        try {
-            return release.run();
-        } catch (DcsException.NotApplied | DcsException.Misconfigured e) {
-            throw release.doubtful ? new DcsException.OutcomeUnknown(e.getMessage(), e) : e;
-        }
+        return release.doubt.over(release::run);
     }
 
     /** One release with its repetitions. */
@@ -279,7 +271,7 @@ final class LeaderObject {
 
         private final Deadline deadline;
         private Optional<Value> status;
-        private boolean doubtful;
+        private final Doubt doubt = new Doubt();
 
         Release(Optional<Value> lastStatus, Deadline deadline) {
             this.status = lastStatus;
@@ -292,7 +284,7 @@ final class LeaderObject {
                 LeaderRecord record = LeaderRecord.of(now);
                 if (!record.names(name)) {
                     held = Optional.empty();
-                    return notMine(record);
+                    return record.free() ? Outcome.done() : doubt.notMine(WHAT, record.leader());
                 }
                 StoredObject object = now.orElseThrow();
                 Store.Written written = empty(object);
@@ -302,7 +294,7 @@ final class LeaderObject {
                     return Outcome.done();
                 }
                 if (written instanceof Store.Unacceptable bad) {
-                    doubtful |= bad.doubtful();
+                    doubt.raiseIf(bad.doubtful());
                     if (status.isEmpty()) {
                         throw new DcsException.NotApplied(bad.message());
                     }
@@ -310,21 +302,10 @@ final class LeaderObject {
                     status = Optional.empty();
                     continue;
                 }
-                doubtful |= ((Store.Conflict) written).doubtful();
+                doubt.raiseIf(((Store.Conflict) written).doubtful());
                 calls.pause(BETWEEN_CONFLICTS, deadline);
                 now = look(WHAT, deadline);
             }
-        }
-
-        private Outcome<Outcome.Done> notMine(LeaderRecord record) {
-            if (record.free()) {
-                return Outcome.done();
-            }
-            String names = "the leader record names " + record.leader();
-            if (doubtful) {
-                throw new DcsException.OutcomeUnknown(WHAT + ": the reply was lost, and " + names);
-            }
-            return Outcome.refused(Outcome.Refusal.NOT_MINE, names);
         }
 
         private Store.Written empty(StoredObject object) {

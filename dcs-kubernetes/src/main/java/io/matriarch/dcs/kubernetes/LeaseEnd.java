@@ -1,5 +1,6 @@
 package io.matriarch.dcs.kubernetes;
 
+import io.matriarch.backend.Daemons;
 import io.matriarch.spi.DcsListener;
 import io.matriarch.spi.EntryKind;
 import java.time.Duration;
@@ -24,14 +25,7 @@ final class LeaseEnd implements Observation.Changed, AutoCloseable {
 
     LeaseEnd(DcsListener listener) {
         this.listener = listener;
-        this.timer =
-                new ScheduledThreadPoolExecutor(
-                        1,
-                        task -> {
-                            Thread thread = new Thread(task, "kubernetes-lease-end");
-                            thread.setDaemon(true);
-                            return thread;
-                        });
+        this.timer = new ScheduledThreadPoolExecutor(1, Daemons.named("kubernetes-lease-end"));
         timer.setRemoveOnCancelPolicy(true);
     }
 

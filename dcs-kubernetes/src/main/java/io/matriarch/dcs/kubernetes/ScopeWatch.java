@@ -1,5 +1,6 @@
 package io.matriarch.dcs.kubernetes;
 
+import io.matriarch.backend.WatchThread;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.DcsListener;
 import io.matriarch.spi.Deadline;
@@ -14,7 +15,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -30,9 +30,8 @@ import tools.jackson.databind.JsonNode;
  * <p>A new watch is announced by one hint without a kind: it covers what was changed between a
  * snapshot and the start of the watch, and wakes a member that lost sight of the store.
  */
-final class ScopeWatch implements Runnable, AutoCloseable {
+final class ScopeWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ScopeWatch.class);
-    private static final Duration PAUSE = Duration.ofMillis(250);
 
     /** After a server said that it will not show changes: asking at once would not change that. */
     private static final Duration AFTER_REFUSAL = Duration.ofSeconds(1);
@@ -56,9 +55,7 @@ final class ScopeWatch implements Runnable, AutoCloseable {
     private final Observation observation;
     private final Runnable discovery;
     private final Ticker ticker;
-    private final DcsListener listener;
-    private final Thread thread;
-    private final CountDownLatch closed = new CountDownLatch(1);
+    private final WatchThread thread;
 
     /**
      * What the watch itself showed last: reads on other threads must not make a change look old.
@@ -66,7 +63,7 @@ final class ScopeWatch implements Runnable, AutoCloseable {
     private final Map<String, Map<EntryKind, Version>> shown = new HashMap<>();
 
     private Duration patience = PATIENCE;
-    private Duration pause = PAUSE;
+    private Duration pause;
     private int refusal;
     private volatile Duration check = LONGEST_CHECK;
     private volatile Duration longestSilence = Duration.ofSeconds(30);
@@ -94,13 +91,11 @@ final class ScopeWatch implements Runnable, AutoCloseable {
         this.observation = observation;
         this.discovery = discovery;
         this.ticker = ticker;
-        this.listener = listener;
-        this.thread = new Thread(this, "kubernetes-watch");
-        this.thread.setDaemon(true);
+        this.thread = new WatchThread("Kubernetes", listener);
     }
 
     void start() {
-        thread.start();
+        thread.start(this::watchUntilItEnds);
     }
 
     void timing(Duration loopWait, Duration ttl) {
@@ -109,30 +104,18 @@ final class ScopeWatch implements Runnable, AutoCloseable {
         longestSilence = ttl;
     }
 
-    @Override
-    public void run() {
-        try {
-            do {
-                pause = PAUSE;
-                watchUntilItEnds();
-            } while (!closed.await(pause.toMillis(), TimeUnit.MILLISECONDS));
-        } catch (InterruptedException e) {
-            LOG.warn("the watch of Kubernetes was interrupted and is not started again", e);
-        }
-    }
-
-    private void watchUntilItEnds() throws InterruptedException {
+    private Duration watchUntilItEnds() throws InterruptedException {
+        pause = WatchThread.PAUSE;
         try {
             discovery.run();
             watchOnce();
         } catch (DcsException | UnusableAnswer | ExecutionException | TimeoutException e) {
             patience = MORE_PATIENCE;
-            if (closed.getCount() > 0) {
+            if (!thread.isClosed()) {
                 LOG.debug("cannot watch Kubernetes: {}", Failure.text(e));
             }
-        } catch (RuntimeException e) {
-            LOG.error("the watch of Kubernetes failed and is started again", e);
         }
+        return pause;
     }
 
     private void watchOnce() throws InterruptedException, ExecutionException, TimeoutException {
@@ -159,7 +142,7 @@ final class ScopeWatch implements Runnable, AutoCloseable {
             if (code == 200) {
                 patience = PATIENCE;
                 refusal = 0;
-                tell(Set.of());
+                thread.tell(Set.of());
                 supervise(stream, generation);
             } else if (code != FORGOTTEN) {
                 refused(code);
@@ -193,7 +176,7 @@ final class ScopeWatch implements Runnable, AutoCloseable {
 
     private void supervise(Stream stream, long generation) throws InterruptedException {
         long newestBefore = 0;
-        while (!stream.endsWithin(check) && closed.getCount() > 0) {
+        while (!stream.endsWithin(check) && !thread.isClosed()) {
             discovery.run();
             if (newestBefore > watched) {
                 LOG.warn("the watch of Kubernetes does not show what reads do, watching anew");
@@ -211,14 +194,6 @@ final class ScopeWatch implements Runnable, AutoCloseable {
         }
     }
 
-    private void tell(Set<EntryKind> hint) {
-        try {
-            listener.changed(hint);
-        } catch (RuntimeException e) {
-            LOG.error("the listener failed on a change of {}", hint, e);
-        }
-    }
-
     private static Map<EntryKind, Version> versions(StoredObject object) {
         Map<EntryKind, Version> versions = new HashMap<>();
         for (Layout layout : Layout.values()) {
@@ -233,7 +208,7 @@ final class ScopeWatch implements Runnable, AutoCloseable {
 
     @Override
     public void close() {
-        closed.countDown();
+        thread.close();
     }
 
     /** The events of one watch, each a line of JSON. Called by one thread of the library. */
@@ -309,7 +284,7 @@ final class ScopeWatch implements Runnable, AutoCloseable {
                 }
             }
             if (!kinds.isEmpty()) {
-                tell(kinds);
+                thread.tell(kinds);
             }
         }
     }

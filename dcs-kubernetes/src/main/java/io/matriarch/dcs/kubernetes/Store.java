@@ -1,5 +1,6 @@
 package io.matriarch.dcs.kubernetes;
 
+import io.matriarch.backend.Doubt;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.Deadline;
 import java.util.ArrayList;
@@ -130,9 +131,7 @@ final class Store {
         Reply reply = call(ApiRequest.create(what, names.objects(), body), deadline);
         if (reply.missing()) {
             String message = what + ": " + reply.message() + "; correct kubernetes.namespace";
-            throw reply.doubtful()
-                    ? new DcsException.OutcomeUnknown(message)
-                    : new DcsException.Misconfigured(message);
+            throw Doubt.told(reply.doubtful(), new DcsException.Misconfigured(message));
         }
         return written(what, reply);
     }
@@ -159,8 +158,6 @@ final class Store {
     /** An answer that blames a request which cannot be wrong. */
     static DcsException refused(String what, Reply reply) {
         String message = what + ": the Kubernetes API answered " + reply.message();
-        return reply.doubtful()
-                ? new DcsException.OutcomeUnknown(message)
-                : new DcsException.NotApplied(message);
+        return Doubt.told(reply.doubtful(), new DcsException.NotApplied(message));
     }
 }
