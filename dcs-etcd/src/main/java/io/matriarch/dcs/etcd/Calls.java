@@ -1,11 +1,9 @@
 package io.matriarch.dcs.etcd;
 
 import io.etcd.jetcd.Client;
-import io.matriarch.spi.DcsException;
+import io.matriarch.backend.Lifetime;
 import io.matriarch.spi.Deadline;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
@@ -28,7 +26,7 @@ final class Calls implements AutoCloseable {
 
     private final Endpoints endpoints;
     private final Connections connections;
-    private final CountDownLatch closed = new CountDownLatch(1);
+    private final Lifetime lifetime = new Lifetime("etcd");
 
     Calls(Endpoints endpoints, Connections connections) {
         this.endpoints = endpoints;
@@ -46,25 +44,16 @@ final class Calls implements AutoCloseable {
             Repeat repeat,
             Deadline deadline,
             Function<Client, CompletableFuture<T>> request) {
-        return new Trip<>(this, endpoints, connections, what, repeat, deadline, request).run();
-    }
-
-    boolean isClosed() {
-        return closed.getCount() == 0;
+        return new Trip<>(lifetime, endpoints, connections, what, repeat, deadline, request).make();
     }
 
     /** Waits, but not beyond the deadline or {@link #close}. */
     void pause(long nanos, Deadline deadline) {
-        try {
-            closed.await(Math.min(nanos, deadline.remainingNanos()), TimeUnit.NANOSECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new DcsException.NotApplied("interrupted while waiting for etcd", e);
-        }
+        lifetime.pause(nanos, deadline);
     }
 
     @Override
     public void close() {
-        closed.countDown();
+        lifetime.end();
     }
 }

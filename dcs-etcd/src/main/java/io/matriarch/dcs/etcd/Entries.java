@@ -5,6 +5,7 @@ import io.etcd.jetcd.kv.GetResponse;
 import io.etcd.jetcd.kv.TxnResponse;
 import io.etcd.jetcd.op.Cmp;
 import io.etcd.jetcd.op.Op;
+import io.matriarch.backend.Doubt;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.Deadline;
 import io.matriarch.spi.EntryKind;
@@ -45,12 +46,7 @@ final class Entries {
             throw new IllegalArgumentException(kind + " is written by lease and touch only");
         }
         Write write = new Write(kind, value.map(Value::text), guard, deadline);
-        try {
-            return write.run();
-        } catch (DcsException.NotApplied | DcsException.Misconfigured | StoreRejected e) {
-            // This attempt did nothing; an earlier one may have, or still may.
-            throw write.unknown ? new DcsException.OutcomeUnknown(e.getMessage(), e) : e;
-        }
+        return write.doubt.over(write::run);
     }
 
     /** One write with its repetitions. */
@@ -60,7 +56,7 @@ final class Entries {
         private final Optional<String> text;
         private final Guard guard;
         private final Deadline deadline;
-        private boolean unknown;
+        private final Doubt doubt = new Doubt();
 
         Write(EntryKind kind, Optional<String> text, Guard guard, Deadline deadline) {
             this.key = keys.of(kind);
@@ -115,7 +111,7 @@ final class Entries {
                 try {
                     return judged(expected, send(expected));
                 } catch (DcsException.OutcomeUnknown e) {
-                    unknown = true;
+                    doubt.raise();
                     Optional<Stored> now = Stored.first(store.get(key, what, deadline));
                     if (!expected.matches(now)) {
                         return resolved(now, e);
@@ -153,7 +149,7 @@ final class Entries {
                 return applied(answer.getHeader().getRevision());
             }
             Optional<Stored> now = Stored.first(answer.getGetResponses());
-            if (unknown) {
+            if (doubt.isRaised()) {
                 return resolved(now, new DcsException.OutcomeUnknown(what + ": reply was lost"));
             }
             if (now.isEmpty()) {

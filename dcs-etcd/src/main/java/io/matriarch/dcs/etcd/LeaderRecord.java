@@ -4,6 +4,8 @@ import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.kv.TxnResponse;
 import io.etcd.jetcd.op.Cmp;
 import io.etcd.jetcd.op.Op;
+import io.matriarch.backend.Doubt;
+import io.matriarch.backend.LateWrites;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.Deadline;
 import io.matriarch.spi.EntryKind;
@@ -56,11 +58,7 @@ final class LeaderRecord {
     private final Memory memory;
     private volatile Optional<Held> held = Optional.empty();
 
-    /**
-     * Whether a request of an earlier call may still be on its way. The record is then written once
-     * more before it is relied on: the new revision makes the late request do nothing.
-     */
-    private volatile boolean suspect;
+    private final LateWrites lateWrites = new LateWrites();
 
     LeaderRecord(
             String name,
@@ -86,24 +84,7 @@ final class LeaderRecord {
     /** Takes the record if it is free or carries my name, and proves it. */
     Outcome<Lease> claim(String what, LeaderUpdate update, Deadline deadline) {
         Claim claim = new Claim(what, update, deadline);
-        try {
-            return claim.run();
-        } catch (DcsException.OutcomeUnknown e) {
-            suspect = true;
-            throw e;
-        } catch (DcsException.NotApplied | DcsException.Misconfigured | StoreRejected e) {
-            throw told(e, claim.mayHaveWritten);
-        }
-    }
-
-    /** An earlier attempt may have written although the last one did not. */
-    private RuntimeException told(RuntimeException failure, boolean mayHaveWritten) {
-        boolean doubtful = failure instanceof StoreRejected rejected && rejected.doubtful();
-        if (!mayHaveWritten && !doubtful) {
-            return failure;
-        }
-        suspect = true;
-        return new DcsException.OutcomeUnknown(failure.getMessage(), failure);
+        return lateWrites.over(claim.doubt, claim::run);
     }
 
     /** One acquire or renew. */
@@ -114,7 +95,7 @@ final class LeaderRecord {
         private boolean withExtras = true;
 
         /** Whether this call wrote something, or an attempt whose reply was lost may have. */
-        private boolean mayHaveWritten;
+        private final Doubt doubt = new Doubt();
 
         Claim(String what, LeaderUpdate update, Deadline deadline) {
             this.what = what;
@@ -146,7 +127,7 @@ final class LeaderRecord {
 
         /** A lost lease is replaced; what rides along must not cost the proof. */
         private void recover(StoreRejected e, Session.Alive alive) {
-            mayHaveWritten |= e.doubtful();
+            doubt.raiseIf(e.doubtful());
             if (e.fault() == Fault.LEASE_GONE) {
                 session.forget(alive.id());
             } else if (withExtras) {
@@ -162,7 +143,9 @@ final class LeaderRecord {
         }
 
         private Step round(Session.Alive alive) {
-            Optional<Held> known = held.filter(record -> record.lease() == alive.id() && !suspect);
+            Optional<Held> known =
+                    held.filter(
+                            record -> record.lease() == alive.id() && !lateWrites.arePossible());
             Optional<Stored> seen;
             if (known.isPresent()) {
                 Extras extras = extras(alive);
@@ -190,11 +173,11 @@ final class LeaderRecord {
                 if (seen.filter(s -> !s.text().equals(name) && !s.text().isEmpty()).isPresent()) {
                     return new HeldBy(seen.get().text());
                 }
-                if (!suspect
+                if (!lateWrites.arePossible()
                         && seen.filter(s -> s.text().equals(name) && s.lease() == alive.id())
                                 .isPresent()) {
                     // The reply to an earlier attempt was lost: prove what it wrote.
-                    mayHaveWritten |= sent;
+                    doubt.raiseIf(sent);
                     held = Optional.of(recognised(seen.get(), alive));
                     return round(alive);
                 }
@@ -204,7 +187,7 @@ final class LeaderRecord {
                 TxnResponse answer = send(guard(seen), ops);
                 sent = true;
                 if (answer.isSucceeded()) {
-                    mayHaveWritten = true;
+                    doubt.raise();
                     extras.written(answer);
                     return taken(seen, alive, answer);
                 }
@@ -221,7 +204,7 @@ final class LeaderRecord {
         }
 
         private Step taken(Optional<Stored> seen, Session.Alive alive, TxnResponse answer) {
-            suspect = false;
+            lateWrites.overtaken();
             long revision = answer.getHeader().getRevision();
             long epoch =
                     held.filter(h -> seen.filter(s -> s.revision() == h.revision()).isPresent())
@@ -312,14 +295,7 @@ final class LeaderRecord {
     /** Deletes the record if it is mine, and writes the last status in the same revision. */
     Outcome<Outcome.Done> release(Optional<Value> lastStatus, Deadline deadline) {
         Release release = new Release(lastStatus, deadline);
-        try {
-            return release.run();
-        } catch (DcsException.OutcomeUnknown e) {
-            suspect = true;
-            throw e;
-        } catch (DcsException.NotApplied | DcsException.Misconfigured | StoreRejected e) {
-            throw told(e, release.mayHaveWritten);
-        }
+        return lateWrites.over(release.doubt, release::run);
     }
 
     /** One release with its repetitions. */
@@ -328,7 +304,7 @@ final class LeaderRecord {
 
         private final Deadline deadline;
         private Optional<Value> status;
-        private boolean mayHaveWritten;
+        private final Doubt doubt = new Doubt();
 
         Release(Optional<Value> lastStatus, Deadline deadline) {
             this.status = lastStatus;
@@ -340,12 +316,7 @@ final class LeaderRecord {
             while (seen.isPresent()) {
                 if (!seen.get().text().equals(name)) {
                     held = Optional.empty();
-                    String names = "the leader record names " + seen.get().text();
-                    if (mayHaveWritten) {
-                        throw new DcsException.OutcomeUnknown(
-                                WHAT + ": the reply was lost, and " + names);
-                    }
-                    return Outcome.refused(Outcome.Refusal.NOT_MINE, names);
+                    return doubt.notMine(WHAT, seen.get().text());
                 }
                 try {
                     TxnResponse answer = deleteIfMine(seen.get());
@@ -354,11 +325,11 @@ final class LeaderRecord {
                                     ? Optional.empty()
                                     : Stored.first(answer.getGetResponses());
                 } catch (DcsException.OutcomeUnknown e) {
-                    mayHaveWritten = true;
+                    doubt.raise();
                     store.pause(deadline);
                     seen = look();
                 } catch (StoreRejected e) {
-                    mayHaveWritten |= e.doubtful();
+                    doubt.raiseIf(e.doubtful());
                     if (status.isEmpty()) {
                         throw e;
                     }

@@ -1,6 +1,9 @@
 package io.matriarch.dcs.etcd;
 
 import io.etcd.jetcd.Client;
+import io.matriarch.backend.Attempts;
+import io.matriarch.backend.Backoff;
+import io.matriarch.backend.Lifetime;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.Deadline;
 import java.util.ArrayDeque;
@@ -30,15 +33,13 @@ import org.slf4j.LoggerFactory;
  * lightly follow to the endpoint that answered. Endpoints that failed meanwhile, as all do during
  * an election, are asked again while a silent one is still waited for. Used by one thread.
  */
-final class Trip<T> {
+final class Trip<T> extends Attempts<T> {
     private static final Logger LOG = LoggerFactory.getLogger(Trip.class);
 
     /** A healthy store answers sooner, also from another town and with a handshake. */
     private static final long SLOW = TimeUnit.MILLISECONDS.toNanos(250);
 
     private static final long SMALLEST_SHARE = TimeUnit.SECONDS.toNanos(1);
-    private static final long FIRST_PAUSE = TimeUnit.MILLISECONDS.toNanos(50);
-    private static final long LONGEST_PAUSE = TimeUnit.MILLISECONDS.toNanos(800);
 
     /** gRPC ends the request itself; the wait for its word is this much longer. */
     private static final long GRACE = TimeUnit.MILLISECONDS.toNanos(50);
@@ -63,12 +64,10 @@ final class Trip<T> {
         }
     }
 
-    private final Calls calls;
     private final Endpoints endpoints;
     private final Connections connections;
     private final String what;
     private final Calls.Repeat repeat;
-    private final Deadline deadline;
     private final Function<Client, CompletableFuture<T>> request;
 
     private final Deque<Endpoint> untried = new ArrayDeque<>();
@@ -76,11 +75,8 @@ final class Trip<T> {
     private final BlockingQueue<Sent<T>> ended = new LinkedBlockingQueue<>();
     private final Set<Endpoint> authenticatedAnew = new HashSet<>();
     private final Set<Endpoint> badTls = new HashSet<>();
-    private long pause = FIRST_PAUSE;
+    private final Backoff backoff = new Backoff();
     private long nextStart = System.nanoTime();
-
-    /** Whether an attempt that changes something may have taken effect, or still may. */
-    private boolean doubtful;
 
     private Throwable last = new TimeoutException("nothing was sent before the deadline");
 
@@ -88,51 +84,45 @@ final class Trip<T> {
     private volatile boolean over;
 
     Trip(
-            Calls calls,
+            Lifetime lifetime,
             Endpoints endpoints,
             Connections connections,
             String what,
             Calls.Repeat repeat,
             Deadline deadline,
             Function<Client, CompletableFuture<T>> request) {
-        this.calls = calls;
+        super(lifetime, deadline);
         this.endpoints = endpoints;
         this.connections = connections;
         this.what = what;
         this.repeat = repeat;
-        this.deadline = deadline;
         this.request = request;
     }
 
-    T run() {
+    T make() {
         try {
-            return answered();
-        } catch (DcsException.NotApplied | DcsException.Misconfigured e) {
-            throw doubtful ? new DcsException.OutcomeUnknown(e.getMessage(), e) : e;
-        }
-    }
-
-    private T answered() {
-        try {
-            while (!timeIsUp() || !underway.isEmpty()) {
-                startIfDue();
-                Optional<T> answer = awaitEnd().flatMap(this::answer);
-                if (answer.isPresent()) {
-                    return answer.get();
-                }
-            }
-            throw unanswered();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            last = e;
-            throw unanswered();
+            return run();
         } finally {
             over = true;
         }
     }
 
-    private boolean timeIsUp() {
-        return deadline.passed() || calls.isClosed();
+    @Override
+    protected Optional<T> attempt() {
+        try {
+            startIfDue();
+            return awaitEnd().flatMap(this::answer);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            last = e;
+            doubt.raiseIf(changes() && underway.stream().anyMatch(one -> one.attempt().sent()));
+            throw unanswered();
+        }
+    }
+
+    @Override
+    protected boolean isUnderway() {
+        return !underway.isEmpty();
     }
 
     private boolean changes() {
@@ -158,14 +148,7 @@ final class Trip<T> {
         if (!untried.isEmpty()) {
             start(untried.poll(), untried.size() + 1);
         }
-        nextStart = System.nanoTime() + (untried.isEmpty() ? pause() : SLOW);
-    }
-
-    /** Before another lap. */
-    private long pause() {
-        long now = pause;
-        pause = Math.min(2 * pause, LONGEST_PAUSE);
-        return now;
+        nextStart = System.nanoTime() + (untried.isEmpty() ? backoff.next() : SLOW);
     }
 
     /** What an attempt came to; empty if another has to be made. */
@@ -228,7 +211,7 @@ final class Trip<T> {
     /** The next attempt to end, or whose time is up; empty when it is time to start another. */
     private Optional<Sent<T>> awaitEnd() throws InterruptedException {
         if (underway.isEmpty()) {
-            calls.pause(Math.max(0, untilNextStart()), deadline);
+            pause(untilNextStart());
             return Optional.empty();
         }
         long patience = underway.stream().mapToLong(Sent::waitNanos).min().orElse(0);
@@ -248,7 +231,7 @@ final class Trip<T> {
         Throwable failure = e instanceof ExecutionException ? e.getCause() : e;
         remember(failure);
         Fault fault = Fault.of(failure);
-        doubtful |= changes() && one.attempt().sent() && !fault.rejected();
+        doubt.raiseIf(changes() && one.attempt().sent() && !fault.rejected());
         LOG.debug("{} at {} failed as {}", what, one.endpoint(), fault, failure);
         if (fault.isOfConnection()) {
             connections.discard(one.client());
@@ -273,9 +256,10 @@ final class Trip<T> {
             case COMPACTED:
             case INVALID:
                 endpoints.answered(one.endpoint());
-                throw new StoreRejected(fault, doubtful, what + ": " + Fault.text(last), last);
+                throw new StoreRejected(
+                        fault, doubt.isRaised(), what + ": " + Fault.text(last), last);
             default:
-                if (doubtful && repeat == Calls.Repeat.NEVER) {
+                if (doubt.isRaised() && repeat == Calls.Repeat.NEVER) {
                     throw unanswered();
                 }
                 return fault;
@@ -308,13 +292,11 @@ final class Trip<T> {
                 last);
     }
 
-    private DcsException unanswered() {
+    @Override
+    protected DcsException unanswered() {
         String message =
                 "%s: no answer from etcd at %s (%s)"
                         .formatted(what, endpoints.text(), Fault.text(last));
-        boolean arrived = doubtful || underway.stream().anyMatch(one -> one.attempt().sent());
-        return arrived && changes()
-                ? new DcsException.OutcomeUnknown(message, last)
-                : new DcsException.NotApplied(message, last);
+        return new DcsException.NotApplied(message, last);
     }
 }

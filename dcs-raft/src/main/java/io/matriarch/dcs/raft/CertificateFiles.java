@@ -1,5 +1,6 @@
 package io.matriarch.dcs.raft;
 
+import io.matriarch.backend.KeyStores;
 import io.matriarch.spi.tls.Pem;
 import java.io.IOException;
 import java.net.Socket;
@@ -7,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.Principal;
 import java.security.PrivateKey;
 import java.security.cert.CertificateException;
@@ -15,7 +15,6 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
 import javax.net.ssl.SSLEngine;
-import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedKeyManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.slf4j.Logger;
@@ -53,19 +52,9 @@ final class CertificateFiles {
 
     private static Loaded load(RaftSettings.TlsFiles files, List<FileTime> times)
             throws IOException, GeneralSecurityException {
-        KeyStore authorities = Security.emptyStore();
-        for (X509Certificate authority : Pem.certificates(files.authority())) {
-            authorities.setCertificateEntry("ca" + authorities.size(), authority);
-        }
-        TrustManagerFactory trust =
-                TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        trust.init(authorities);
-        X509Certificate[] chain =
-                Pem.certificates(files.certificate()).toArray(X509Certificate[]::new);
-        return new Loaded(
-                times,
-                Security.identity(Pem.key(files.key()), chain),
-                (X509ExtendedTrustManager) trust.getTrustManagers()[0]);
+        X509ExtendedTrustManager trust = KeyStores.trust(Pem.certificates(files.authority()));
+        List<X509Certificate> chain = Pem.certificates(files.certificate());
+        return new Loaded(times, Security.identity(Pem.key(files.key()), chain), trust);
     }
 
     private synchronized Loaded current() {

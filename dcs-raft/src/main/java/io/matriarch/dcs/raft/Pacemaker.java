@@ -1,5 +1,6 @@
 package io.matriarch.dcs.raft;
 
+import io.matriarch.backend.Daemons;
 import io.matriarch.dcs.raft.machine.Clock;
 import io.matriarch.dcs.raft.machine.Command;
 import io.matriarch.dcs.raft.machine.Reply;
@@ -32,8 +33,7 @@ final class Pacemaker implements AutoCloseable {
 
     Pacemaker(Proposal proposal) {
         this.proposal = proposal;
-        this.thread = new Thread(this::run, "raft-clock");
-        thread.setDaemon(true);
+        this.thread = Daemons.thread("raft-clock", this::run);
     }
 
     void start() {

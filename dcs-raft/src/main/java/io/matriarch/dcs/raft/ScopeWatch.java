@@ -1,5 +1,6 @@
 package io.matriarch.dcs.raft;
 
+import io.matriarch.backend.Daemons;
 import io.matriarch.dcs.raft.Wire.Answer;
 import io.matriarch.dcs.raft.machine.Poll;
 import io.matriarch.spi.DcsListener;
@@ -62,8 +63,7 @@ final class ScopeWatch implements AutoCloseable {
         this.process = process;
         this.clock = clock;
         this.listener = listener;
-        this.thread = new Thread(this::run, "raft-watch");
-        thread.setDaemon(true);
+        this.thread = Daemons.thread("raft-watch", this::run);
     }
 
     void start() {

@@ -1,17 +1,17 @@
 package io.matriarch.dcs.raft;
 
+import io.matriarch.backend.KeyStores;
 import io.matriarch.spi.DcsException;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.KeyManager;
-import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedKeyManager;
 import org.apache.ratis.grpc.GrpcTlsConfig;
@@ -22,7 +22,7 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
  * password, or not at all. Both sides of a connection prove themselves always.
  */
 final class Security {
-    private static final char[] NO_PASSWORD = {};
+
     private static final Map<String, PasswordIdentity> COMPUTED = new ConcurrentHashMap<>();
 
     private Security() {}
@@ -38,7 +38,7 @@ final class Security {
                 PasswordIdentity own = computed(settings.password().get());
                 return Optional.of(
                         mutual(
-                                identity(own.key(), own.certificate()),
+                                identity(own.key(), List.of(own.certificate())),
                                 new TrustOneKey(own.certificate().getPublicKey())));
             }
             return Optional.empty();
@@ -72,20 +72,8 @@ final class Security {
                 .build();
     }
 
-    static X509ExtendedKeyManager identity(PrivateKey key, X509Certificate... chain)
+    static X509ExtendedKeyManager identity(PrivateKey key, List<X509Certificate> chain)
             throws IOException, GeneralSecurityException {
-        KeyStore own = emptyStore();
-        own.setKeyEntry("own", key, NO_PASSWORD, chain);
-        KeyManagerFactory factory =
-                KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-        factory.init(own, NO_PASSWORD);
-        return (X509ExtendedKeyManager) factory.getKeyManagers()[0];
-    }
-
-    /** Lives in memory only. */
-    static KeyStore emptyStore() throws IOException, GeneralSecurityException {
-        KeyStore store = KeyStore.getInstance("PKCS12");
-        store.load(null, NO_PASSWORD);
-        return store;
+        return KeyStores.identity(KeyStores.ofKey(key, chain, ""));
     }
 }

@@ -1,5 +1,6 @@
 package io.matriarch.dcs.raft;
 
+import io.matriarch.backend.Daemons;
 import io.matriarch.dcs.raft.machine.Command;
 import io.matriarch.dcs.raft.machine.Reply;
 import io.matriarch.dcs.raft.machine.ReplyCodec;
@@ -66,8 +67,7 @@ final class StoreMember implements AutoCloseable, RatisMachine.Events {
         this.security = security;
         this.pacemaker = new Pacemaker(this::propose);
         // The library's threads are daemons if the one that starts them is.
-        this.thread = new Thread(this::run, "raft-member");
-        thread.setDaemon(true);
+        this.thread = Daemons.thread("raft-member", this::run);
     }
 
     /**
@@ -307,8 +307,7 @@ final class StoreMember implements AutoCloseable, RatisMachine.Events {
             notifyAll();
         }
         pacemaker.close();
-        Thread ending = new Thread(this::end, "raft-end");
-        ending.setDaemon(true);
+        Thread ending = Daemons.thread("raft-end", this::end);
         ending.start();
         try {
             ending.join(CLOSE.toMillis());

@@ -1,5 +1,7 @@
 package io.matriarch.dcs.raft;
 
+import io.matriarch.backend.Attempts;
+import io.matriarch.backend.Lifetime;
 import io.matriarch.dcs.raft.Wire.Answer;
 import io.matriarch.dcs.raft.Wire.Failure;
 import io.matriarch.dcs.raft.machine.Command;
@@ -21,7 +23,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Supplier;
 
 /**
  * Gets commands into the log and their replies back, within a deadline. A request keeps its number
@@ -30,6 +31,8 @@ import java.util.function.Supplier;
 final class Submission {
     private static final Duration SHORTEST_SHARE = Duration.ofMillis(250);
     private static final Duration LONGEST_SHARE = Duration.ofMillis(1500);
+
+    /** An election takes longer than this; nothing tells when it is over. */
     private static final Duration PAUSE = Duration.ofMillis(50);
 
     /** A request that is late by this much is not applied any more. */
@@ -43,6 +46,7 @@ final class Submission {
 
     private final String process = UUID.randomUUID().toString();
     private final AtomicLong sequences = new AtomicLong();
+    private final Lifetime lifetime = new Lifetime("the embedded store");
     private final Wire wire;
     private final List<Address> members;
     private final Ticker ticker;
@@ -75,7 +79,7 @@ final class Submission {
     /** A command that may be applied any number of times and at any time. */
     Result read(Command command, String what, Deadline deadline) {
         Request request = new Request(process, 0, 0, command);
-        Result result = new Attempts(request, what, false, deadline).run();
+        Result result = new Trip(request, what, false, deadline).run();
         if (result.reply() instanceof Reply.View view) {
             clock.read(view.now(), result.sentAt());
         }
@@ -90,7 +94,7 @@ final class Submission {
         }
         refreshClock(what, deadline);
         Request request = new Request(process, sequence, notAfter(deadline), command);
-        return new Attempts(request, what, true, deadline).run();
+        return new Trip(request, what, true, deadline).run();
     }
 
     private void refreshClock(String what, Deadline deadline) {
@@ -107,51 +111,47 @@ final class Submission {
     }
 
     /** One command's way through the members. */
-    private final class Attempts {
+    private final class Trip extends Attempts<Result> {
         private final byte[] message;
         private final String what;
         private final boolean writes;
-        private final Deadline deadline;
 
         /** Others may still send this command to one that froze, until they elect another. */
         private final Set<Address> silent = new HashSet<>();
 
-        private long sentAt;
-        private boolean maybeApplied;
+        private final long sentAt = ticker.nanos();
         private boolean redirected;
         private final Set<Address> mistrustful = new HashSet<>();
         private String trouble = "no member of the store was asked in time";
 
-        Attempts(Request request, String what, boolean writes, Deadline deadline) {
+        Trip(Request request, String what, boolean writes, Deadline deadline) {
+            super(lifetime, deadline);
             this.message = RequestCodec.encode(request);
             this.what = what;
             this.writes = writes;
-            this.deadline = deadline;
         }
 
-        Result run() {
-            sentAt = ticker.nanos();
-            while (!deadline.passed()) {
-                Address member = preferred;
-                Answer answer = attempt(member);
-                if (answer instanceof Answer.Content content) {
-                    return new Result(ReplyCodec.decode(content.bytes()), sentAt);
-                }
-                if (answer instanceof Answer.NotLeader other) {
-                    maybeApplied = true;
-                    trouble = "no member of the store leads";
-                    mistrustful.remove(member);
-                    follow(member, other);
-                } else if (answer instanceof Answer.Failed failed) {
-                    note(member, failed);
-                    moveOn(member);
-                    pause();
-                }
+        @Override
+        protected Optional<Result> attempt() {
+            Address member = preferred;
+            Answer answer = send(member);
+            if (answer instanceof Answer.Content content) {
+                return Optional.of(new Result(ReplyCodec.decode(content.bytes()), sentAt));
             }
-            throw gaveUp().get();
+            if (answer instanceof Answer.NotLeader other) {
+                doubt.raiseIf(writes);
+                trouble = "no member of the store leads";
+                mistrustful.remove(member);
+                follow(member, other);
+            } else if (answer instanceof Answer.Failed failed) {
+                note(member, failed);
+                moveOn(member);
+                pause(PAUSE.toNanos());
+            }
+            return Optional.empty();
         }
 
-        private Answer attempt(Address member) {
+        private Answer send(Address member) {
             Duration left = deadline.remaining();
             Duration share = left.dividedBy(members.size());
             share = share.compareTo(LONGEST_SHARE) > 0 ? LONGEST_SHARE : share;
@@ -168,9 +168,9 @@ final class Submission {
                 throw new IllegalStateException("an answer never fails", e);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                maybeApplied = true;
+                doubt.raiseIf(writes);
                 trouble = "interrupted";
-                throw gaveUp().get();
+                throw unanswered();
             }
         }
 
@@ -179,12 +179,12 @@ final class Submission {
             mistrustful.remove(member);
             switch (failed.failure()) {
                 case NOT_TRUSTED -> mistrustful.add(member);
-                case UNKNOWN -> maybeApplied = true;
+                case UNKNOWN -> doubt.raiseIf(writes);
                 case NOT_SENT -> {}
             }
             // One alone may be the one that is wrong, while the others are down. An answer that a
             // reader missed, as by a slow handshake, leaves it in no doubt.
-            if (mistrustful.containsAll(members) && !(writes && maybeApplied)) {
+            if (mistrustful.containsAll(members) && !doubt.isRaised()) {
                 throw new DcsException.Misconfigured(
                         "no member of the store trusts this one, or is trusted by it ("
                                 + trouble
@@ -206,7 +206,7 @@ final class Submission {
             }
             // During an election two members may send it to and fro.
             if (leader.isEmpty() || redirected) {
-                pause();
+                pause(PAUSE.toNanos());
             }
             redirected = leader.isPresent();
         }
@@ -217,23 +217,9 @@ final class Submission {
             }
         }
 
-        /** An election takes longer than this; nothing tells when it is over. */
-        private void pause() {
-            try {
-                TimeUnit.NANOSECONDS.sleep(
-                        Math.min(PAUSE.toNanos(), deadline.remaining().toNanos()));
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                trouble = "interrupted";
-                throw gaveUp().get();
-            }
-        }
-
-        private Supplier<DcsException> gaveUp() {
-            String message = what + ": " + trouble;
-            return writes && maybeApplied
-                    ? () -> new DcsException.OutcomeUnknown(message)
-                    : () -> new DcsException.NotApplied(message);
+        @Override
+        protected DcsException unanswered() {
+            return new DcsException.NotApplied(what + ": " + trouble);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.matriarch.dcs.raft;
 
+import io.matriarch.backend.Daemons;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.security.cert.CertificateException;
@@ -106,13 +107,7 @@ final class Wire implements AutoCloseable {
      * group on a thread that is not a daemon.
      */
     private static final EventLoopGroup LOOP =
-            new NioEventLoopGroup(
-                    2,
-                    task -> {
-                        Thread thread = new Thread(task, "raft-client");
-                        thread.setDaemon(true);
-                        return thread;
-                    });
+            new NioEventLoopGroup(2, Daemons.named("raft-client"));
 
     private final ClientId client = ClientId.randomId();
     private final AtomicLong calls = new AtomicLong();

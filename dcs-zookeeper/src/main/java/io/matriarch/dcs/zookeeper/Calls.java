@@ -1,5 +1,6 @@
 package io.matriarch.dcs.zookeeper;
 
+import io.matriarch.backend.Doubt;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.Deadline;
 import io.matriarch.spi.Ticker;
@@ -119,20 +120,20 @@ final class Calls {
                                 what + ": ZooKeeper did not answer" + last, e)
                         : new DcsException.NotApplied(e.getMessage() + last, e);
             } catch (DcsException.Misconfigured e) {
-                throw told(e, doubtful);
+                throw Doubt.told(doubtful, e);
             }
             long begunAt = ticker.nanos();
             try {
                 return round.apply(new Round(what, live, deadline));
             } catch (DcsException.NotApplied | DcsException.Misconfigured e) {
-                throw told(e, doubtful);
+                throw Doubt.told(doubtful, e);
             } catch (Lost e) {
                 doubtful |= wrote.getAsBoolean();
                 last = " (" + e.getMessage() + ")";
                 if (Thread.currentThread().isInterrupted()) {
-                    throw wrote.getAsBoolean()
-                            ? new DcsException.OutcomeUnknown(what + ": interrupted", e)
-                            : new DcsException.NotApplied(what + ": interrupted", e);
+                    throw Doubt.told(
+                            wrote.getAsBoolean(),
+                            new DcsException.NotApplied(what + ": interrupted", e));
                 }
                 LOG.debug("{}:{}", what, last);
                 pause(BETWEEN_ROUNDS.toNanos() - (ticker.nanos() - begunAt), deadline);
@@ -147,11 +148,6 @@ final class Calls {
             // The next round finds out.
             Thread.currentThread().interrupt();
         }
-    }
-
-    /** What is rejected now says nothing of a request of an earlier round that got no answer. */
-    private static DcsException told(DcsException e, boolean doubtful) {
-        return doubtful ? new DcsException.OutcomeUnknown(e.getMessage(), e) : e;
     }
 
     /** For calls that change nothing. */

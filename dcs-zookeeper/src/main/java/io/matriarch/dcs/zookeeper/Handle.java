@@ -1,5 +1,6 @@
 package io.matriarch.dcs.zookeeper;
 
+import io.matriarch.backend.Daemons;
 import java.io.IOException;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooKeeper;
@@ -89,7 +90,8 @@ final class Handle extends ZooKeeper {
 
     private static Thread background(String name, Work work) {
         Thread thread =
-                new Thread(
+                Daemons.thread(
+                        name,
                         () -> {
                             try {
                                 work.run();
@@ -97,9 +99,7 @@ final class Handle extends ZooKeeper {
                                 // The socket was gone already, or the process ends: as wanted.
                                 LOG.debug("{}: {}", name, e.toString());
                             }
-                        },
-                        name);
-        thread.setDaemon(true);
+                        });
         thread.start();
         return thread;
     }

@@ -1,5 +1,6 @@
 package io.matriarch.dcs.zookeeper;
 
+import io.matriarch.backend.Daemons;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.Deadline;
 import io.matriarch.spi.Ticker;
@@ -33,12 +34,7 @@ final class LeaseKeeper implements AutoCloseable {
     private final Ticker ticker;
     private final ReentrantLock ending = new ReentrantLock();
     private final ScheduledExecutorService timer =
-            Executors.newSingleThreadScheduledExecutor(
-                    work -> {
-                        Thread thread = new Thread(work, "zookeeper-lease");
-                        thread.setDaemon(true);
-                        return thread;
-                    });
+            Executors.newSingleThreadScheduledExecutor(Daemons.named("zookeeper-lease"));
     private volatile Optional<Running> running = Optional.empty();
     private long pulsedAt;
 

@@ -1,5 +1,6 @@
 package io.matriarch.dcs.zookeeper;
 
+import io.matriarch.backend.Daemons;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -66,9 +67,7 @@ final class Pings implements AutoCloseable {
             open.ifPresent(Question::end);
             open = Optional.of(question);
         }
-        Thread asker = new Thread(() -> question.ask(asking), "zookeeper-tick");
-        asker.setDaemon(true);
-        asker.start();
+        Daemons.thread("zookeeper-tick", () -> question.ask(asking)).start();
     }
 
     private void learned(Duration time) {

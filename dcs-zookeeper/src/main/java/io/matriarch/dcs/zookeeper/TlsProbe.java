@@ -1,5 +1,6 @@
 package io.matriarch.dcs.zookeeper;
 
+import io.matriarch.backend.KeyStores;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.tls.Pem;
 import io.matriarch.spi.tls.TrustEveryone;
@@ -15,20 +16,16 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
-import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The contents of the PEM files, and a handshake with them that tells what is wrong. */
 final class TlsProbe {
     private static final Logger LOG = LoggerFactory.getLogger(TlsProbe.class);
-    private static final char[] NO_PASSWORD = {};
 
     /** For connecting, and again for the handshake: the sending thread waits meanwhile. */
     private static final int PATIENCE_MILLIS = 500;
@@ -42,7 +39,7 @@ final class TlsProbe {
             throws IOException, GeneralSecurityException {
         this.files = files;
         this.section = section;
-        this.own = identity(NO_PASSWORD);
+        this.own = own("");
         this.authorities =
                 files.authority().isPresent()
                         ? Pem.certificates(files.authority().get())
@@ -78,26 +75,14 @@ final class TlsProbe {
 
     /** The client's key and certificate, the key sealed with a password. */
     KeyStore own(String password) throws IOException, GeneralSecurityException {
-        return identity(password.toCharArray());
-    }
-
-    private KeyStore identity(char[] password) throws IOException, GeneralSecurityException {
-        KeyStore store = emptyStore();
-        if (files.certificate().isPresent()) {
-            Path certificate = files.certificate().get();
-            store.setKeyEntry(
-                    "own",
-                    Pem.key(files.key().orElse(certificate), "key_password", files.keyPassword()),
-                    password,
-                    Pem.certificates(certificate).toArray(X509Certificate[]::new));
+        if (files.certificate().isEmpty()) {
+            return KeyStores.empty();
         }
-        return store;
-    }
-
-    static KeyStore emptyStore() throws IOException, GeneralSecurityException {
-        KeyStore store = KeyStore.getInstance("PKCS12");
-        store.load(null, NO_PASSWORD);
-        return store;
+        Path certificate = files.certificate().get();
+        return KeyStores.ofKey(
+                Pem.key(files.key().orElse(certificate), "key_password", files.keyPassword()),
+                Pem.certificates(certificate),
+                password);
     }
 
     /**
@@ -180,29 +165,8 @@ final class TlsProbe {
     }
 
     private SSLContext context() throws IOException, GeneralSecurityException {
-        KeyManagerFactory keys =
-                KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-        keys.init(own, NO_PASSWORD);
-        SSLContext context = SSLContext.getInstance("TLS");
-        context.init(keys.getKeyManagers(), trust(), null);
-        return context;
-    }
-
-    private TrustManager[] trust() throws IOException, GeneralSecurityException {
-        if (!files.verify()) {
-            return new TrustManager[] {new TrustEveryone()};
-        }
-        TrustManagerFactory factory =
-                TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        if (authorities.isEmpty()) {
-            factory.init((KeyStore) null);
-            return factory.getTrustManagers();
-        }
-        KeyStore store = emptyStore();
-        for (X509Certificate authority : authorities) {
-            store.setCertificateEntry("ca" + store.size(), authority);
-        }
-        factory.init(store);
-        return factory.getTrustManagers();
+        return KeyStores.context(
+                KeyStores.identity(own),
+                files.verify() ? KeyStores.trust(authorities) : new TrustEveryone());
     }
 }

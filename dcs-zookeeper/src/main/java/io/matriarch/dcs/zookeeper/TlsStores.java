@@ -1,5 +1,6 @@
 package io.matriarch.dcs.zookeeper;
 
+import io.matriarch.backend.KeyStores;
 import io.matriarch.spi.DcsException;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -9,7 +10,6 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.SecureRandom;
-import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.util.HexFormat;
 import java.util.List;
@@ -134,12 +134,9 @@ final class TlsStores implements AutoCloseable {
                 folder = Optional.of(Files.createTempDirectory("zookeeper-tls"));
             }
             KeyStore own = probe.own(password);
-            KeyStore trusted = TlsProbe.emptyStore();
             List<X509Certificate> authorities =
                     files.orElseThrow().verify() ? probe.authorities() : shown.stream().toList();
-            for (Certificate authority : authorities) {
-                trusted.setCertificateEntry("trusted" + trusted.size(), authority);
-            }
+            KeyStore trusted = KeyStores.ofAuthorities(authorities);
             write(own, file("own"));
             if (trusted.size() > 0 || !Files.exists(Path.of(file("trusted")))) {
                 write(trusted, file("trusted"));
