@@ -7,6 +7,7 @@ import io.matriarch.spi.DcsException;
 import io.matriarch.spi.Deadline;
 import io.matriarch.spi.Ticker;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -92,9 +93,10 @@ class AttemptsTest {
     }
 
     @Test
-    void pausesDoubleUpToALimit() {
+    void pausesDoubleUpToALimitUnlessTheStoreIsAway() {
         Backoff backoff = new Backoff();
         assertThat(Stream.generate(backoff::next).limit(6).map(TimeUnit.NANOSECONDS::toMillis))
                 .containsExactly(50L, 100L, 200L, 400L, 800L, 800L);
+        assertThat(List.of(backoff.whileAway(), backoff.next())).containsOnly(Backoff.SHORTEST);
     }
 }

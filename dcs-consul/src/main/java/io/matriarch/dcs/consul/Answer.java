@@ -49,9 +49,21 @@ record Answer(int status, String text, long index, boolean doubtful) {
         return text.contains("No path to datacenter");
     }
 
+    /** Whether the agent reaches no server. */
+    boolean withoutServers() {
+        return busy()
+                && (text.contains("No known Consul servers")
+                        || text.contains("connection refused"));
+    }
+
+    /** Whether the servers have elected nobody. */
+    boolean withoutLeader() {
+        return text.contains("No cluster leader");
+    }
+
     /** Whether a change surely had no effect: nobody was there to take it, or it was put off. */
     boolean surelyWithoutEffect() {
-        return status == 429 || withoutPath() || text.contains("No cluster leader");
+        return status == 429 || withoutPath() || withoutLeader();
     }
 
     @Override

@@ -48,6 +48,11 @@ record Ask(Method method, String path, List<String> parameters, Optional<String>
         return method == Method.GET;
     }
 
+    /** Whether only servers that have a leader answer it. */
+    boolean needsLeader() {
+        return !path.startsWith("/v1/agent/") && !parameters.contains("stale");
+    }
+
     /** A path with each of its parts encoded: names of members may hold anything. */
     static String encodedPath(String path) {
         return Arrays.stream(path.split("/", -1))

@@ -13,11 +13,20 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Makes requests to the agent, each within one deadline that is spent over several attempts: an
- * agent that does not answer on one connection may do so on another. Safe for any thread.
+ * agent that does not answer on one connection may do so on another.
+ *
+ * <p>Servers that have just come back hold a request until they have a leader, and look for one
+ * only a few times a second. Who leads they tell at once; so after Consul was away that is asked,
+ * at short intervals, and the request follows when somebody does. Safe for any thread.
  */
 final class Calls implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Calls.class);
     private static final Duration SMALLEST_SHARE = Duration.ofSeconds(1);
+
+    /** Not for ever: only a request that fails makes an agent leave a server that is cut off. */
+    static final Duration ELECTION = Duration.ofSeconds(10);
+
+    private static final Ask WHO_LEADS = Ask.get("/v1/status/leader");
 
     /** What may be done about a change whose reply was lost. */
     enum Repeat {
@@ -31,6 +40,9 @@ final class Calls implements AutoCloseable {
     private final Optional<String> datacenter;
     private final Lifetime lifetime = new Lifetime("Consul");
     private volatile Duration share = SMALLEST_SHARE;
+
+    /** Until when requests wait for a leader here, after Consul was away. */
+    private volatile Optional<Deadline> election = Optional.empty();
 
     /**
      * @param datacenter empty means the agent's
@@ -48,8 +60,11 @@ final class Calls implements AutoCloseable {
 
     /** A request to the data center of the keys. */
     Answer call(String what, Repeat repeat, Ask ask, Deadline deadline) {
-        Ask there = datacenter.map(name -> ask.with("dc", name)).orElse(ask);
-        return new Call(what, repeat, there, deadline).run();
+        return new Call(what, repeat, there(ask), deadline).run();
+    }
+
+    private Ask there(Ask ask) {
+        return datacenter.map(name -> ask.with("dc", name)).orElse(ask);
     }
 
     /** A request about the agent itself. */
@@ -90,6 +105,9 @@ final class Calls implements AutoCloseable {
         private final Backoff backoff = new Backoff();
         private String last = "nothing was sent before the deadline";
 
+        /** Whether the last attempt found nobody whom it could have burdened. */
+        private boolean away;
+
         Call(String what, Repeat repeat, Ask ask, Deadline deadline) {
             super(lifetime, deadline);
             this.what = what;
@@ -99,18 +117,27 @@ final class Calls implements AutoCloseable {
 
         @Override
         protected Optional<Answer> attempt() {
+            long begunAt = System.nanoTime();
             Optional<Answer> answer = send();
             if (answer.isEmpty()) {
                 if (doubt.isRaised() && repeat == Repeat.NEVER) {
                     throw unanswered();
                 }
-                pause(backoff.next());
+                // An attempt that took long was a pause itself.
+                long taken = System.nanoTime() - begunAt;
+                pause((away ? backoff.whileAway() : backoff.next()) - taken);
             }
             return answer;
         }
 
         private Optional<Answer> send() {
+            boolean sent = false;
             try {
+                away = awaitsLeader();
+                if (away || timeIsUp()) {
+                    return Optional.empty();
+                }
+                sent = true;
                 Answer answer = agent.send(ask, deadline.atMost(share));
                 if (answer.forbidden()) {
                     throw forbidden(what, answer.toString(), doubt.isRaised());
@@ -122,8 +149,17 @@ final class Calls implements AutoCloseable {
                     mustBeKnown(datacenter.get());
                 }
                 failed(answer.toString(), !answer.surelyWithoutEffect());
+                away = answer.withoutServers() || answer.withoutLeader();
+                if (answer.withoutServers()) {
+                    expectElection();
+                }
             } catch (Unanswered e) {
-                failed(e.getMessage(), e.kind().mayHaveArrived());
+                boolean arrived = sent && e.kind().mayHaveArrived();
+                failed(e.getMessage(), arrived);
+                away = !arrived;
+                if (!e.silence()) {
+                    expectElection();
+                }
                 if (e.kind().badTls()) {
                     throw new DcsException.Misconfigured(
                             e.getMessage()
@@ -133,6 +169,29 @@ final class Calls implements AutoCloseable {
                 }
             }
             return Optional.empty();
+        }
+
+        private void expectElection() {
+            election = Optional.of(Deadline.after(deadline.ticker(), ELECTION));
+        }
+
+        /** Only a clear word holds the request back. */
+        private boolean awaitsLeader() throws Unanswered {
+            if (!ask.needsLeader() || election.filter(end -> !end.passed()).isEmpty()) {
+                return false;
+            }
+            Answer leader = agent.send(there(WHO_LEADS), deadline.atMost(share));
+            if (leader.withoutServers()) {
+                expectElection();
+                last = leader.toString();
+                return true;
+            }
+            if (leader.ok() && leader.text().strip().equals("\"\"")) {
+                last = "the servers of Consul have no leader";
+                return true;
+            }
+            election = Optional.empty();
+            return false;
         }
 
         /**

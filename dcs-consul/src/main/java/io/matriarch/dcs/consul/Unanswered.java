@@ -1,5 +1,8 @@
 package io.matriarch.dcs.consul;
 
+import java.io.InterruptedIOException;
+import java.util.concurrent.TimeoutException;
+
 /** One request got no answer. */
 final class Unanswered extends Exception {
     private static final long serialVersionUID = 1L;
@@ -29,6 +32,12 @@ final class Unanswered extends Exception {
     Unanswered(Kind kind, String message, Throwable cause) {
         super(message, cause);
         this.kind = kind;
+    }
+
+    /** Whether the time ran out, as opposed to a connection that was refused or broke. */
+    boolean silence() {
+        return getCause() instanceof TimeoutException
+                || getCause() instanceof InterruptedIOException;
     }
 
     Kind kind() {

@@ -18,6 +18,7 @@ import org.slf4j.LoggerFactory;
 final class Endpoints {
     private static final Logger LOG = LoggerFactory.getLogger(Endpoints.class);
 
+    private final Absences absences = new Absences();
     private List<Endpoint> configured;
     private List<Endpoint> discovered = List.of();
     private Optional<Endpoint> current = Optional.empty();
@@ -32,6 +33,10 @@ final class Endpoints {
         order.addAll(discovered);
         order.addAll(configured);
         return List.copyOf(order);
+    }
+
+    Absences absences() {
+        return absences;
     }
 
     /** All of them, for a message. */

@@ -31,7 +31,10 @@ import org.slf4j.LoggerFactory;
  * <p>A request that may be at several endpoints at a time is sent to the next one as soon as the
  * first was slow: so a frozen endpoint costs a moment, and those requests that must not be repeated
  * lightly follow to the endpoint that answered. Endpoints that failed meanwhile, as all do during
- * an election, are asked again while a silent one is still waited for. Used by one thread.
+ * an election, are asked again while a silent one is still waited for.
+ *
+ * <p>The pause between laps grows, unless all who failed in a lap were away: not there, or without
+ * a leader. Used by one thread.
  */
 final class Trip<T> extends Attempts<T> {
     private static final Logger LOG = LoggerFactory.getLogger(Trip.class);
@@ -43,6 +46,9 @@ final class Trip<T> extends Attempts<T> {
 
     /** gRPC ends the request itself; the wait for its word is this much longer. */
     private static final long GRACE = TimeUnit.MILLISECONDS.toNanos(50);
+
+    /** Said at the door, before any work is done for a request. */
+    private static final String NO_LEADER = "etcdserver: no leader";
 
     /** A request on its way to one endpoint. */
     private record Sent<T>(
@@ -77,6 +83,9 @@ final class Trip<T> extends Attempts<T> {
     private final Set<Endpoint> badTls = new HashSet<>();
     private final Backoff backoff = new Backoff();
     private long nextStart = System.nanoTime();
+
+    /** Whether an endpoint failed in this lap that may have too much to do. */
+    private boolean strained;
 
     private Throwable last = new TimeoutException("nothing was sent before the deadline");
 
@@ -137,18 +146,29 @@ final class Trip<T> extends Attempts<T> {
         return nextStart - System.nanoTime();
     }
 
-    private void startIfDue() {
+    private void startIfDue() throws InterruptedException {
         if (!mayStart() || untilNextStart() > 0) {
             return;
         }
         if (untried.isEmpty()) {
+            strained = false;
             untried.addAll(endpoints.order());
             untried.removeAll(underway.stream().map(Sent::endpoint).toList());
         }
+        boolean away = false;
         if (!untried.isEmpty()) {
-            start(untried.poll(), untried.size() + 1);
+            Endpoint endpoint = untried.poll();
+            Optional<Throwable> absence = endpoints.absences().lasting(endpoint, deadline);
+            absence.ifPresent(this::remember);
+            away = absence.isPresent();
+            if (!away && !timeIsUp()) {
+                start(endpoint, untried.size() + 1);
+            }
         }
         nextStart = System.nanoTime() + (untried.isEmpty() ? backoff.next() : SLOW);
+        if (away) {
+            moveOn();
+        }
     }
 
     /** What an attempt came to; empty if another has to be made. */
@@ -167,10 +187,17 @@ final class Trip<T> extends Attempts<T> {
                 badTls.add(one.endpoint());
                 mustNotAllBeBadTls();
             }
-            if (!untried.isEmpty()) {
-                nextStart = System.nanoTime();
-            }
+            moveOn();
             return Optional.empty();
+        }
+    }
+
+    /** After an endpoint that was of no use. */
+    private void moveOn() {
+        if (!untried.isEmpty()) {
+            nextStart = System.nanoTime();
+        } else if (!strained) {
+            nextStart = System.nanoTime() + backoff.whileAway();
         }
     }
 
@@ -233,6 +260,10 @@ final class Trip<T> extends Attempts<T> {
         Fault fault = Fault.of(failure);
         doubt.raiseIf(changes() && one.attempt().sent() && !fault.rejected());
         LOG.debug("{} at {} failed as {}", what, one.endpoint(), fault, failure);
+        strained |= !String.valueOf(Fault.text(failure)).contains(NO_LEADER);
+        if (fault == Fault.UNREACHABLE && Fault.said(failure) && !one.attempt().sent()) {
+            endpoints.absences().note(one.endpoint(), failure, deadline.ticker());
+        }
         if (fault.isOfConnection()) {
             connections.discard(one.client());
         }

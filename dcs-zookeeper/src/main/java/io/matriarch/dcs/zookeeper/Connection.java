@@ -167,7 +167,7 @@ final class Connection implements AutoCloseable {
             String connectString, int millis, Watcher curatorsWatcher, boolean readOnly)
             throws Exception {
         Line line = new Line(curatorsWatcher);
-        line.hosts = new Hosts(settings.hosts(), terms, ticker, tls::beforeAttempt);
+        line.hosts = hosts(terms);
         Handle handle =
                 new Handle(connectString, millis, line, line.hosts, tls.config(), endsSession);
         line.handle.complete(handle);
@@ -175,6 +175,16 @@ final class Connection implements AutoCloseable {
             handle.addAuthInfo(auth.getKey(), Stored.bytes(auth.getValue()));
         }
         return handle;
+    }
+
+    private Hosts hosts(Terms asked) {
+        return new Hosts(
+                settings.hosts(),
+                asked,
+                ticker,
+                tls::beforeAttempt,
+                server -> Hosts.isAway(server, settings.tls().isPresent()),
+                Nap::skip);
     }
 
     /** What happens to one handle. */
@@ -243,7 +253,7 @@ final class Connection implements AutoCloseable {
                     servers(),
                     Math.toIntExact(brief.session().toMillis()),
                     watcher,
-                    new Hosts(settings.hosts(), brief, ticker, tls::beforeAttempt),
+                    hosts(brief),
                     tls.config(),
                     true);
         }

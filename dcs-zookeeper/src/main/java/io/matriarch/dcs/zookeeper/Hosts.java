@@ -1,14 +1,19 @@
 package io.matriarch.dcs.zookeeper;
 
+import io.matriarch.backend.Backoff;
+import io.matriarch.backend.Knock;
 import io.matriarch.spi.Ticker;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.apache.zookeeper.client.HostProvider;
 
 /**
@@ -18,12 +23,26 @@ import org.apache.zookeeper.client.HostProvider;
  *
  * <p>The library gives an attempt to connect the session's time divided by {@link #size}. That is
  * far too long to find out that one of three servers is frozen, hence the size that is told.
+ *
+ * <p>After an attempt that failed, servers that are away are passed over. While all are, the
+ * library is held here, and then sent to the first that is back without its {@link Nap}. Servers
+ * that are there and fail, which may be overloaded, are tried at the library's own pace.
  */
 final class Hosts implements HostProvider {
+    /** A second of them. Then the library looks whether it was closed, and tries for itself. */
+    static final int LAPS = 20;
+
+    /** A server that has just come back may fail once or twice more. */
+    static final int HURRIED = 3;
+
+    /** For a proxy to hang up on a knock that says nothing. */
+    private static final Duration LISTENING = Duration.ofMillis(10);
+
     /** Told of each attempt to connect, on the sending thread. */
     interface Attempts {
         /**
-         * @param again whether an attempt before this one came to nothing
+         * @param again whether an attempt before this one came to nothing, and not because all
+         *     servers were away
          */
         void next(InetSocketAddress server, boolean again);
     }
@@ -32,6 +51,9 @@ final class Hosts implements HostProvider {
     private final int toldSize;
     private final Ticker ticker;
     private final Attempts attempts;
+    private final Predicate<InetSocketAddress> away;
+    private final Runnable hurry;
+    private int hurried;
     private int next;
     private int sinceConnected;
     private volatile long attemptAt;
@@ -40,7 +62,9 @@ final class Hosts implements HostProvider {
             List<InetSocketAddress> servers,
             Connection.Terms terms,
             Ticker ticker,
-            Attempts attempts) {
+            Attempts attempts,
+            Predicate<InetSocketAddress> away,
+            Runnable hurry) {
         this.servers = new ArrayList<>(servers);
         Collections.shuffle(this.servers);
         this.toldSize =
@@ -51,6 +75,8 @@ final class Hosts implements HostProvider {
                                         / Math.max(1, terms.attempt().toMillis()));
         this.ticker = ticker;
         this.attempts = attempts;
+        this.away = away;
+        this.hurry = hurry;
         this.attemptAt = ticker.nanos();
     }
 
@@ -64,19 +90,53 @@ final class Hosts implements HostProvider {
         return toldSize;
     }
 
-    /** Blocks the sending thread for a moment after each server has been tried in vain. */
+    /** Blocks the sending thread while all servers are away, and after each was tried in vain. */
     @Override
     public InetSocketAddress next(long pauseMillis) {
-        if (sinceConnected >= servers.size() && sinceConnected % servers.size() == 0) {
+        boolean failed = sinceConnected > 0;
+        if (failed && hurried == 0 && sinceConnected % servers.size() == 0) {
             pause(Math.min(pauseMillis, 100));
         }
         sinceConnected++;
-        InetSocketAddress server = servers.get(next);
-        next = (next + 1) % servers.size();
-        InetSocketAddress found = resolved(server);
-        attempts.next(found, sinceConnected > 1);
+        InetSocketAddress found = failed ? awaited() : following();
+        attempts.next(found, failed && hurried == 0);
+        if (hurried > 0) {
+            hurried--;
+            hurry.run();
+        }
         attemptAt = ticker.nanos();
         return found;
+    }
+
+    private InetSocketAddress awaited() {
+        for (int lap = 0; lap < LAPS; lap++) {
+            for (int i = 0; i < servers.size(); i++) {
+                InetSocketAddress server = following();
+                if (!away.test(server)) {
+                    return server;
+                }
+            }
+            hurried = HURRIED;
+            pause(TimeUnit.NANOSECONDS.toMillis(Backoff.SHORTEST));
+        }
+        return following();
+    }
+
+    private InetSocketAddress following() {
+        InetSocketAddress server = servers.get(next);
+        next = (next + 1) % servers.size();
+        return resolved(server);
+    }
+
+    /**
+     * Whether it is not there or has no quorum. To ask for the latter over TLS would cost too much.
+     */
+    static boolean isAway(InetSocketAddress server, boolean encrypted) {
+        Optional<String> said =
+                encrypted
+                        ? Knock.at(server, "", LISTENING)
+                        : Knock.at(server, Versions.WORD, Knock.PATIENCE);
+        return said.map(text -> text.contains(Versions.NO_QUORUM)).orElse(true);
     }
 
     private static InetSocketAddress resolved(InetSocketAddress server) {
@@ -104,6 +164,7 @@ final class Hosts implements HostProvider {
     @Override
     public void onConnected() {
         sinceConnected = 0;
+        hurried = 0;
     }
 
     @Override

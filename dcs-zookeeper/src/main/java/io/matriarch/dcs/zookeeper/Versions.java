@@ -25,7 +25,8 @@ import java.util.regex.Pattern;
  */
 final class Versions {
     private static final Duration LONGEST = Duration.ofSeconds(2);
-    private static final byte[] WORD = "srvr".getBytes(StandardCharsets.US_ASCII);
+    static final String WORD = "srvr";
+    static final String NO_QUORUM = "not currently serving requests";
     private static final int LONGEST_ANSWER = 4096;
     private static final Pattern VERSION = Pattern.compile("Zookeeper version: (\\d+(?:\\.\\d+)+)");
 
@@ -85,12 +86,12 @@ final class Versions {
     }
 
     private static Server told(String address, Socket server) throws IOException {
-        server.getOutputStream().write(WORD);
+        server.getOutputStream().write(WORD.getBytes(StandardCharsets.US_ASCII));
         server.getOutputStream().flush();
         String text =
                 new String(
                         server.getInputStream().readNBytes(LONGEST_ANSWER), StandardCharsets.UTF_8);
-        if (text.contains("not currently serving requests")) {
+        if (text.contains(NO_QUORUM)) {
             return Server.silent(address, "it has no quorum");
         }
         Matcher version = VERSION.matcher(text);

@@ -99,7 +99,7 @@ final class ZooKeeperDcs implements Dcs {
     /**
      * Enough attempts within one operation to reach a good server after all others; and within one
      * nap of the loop, because by then a watch that broke has to tell again (N4). The library waits
-     * for up to a second before each attempt but the first, which no setting changes.
+     * for up to a second before each attempt but the first, unless all servers were away.
      */
     private Connection.Terms terms(DcsSettings timing) {
         Duration operation = timing.retryTimeout();
