@@ -1,23 +1,32 @@
 package io.matriarch.dcs.consul;
 
+import io.matriarch.backend.Attempts;
+import io.matriarch.backend.Backoff;
+import io.matriarch.backend.Doubt;
+import io.matriarch.backend.Lifetime;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.Deadline;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Makes requests to the agent, each within one deadline that is spent over several attempts: an
- * agent that does not answer on one connection may do so on another. Safe for any thread.
+ * agent that does not answer on one connection may do so on another.
+ *
+ * <p>Servers that have just come back hold a request until they have a leader, and look for one
+ * only a few times a second. Who leads they tell at once; so after Consul was away that is asked,
+ * at short intervals, and the request follows when somebody does. Safe for any thread.
  */
 final class Calls implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Calls.class);
     private static final Duration SMALLEST_SHARE = Duration.ofSeconds(1);
-    private static final long FIRST_PAUSE = TimeUnit.MILLISECONDS.toNanos(50);
-    private static final long LONGEST_PAUSE = TimeUnit.MILLISECONDS.toNanos(800);
+
+    /** Not for ever: only a request that fails makes an agent leave a server that is cut off. */
+    static final Duration ELECTION = Duration.ofSeconds(10);
+
+    private static final Ask WHO_LEADS = Ask.get("/v1/status/leader");
 
     /** What may be done about a change whose reply was lost. */
     enum Repeat {
@@ -29,8 +38,11 @@ final class Calls implements AutoCloseable {
 
     private final Agent agent;
     private final Optional<String> datacenter;
-    private final CountDownLatch closed = new CountDownLatch(1);
+    private final Lifetime lifetime = new Lifetime("Consul");
     private volatile Duration share = SMALLEST_SHARE;
+
+    /** Until when requests wait for a leader here, after Consul was away. */
+    private volatile Optional<Deadline> election = Optional.empty();
 
     /**
      * @param datacenter empty means the agent's
@@ -48,8 +60,11 @@ final class Calls implements AutoCloseable {
 
     /** A request to the data center of the keys. */
     Answer call(String what, Repeat repeat, Ask ask, Deadline deadline) {
-        Ask there = datacenter.map(name -> ask.with("dc", name)).orElse(ask);
-        return new Call(what, repeat, there, deadline).run();
+        return new Call(what, repeat, there(ask), deadline).run();
+    }
+
+    private Ask there(Ask ask) {
+        return datacenter.map(name -> ask.with("dc", name)).orElse(ask);
     }
 
     /** A request about the agent itself. */
@@ -59,12 +74,7 @@ final class Calls implements AutoCloseable {
 
     /** Waits, but not beyond the deadline or {@link #close}. */
     void pause(long nanos, Deadline deadline) {
-        try {
-            closed.await(Math.min(nanos, deadline.remainingNanos()), TimeUnit.NANOSECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new DcsException.NotApplied("interrupted while waiting for Consul", e);
-        }
+        lifetime.pause(nanos, deadline);
     }
 
     /**
@@ -78,76 +88,78 @@ final class Calls implements AutoCloseable {
                         + " ("
                         + why
                         + "); correct consul.token or the rights of its token";
-        return doubtful
-                ? new DcsException.OutcomeUnknown(message)
-                : new DcsException.Misconfigured(message);
-    }
-
-    boolean isClosed() {
-        return closed.getCount() == 0;
+        return Doubt.told(doubtful, new DcsException.Misconfigured(message));
     }
 
     @Override
     public void close() {
-        closed.countDown();
+        lifetime.end();
         agent.close();
     }
 
     /** One call with all its attempts. Used by one thread. */
-    private final class Call {
+    private final class Call extends Attempts<Answer> {
         private final String what;
         private final Repeat repeat;
         private final Ask ask;
-        private final Deadline deadline;
-        private boolean mayHaveBeenApplied;
-        private long pause = FIRST_PAUSE;
+        private final Backoff backoff = new Backoff();
         private String last = "nothing was sent before the deadline";
 
+        /** Whether the last attempt found nobody whom it could have burdened. */
+        private boolean away;
+
         Call(String what, Repeat repeat, Ask ask, Deadline deadline) {
+            super(lifetime, deadline);
             this.what = what;
             this.repeat = repeat;
             this.ask = ask;
-            this.deadline = deadline;
         }
 
-        Answer run() {
-            try {
-                return answered().doubtful(mayHaveBeenApplied);
-            } catch (DcsException.NotApplied | DcsException.Misconfigured e) {
-                throw mayHaveBeenApplied ? new DcsException.OutcomeUnknown(e.getMessage(), e) : e;
-            }
-        }
-
-        private Answer answered() {
-            while (!deadline.passed() && !isClosed()) {
-                Optional<Answer> answer = attempt();
-                if (answer.isPresent()) {
-                    return answer.get();
+        @Override
+        protected Optional<Answer> attempt() {
+            long begunAt = System.nanoTime();
+            Optional<Answer> answer = send();
+            if (answer.isEmpty()) {
+                if (doubt.isRaised() && repeat == Repeat.NEVER) {
+                    throw unanswered();
                 }
-                if (mayHaveBeenApplied && repeat == Repeat.NEVER) {
-                    break;
-                }
-                pause(pause, deadline);
-                pause = Math.min(2 * pause, LONGEST_PAUSE);
+                // An attempt that took long was a pause itself.
+                long taken = System.nanoTime() - begunAt;
+                pause((away ? backoff.whileAway() : backoff.next()) - taken);
             }
-            throw noAnswer();
+            return answer;
         }
 
-        private Optional<Answer> attempt() {
+        private Optional<Answer> send() {
+            boolean sent = false;
             try {
+                away = awaitsLeader();
+                if (away || timeIsUp()) {
+                    return Optional.empty();
+                }
+                sent = true;
                 Answer answer = agent.send(ask, deadline.atMost(share));
                 if (answer.forbidden()) {
-                    throw forbidden(what, answer.toString(), mayHaveBeenApplied);
+                    throw forbidden(what, answer.toString(), doubt.isRaised());
                 }
                 if (!answer.busy() || answer.aboutASession() || answer.lacksACheck()) {
-                    return Optional.of(answer);
+                    return Optional.of(answer.doubtful(doubt.isRaised()));
                 }
                 if (answer.withoutPath() && datacenter.isPresent()) {
                     mustBeKnown(datacenter.get());
                 }
                 failed(answer.toString(), !answer.surelyWithoutEffect());
+                away = answer.withoutServers() || answer.withoutLeader();
+                if (answer.withoutServers()) {
+                    expectElection();
+                }
             } catch (Unanswered e) {
-                failed(e.getMessage(), e.kind().mayHaveArrived());
+                boolean arrived = sent && e.kind().mayHaveArrived();
+                failed(e.getMessage(), arrived);
+                away = !arrived;
+                if (!e.silence()) {
+                    expectElection();
+                }
                 if (e.kind().badTls()) {
                     throw new DcsException.Misconfigured(
                             e.getMessage()
@@ -157,6 +169,29 @@ final class Calls implements AutoCloseable {
                 }
             }
             return Optional.empty();
+        }
+
+        private void expectElection() {
+            election = Optional.of(Deadline.after(deadline.ticker(), ELECTION));
+        }
+
+        /** Only a clear word holds the request back. */
+        private boolean awaitsLeader() throws Unanswered {
+            if (!ask.needsLeader() || election.filter(end -> !end.passed()).isEmpty()) {
+                return false;
+            }
+            Answer leader = agent.send(there(WHO_LEADS), deadline.atMost(share));
+            if (leader.withoutServers()) {
+                expectElection();
+                last = leader.toString();
+                return true;
+            }
+            if (leader.ok() && leader.text().strip().equals("\"\"")) {
+                last = "the servers of Consul have no leader";
+                return true;
+            }
+            election = Optional.empty();
+            return false;
         }
 
         /**
@@ -178,14 +213,12 @@ final class Calls implements AutoCloseable {
         private void failed(String why, boolean mayHaveEffect) {
             LOG.debug("{}: {}", what, why);
             last = why;
-            mayHaveBeenApplied |= mayHaveEffect && !ask.reads();
+            doubt.raiseIf(mayHaveEffect && !ask.reads());
         }
 
-        private DcsException noAnswer() {
-            String message = what + ": " + last;
-            return mayHaveBeenApplied
-                    ? new DcsException.OutcomeUnknown(message)
-                    : new DcsException.NotApplied(message);
+        @Override
+        protected DcsException unanswered() {
+            return new DcsException.NotApplied(what + ": " + last);
         }
     }
 }
