@@ -60,6 +60,7 @@
     <!-- A test that hangs fails by its name long before the run is ended from outside. -->
     <tests.method.timeout>10 m</tests.method.timeout>
     <tests.jvm>-XX:TieredStopAtLevel=1</tests.jvm>
+    <tests.scratch>${java.io.tmpdir}</tests.scratch>
     <tests.module.seconds>3000</tests.module.seconds>
     <!-- Test classes that run at a time, each in a process of its own. Modules whose tests mostly wait for servers have two. -->
     <tests.forks>1</tests.forks>
@@ -168,7 +169,10 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-javadoc-plugin</artifactId>
           <version>3.11.2</version>
-          <configuration><doclint>none</doclint><quiet>true</quiet><notimestamp>true</notimestamp></configuration>
+          <configuration>
+            <doclint>none</doclint><quiet>true</quiet><notimestamp>true</notimestamp>
+            <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
+          </configuration>
           <executions><execution><id>for-authors</id><goals><goal>jar</goal></goals></execution></executions>
         </plugin>
       </plugins>
@@ -201,7 +205,7 @@
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <!-- Several test runs at a time are several JVMs: each stays small. They live for minutes, in which the optimizing
                compiler takes half of two cores and gives little back. -->
-          <argLine>-Xmx512m ${tests.jvm}</argLine>
+          <argLine>-Xmx512m -XX:+UseSerialGC ${tests.jvm} "-Djava.io.tmpdir=${tests.scratch}"</argLine>
           <!-- Classes of the tree carry no version; reports of the kit tell this one. -->
           <systemPropertyVariables>
             <conformance.plugin.version>${project.version}</conformance.plugin.version>

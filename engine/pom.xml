@@ -10,11 +10,6 @@
   </parent>
   <artifactId>matriarch-engine</artifactId>
   <name>Matriarch engine</name>
-  <properties>
-    <!-- The simulator computes all the time: what the optimizing compiler costs comes back. -->
-    <tests.jvm/>
-  </properties>
-
   <dependencies>
     <dependency><groupId>io.matriarch</groupId><artifactId>matriarch-spi</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>

@@ -10,7 +10,7 @@
   </parent>
   <artifactId>matriarch-postgres</artifactId>
   <name>Matriarch PostgreSQL</name>
-  <properties><tests.forks>2</tests.forks></properties>
+  <properties><tests.forks>4</tests.forks></properties>
   <dependencies>
     <dependency><groupId>io.matriarch</groupId><artifactId>matriarch-engine</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
