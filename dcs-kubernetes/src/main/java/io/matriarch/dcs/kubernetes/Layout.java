@@ -31,7 +31,7 @@ enum Layout {
     CONFIG(EntryKind.CONFIG),
     HISTORY(EntryKind.HISTORY),
     FAILSAFE(EntryKind.FAILSAFE),
-    STATUS(EntryKind.STATUS, "optime", "slots", "retain_slots"),
+    STATUS(EntryKind.STATUS, "optime", "slots", "retain_slots", "matriarch_followed_site"),
     FAILOVER(EntryKind.FAILOVER, "leader", "member", "scheduled_at"),
     SYNC(EntryKind.SYNC, "leader", "quorum", "sync_standby");
 

@@ -42,6 +42,9 @@ public final class ClusterCodec {
                     MemberState.START_FAILED,
                     MemberState.RESTART_FAILED);
 
+    /** A field of the status that the peer neither writes nor looks at. */
+    static final String FOLLOWED_SITE = "matriarch_followed_site";
+
     private ClusterCodec() {}
 
     /** What one read of the store means. */
@@ -139,6 +142,8 @@ public final class ClusterCodec {
             fields.put("retain_slots", status.retainSlots());
             flat.put("retain_slots", Json.spaced(status.retainSlots()));
         }
+        status.followedSite().ifPresent(url -> fields.put(FOLLOWED_SITE, url));
+        status.followedSite().ifPresent(url -> flat.put(FOLLOWED_SITE, url));
         return new Value(Json.compact(fields), flat);
     }
 

@@ -80,7 +80,9 @@ final class ValueReader {
                                 new ClusterStatus(
                                         fields.position("optime").orElse(Lsn.ZERO),
                                         slots(unwrapped(fields.values().get("slots"))),
-                                        names(unwrapped(fields.values().get("retain_slots")))))
+                                        names(unwrapped(fields.values().get("retain_slots"))),
+                                        fields.text(ClusterCodec.FOLLOWED_SITE)
+                                                .filter(url -> url.startsWith("postgres://"))))
                 .orElse(ClusterStatus.NONE);
     }
 

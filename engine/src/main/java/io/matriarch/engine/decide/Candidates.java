@@ -84,6 +84,27 @@ final class Candidates {
                 : Race.Verdict.No.because("nobody is on a later timeline");
     }
 
+    /** Is there anybody who has more than this standby, and would win the race? */
+    Race.Verdict ahead() {
+        Set<Member> others = eligible();
+        if (!LockedRules.receivesNothing(s)) {
+            // While rows arrive, whoever gets them from here and answers later seems to have more.
+            others.removeIf(m -> m.replicationState().filter("streaming"::equals).isPresent());
+        }
+        Answers answers = new Answers(s, Answers.FRESH);
+        Set<String> missing = answers.missing(others);
+        if (!missing.isEmpty() || answers.pending(others)) {
+            return new Race.Verdict.Ask(missing);
+        }
+        boolean any =
+                others.stream()
+                        .filter(member -> whyNot(member).isEmpty())
+                        .flatMap(member -> status(member).stream())
+                        .filter(status -> status.timeline() >= s.myTimeline())
+                        .anyMatch(status -> Standing.of(s, status).isAheadOf(Standing.mine(s)));
+        return any ? new Race.Verdict.Yes() : Race.Verdict.No.because("nobody has more");
+    }
+
     /** What has not arrived this long after the end of the server does not arrive any more. */
     private boolean isLate() {
         return !s.local().postmasterAlive()

@@ -107,7 +107,7 @@ public final class Decider {
         }
         if (action instanceof PostgresAction.CatchUp) {
             return result.succeeded()
-                    ? memory.withFollowed(Optional.empty())
+                    ? memory.withFollowed(memory.followed().map(site -> site.withFetched(true)))
                     : memory.withNotBefore(OptionalLong.of(seen.now() + RETRY.toNanos()));
         }
         if (action instanceof PostgresAction.StartPrimary

@@ -146,8 +146,17 @@ public record Memory(
      * Another site, until a member of this one takes writes.
      *
      * @param leader the record that the leader of this site had last while it followed
+     * @param fetched under the lease that this member holds there is no more to be had from there
      */
-    public record Followed(Upstream site, Optional<Member> leader) {}
+    public record Followed(Upstream site, Optional<Member> leader, boolean fetched) {
+        Followed(Upstream site, Optional<Member> leader) {
+            this(site, leader, false);
+        }
+
+        Followed withFetched(boolean value) {
+            return new Followed(site, leader, value);
+        }
+    }
 
     /**
      * A position that has moved, or need not move.

@@ -73,7 +73,21 @@ final class Notices {
                         || s.leaderMember()
                                 .filter(m -> !before.equals(Optional.of(m)) && writes(s, m))
                                 .isPresent();
-        return written ? Optional.empty() : s.memory().followed();
+        if (written) {
+            return Optional.empty();
+        }
+        return s.memory()
+                .followed()
+                .map(site -> site.withFetched(site.fetched() && s.leading()))
+                .or(() -> followedUnseen(s));
+    }
+
+    /** The status tells one that may lead next of a move that it has slept through. */
+    private static Optional<Followed> followedUnseen(Situation s) {
+        return s.view()
+                .filter(view -> s.running() && (view.isUnlocked() || s.named()))
+                .flatMap(view -> view.status().followedSite())
+                .map(url -> new Followed(Upstream.otherSite(url), Optional.empty()));
     }
 
     private static boolean writes(Situation s, Member leader) {

@@ -104,7 +104,12 @@ final class SiteRules {
                             695,
                             "a cluster that stops following another site first fetches what that has more",
                             s -> s.leavesOtherSite() && holds(s) && !s.paused(),
-                            SiteRules::catchUp));
+                            SiteRules::catchUp),
+                    maybe(
+                            697,
+                            "a cluster that stops following another site promotes the member that has most of it",
+                            SiteRules::hasFetchedAll,
+                            SiteRules::letBetterOneLead));
 
     /** Needs no view of the cluster. */
     static boolean mustStop(Situation s) {
@@ -203,6 +208,34 @@ final class SiteRules {
                                                 + " the other site further")
                                 .then(new Effect.Release(Optional.empty()))
                                 .remembering(standingBack))
+                : Optional.empty();
+    }
+
+    private static boolean hasFetchedAll(Situation s) {
+        return s.memory().followed().filter(Memory.Followed::fetched).isPresent()
+                && holds(s)
+                && !s.paused();
+    }
+
+    /**
+     * The lease of a standby cluster may be with a member that lags: all could be had from the
+     * other site again. When that is lost, what another member has more is nowhere else.
+     */
+    private static Optional<Move> letBetterOneLead(Situation s) {
+        // Once the sync key names this member alone, nobody else could take the lease.
+        if (SwitchoverRule.acceptsLoss(s) || SynchronousRules.isGuarded(s)) {
+            return Optional.empty();
+        }
+        Race.Verdict ahead = new Candidates(s).ahead();
+        if (ahead instanceof Race.Verdict.Ask ask) {
+            return Optional.of(UnlockedRules.ask(s, ask));
+        }
+        return ahead instanceof Race.Verdict.Yes
+                ? Optional.of(
+                        Move.say(
+                                        s,
+                                        "released leader key because another member has more of the other site")
+                                .then(new Effect.Release(Optional.empty())))
                 : Optional.empty();
     }
 

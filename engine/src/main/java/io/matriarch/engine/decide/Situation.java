@@ -88,9 +88,9 @@ public record Situation(
         return settings.otherSite().isPresent();
     }
 
-    /** It followed another one until shortly ago, and nobody is known to take writes here yet. */
+    /** It followed another one until shortly ago, and may lack what was written there. */
     public boolean leavesOtherSite() {
-        return !followsOtherSite() && memory.followed().isPresent();
+        return !followsOtherSite() && memory.followed().filter(site -> !site.fetched()).isPresent();
     }
 
     /** A member on an older timeline does not lead. The other site's is followed in any case. */

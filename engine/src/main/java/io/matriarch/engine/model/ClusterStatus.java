@@ -2,6 +2,7 @@ package io.matriarch.engine.model;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -10,8 +11,14 @@ import java.util.TreeMap;
  * @param optime last known WAL position of the leader; zero when unknown
  * @param slots slot name to position
  * @param retainSlots slots of members that vanished lately
+ * @param followedSite URL of the site that the cluster follows, or did: it stays until a primary
+ *     writes its status
  */
-public record ClusterStatus(Lsn optime, Map<String, Lsn> slots, List<String> retainSlots) {
+public record ClusterStatus(
+        Lsn optime,
+        Map<String, Lsn> slots,
+        List<String> retainSlots,
+        Optional<String> followedSite) {
     public static final ClusterStatus NONE = new ClusterStatus(Lsn.ZERO, Map.of(), List.of());
 
     public ClusterStatus {
@@ -19,18 +26,23 @@ public record ClusterStatus(Lsn optime, Map<String, Lsn> slots, List<String> ret
         retainSlots = retainSlots.stream().sorted().toList();
     }
 
+    /** Of a cluster that follows no other site. */
+    public ClusterStatus(Lsn optime, Map<String, Lsn> slots, List<String> retainSlots) {
+        this(optime, slots, retainSlots, Optional.empty());
+    }
+
     public ClusterStatus withRetainSlots(List<String> names) {
-        return new ClusterStatus(optime, slots, names);
+        return new ClusterStatus(optime, slots, names, followedSite);
     }
 
     /** The same with these, where they are newer. */
     public ClusterStatus withSlots(Map<String, Lsn> newer) {
         Map<String, Lsn> all = new TreeMap<>(slots);
         newer.forEach((name, position) -> all.merge(name, position, Lsn::max));
-        return new ClusterStatus(optime, all, retainSlots);
+        return new ClusterStatus(optime, all, retainSlots, followedSite);
     }
 
     public ClusterStatus withOptime(Lsn position) {
-        return new ClusterStatus(position, slots, retainSlots);
+        return new ClusterStatus(position, slots, retainSlots, followedSite);
     }
 }

@@ -21,6 +21,7 @@ import io.matriarch.engine.port.PostgresPort;
 import io.matriarch.engine.port.PostgresStatus;
 import io.matriarch.engine.port.Scheduler;
 import io.matriarch.engine.port.StorePort;
+import io.matriarch.engine.port.Upstream;
 import io.matriarch.spi.LeaderUpdate;
 import io.matriarch.spi.Value;
 import java.time.Duration;
@@ -63,6 +64,11 @@ final class Bookkeeper {
 
     /** How far slots are, as members tell each other while the store cannot. */
     private final Map<String, Lsn> told = new TreeMap<>();
+
+    /** Whom the cluster followed at the last look, and whether a renewal has told it since. */
+    private Optional<String> site = Optional.empty();
+
+    private boolean siteSent;
 
     private boolean checkpointDone = true;
     private int checkpointFor;
@@ -213,13 +219,36 @@ final class Bookkeeper {
                 local.flatMap(LocalState::status).filter(s -> standby || !s.inRecovery());
         return status.map(
                         s -> {
+                            siteSent = true;
                             Value value =
                                     ClusterCodec.status(
                                             new ClusterStatus(
-                                                    s.lastPosition(), slots(s), retained.names()));
+                                                    s.lastPosition(),
+                                                    slots(s),
+                                                    retained.names(),
+                                                    followedSite()));
                             return new LeaderUpdate(Optional.of(value), failsafe.update());
                         })
                 .orElse(LeaderUpdate.NONE);
+    }
+
+    private Optional<String> followedSite() {
+        return Upstream.followedBy(configuration.settings()).map(Upstream::connUrl);
+    }
+
+    /**
+     * Whether the status has to name the other site now: the writes may have moved there and back
+     * before the turn of the next renewal.
+     */
+    boolean owesSite(Entry entry) {
+        Situation s = entry.situation();
+        siteSent &= entry.leading() && site.equals(followedSite());
+        site = followedSite();
+        return site.isPresent()
+                && !siteSent
+                && entry.leading()
+                && s.local().status().isPresent()
+                && s.view().filter(view -> !view.status().followedSite().equals(site)).isPresent();
     }
 
     private Map<String, Lsn> slots(PostgresStatus status) {

@@ -232,7 +232,11 @@ final class DecisionLoop implements Parts.Loop {
             parts.leases.forget();
             distrustView();
         }
-        parts.books.after(bookEntry(situation));
+        Bookkeeper.Entry entry = bookEntry(situation);
+        parts.books.after(entry);
+        if (parts.books.owesSite(entry)) {
+            parts.leases.renewPaced();
+        }
         parts.naps.sleep(decision.nextWake(), takesWrites());
         parts.naps.awaitProof(fencing ? OptionalLong.empty() : memory.unprovenSince());
         parts.portrait.renew(fencing, last);

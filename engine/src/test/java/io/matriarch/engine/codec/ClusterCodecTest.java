@@ -297,6 +297,17 @@ class ClusterCodecTest {
     }
 
     @Test
+    void theStatusOfAStandbyClusterKeepsItsSiteWhenTheLeaseIsReleased() {
+        String text = "{\"optime\":5,\"matriarch_followed_site\":\"postgres://a:1,b:2\"}";
+        ClusterStatus status = view(EntryKind.STATUS, text).status().withOptime(new Lsn(5));
+        assertThat(ClusterCodec.status(status).text()).isEqualTo(text);
+        assertThat(ClusterCodec.status(status).fields())
+                .containsEntry("matriarch_followed_site", "postgres://a:1,b:2");
+        assertThat(view(EntryKind.STATUS, "{\"matriarch_followed_site\":7}").status())
+                .isEqualTo(ClusterStatus.NONE);
+    }
+
+    @Test
     void theHistorySurvivesARoundTripByteForByte() {
         String text = golden("history.json");
         ClusterView view = view(EntryKind.HISTORY, text);

@@ -415,7 +415,20 @@ class DeciderTest {
                         member().ledBy("a")
                                 .leaseProvenBefore(FRESH)
                                 .remembering(Memory.START.following(Optional.of(site))),
-                        Effect.Start.class));
+                        Effect.Start.class),
+                row(
+                        697,
+                        "another member has more of a site that is lost",
+                        member().ledBy("a")
+                                .leaseProvenBefore(FRESH)
+                                .peerOn(1, "b", 1000)
+                                .peerOn(1, "c", 2000)
+                                .remembering(
+                                        Memory.START.withFollowed(
+                                                Optional.of(
+                                                        new Memory.Followed(
+                                                                site, Optional.empty(), true)))),
+                        Effect.Release.class));
     }
 
     private static Stream<Arguments> safety() {

@@ -144,6 +144,7 @@ class SiteRulesTest {
         assertThat(waiting.message()).startsWith("not promoting yet: ").endsWith("it has more");
 
         Memory whole = Decider.learn(leaving.now(), fetch, new ActionResult.Succeeded());
+        leaving.peerOn(1, "b", 1000).peerOn(1, "c", 900);
         assertThat(action(leaving.remembering(whole))).isInstanceOf(PostgresAction.Promote.class);
     }
 

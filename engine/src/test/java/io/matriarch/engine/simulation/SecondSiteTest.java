@@ -86,13 +86,69 @@ class SecondSiteTest {
         sites.stage.pass(60);
     }
 
+    /** Nobody is left who could tell it: only the store can. */
+    @Test
+    void whoSleptThroughAMoveThereAndBackFetchesWhatWasWrittenThere() {
+        Sites sites = new Sites();
+        Node sleeper = sites.stage.standby();
+        sites.faults.cutOff(sleeper);
+        sites.other.move();
+        sites.stage.await(PATIENCE, "a standby leader", () -> sites.standbyLeader().isPresent());
+        sites.stage.pass(3);
+        sites.other.move();
+        sites.stage.cluster().nodes().stream()
+                .filter(n -> n != sleeper)
+                .forEach(SecondSiteTest::lose);
+        sites.stage.pass(10);
+        assertThat(sites.other.stage()).isEqualTo(SecondSite.Stage.HERE);
+        long written = sites.other.server().position();
+        sites.faults.join(sleeper);
+        sites.stage.await(PATIENCE, "writes at this site", sleeper.server()::takesWrites);
+
+        assertThat(sleeper.server().timeline().begins()).isGreaterThanOrEqualTo(written);
+    }
+
+    /** The lease went to a member that lags while the one that has more was cut off. */
+    @Test
+    void whenTheOtherSiteIsLostTheMemberThatHasMostIsPromoted() {
+        Sites sites = new Sites();
+        sites.moveThere();
+        Node best = sites.standbyLeader().orElseThrow();
+        sites.stage.cluster().nodes().forEach(node -> node.server().tempo().mute = node != best);
+        sites.stage.pass(10);
+        sites.other.server().crash();
+        sites.faults.cutOff(best);
+        StoreService store = sites.stage.cluster().store();
+        sites.stage.await(
+                PATIENCE,
+                "another holder",
+                () -> store.holder().filter(name -> !name.equals(best.name())).isPresent());
+        sites.stage.cluster().nodes().forEach(node -> Faults.heal(node.server().tempo()));
+        sites.stage.pass(5);
+        sites.faults.join(best);
+        sites.stage.pass(30);
+        long received = best.server().position();
+        sites.other.burn();
+        sites.stage.await(
+                Duration.ofSeconds(10),
+                "writes at this site",
+                () -> sites.stage.cluster().servingPrimary().isPresent());
+
+        assertThat(sites.stage.leader().server().timeline().begins()).isEqualTo(received);
+    }
+
+    private static void lose(Node node) {
+        node.killDaemon();
+        node.server().crash();
+    }
+
     /** Its lease passes on, and whoever takes it follows the other site, too. */
     @Test
     void aStandbyLeaderIsReplacedWithoutAPromotion() {
         Sites sites = new Sites();
         sites.moveThere();
         Node lost = sites.standbyLeader().orElseThrow();
-        int timeline = lost.server().timeline().number();
+        int timeline = sites.other.server().timeline().number();
         lost.killDaemon();
         lost.server().crash();
         sites.stage.await(
