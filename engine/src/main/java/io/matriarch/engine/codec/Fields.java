@@ -11,9 +11,13 @@ record Fields(Map<String, Object> values) {
 
     /** The object that the text holds; empty if it holds none. */
     static Optional<Fields> parse(String text) {
-        return parseValue(text)
-                .filter(Map.class::isInstance)
-                .map(value -> new Fields(Json.keyed((Map<?, ?>) value)));
+        return parseValue(text).filter(Map.class::isInstance).map(Fields::parsed);
+    }
+
+    /** The parser has made this map for nobody else, with texts as keys. */
+    @SuppressWarnings("unchecked")
+    private static Fields parsed(Object map) {
+        return new Fields((Map<String, Object>) map);
     }
 
     /** Whatever JSON the text holds; empty for null and for what is no JSON. */

@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 
 /**
  * A cluster as one read of the store showed it. Malformed values have become empty ones.
@@ -45,7 +44,7 @@ public record ClusterView(
         ClusterStatus status,
         Map<String, String> failsafe,
         Snapshot snapshot) {
-    private static final Pattern SYSTEM_ID = Pattern.compile("[0-9]{10,}");
+    private static final int SYSTEM_ID_DIGITS = 10;
 
     public ClusterView {
         members = Collections.unmodifiableSortedMap(new TreeMap<>(members));
@@ -120,7 +119,17 @@ public record ClusterView(
 
     /** Valid = at least 10 decimal digits. */
     public Optional<String> systemId() {
-        return initialize.filter(text -> SYSTEM_ID.matcher(text).matches());
+        return initialize.filter(ClusterView::isSystemId);
+    }
+
+    /** Asked several times in each decision, where a pattern is a slow way. */
+    private static boolean isSystemId(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (text.charAt(i) < '0' || text.charAt(i) > '9') {
+                return false;
+            }
+        }
+        return text.length() >= SYSTEM_ID_DIGITS;
     }
 
     /** Version of the initialize key, also while its text is empty. */

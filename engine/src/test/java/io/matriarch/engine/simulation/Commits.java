@@ -1,7 +1,7 @@
 package io.matriarch.engine.simulation;
 
 import io.matriarch.engine.model.StandbyNames;
-import java.util.Comparator;
+import java.util.Arrays;
 import java.util.List;
 
 /** What the clients of a server were told: up to where it has acknowledged their commits. */
@@ -61,12 +61,13 @@ final class Commits {
         if (by.count() == 0) {
             return position;
         }
-        return streaming.stream()
-                .filter(standby -> by.names().contains(standby.name()))
-                .map(Server::received)
-                .sorted(Comparator.reverseOrder())
-                .skip(by.count() - 1L)
-                .findFirst()
-                .orElse(0L);
+        // Asked after each event, where a stream costs more than the event.
+        long[] received = new long[streaming.size()];
+        for (int i = 0; i < received.length; i++) {
+            Server standby = streaming.get(i);
+            received[i] = by.names().contains(standby.name()) ? standby.received() : 0;
+        }
+        Arrays.sort(received);
+        return received.length < by.count() ? 0 : received[received.length - by.count()];
     }
 }

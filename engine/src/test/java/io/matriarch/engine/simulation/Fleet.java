@@ -19,6 +19,7 @@ final class Fleet {
     private final Map<String, Server> servers = new LinkedHashMap<>();
     private Optional<Server> elsewhere = Optional.empty();
     private int systemIds;
+    private long settledAt = -1;
 
     /**
      * @param bytesPerSecond what the clients of a primary write
@@ -38,6 +39,7 @@ final class Fleet {
     Server add(String name) {
         Server server = new Server(world, name, this);
         servers.put(name, server);
+        settledAt = -1;
         return server;
     }
 
@@ -75,6 +77,10 @@ final class Fleet {
 
     /** Call before anything changes that replication depends on. */
     void settle() {
+        if (settledAt == world.nanos()) {
+            return;
+        }
+        settledAt = world.nanos();
         for (Server server : servers.values()) {
             server.settle();
         }
@@ -99,9 +105,12 @@ final class Fleet {
     }
 
     long writers() {
-        return servers.values().stream()
-                .filter(server -> elsewhere.filter(other -> other == server).isEmpty())
-                .filter(Server::takesWrites)
-                .count();
+        long writers = 0;
+        for (Server server : servers.values()) {
+            if (server.takesWrites() && server != elsewhere.orElse(null)) {
+                writers++;
+            }
+        }
+        return writers;
     }
 }

@@ -45,7 +45,7 @@ final class Network {
     }
 
     boolean passes(String from, String to) {
-        return !cut.contains(new Link(from, to));
+        return cut.isEmpty() || !cut.contains(new Link(from, to));
     }
 
     /** They could talk for all of this time. */

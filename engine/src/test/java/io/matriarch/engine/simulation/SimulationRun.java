@@ -7,9 +7,9 @@ import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 
 /**
  * Runs many seeds: {@code --seeds N [--first S] [--trace LINES]}. A violation is printed with its
@@ -17,9 +17,6 @@ import java.util.stream.LongStream;
  */
 public final class SimulationRun {
     private static final int TRACE_LINES = 40;
-
-    /** Between two looks at the clock: so many that no processor often waits for the last ones. */
-    private static final long TOGETHER = 16;
 
     private static final int HIGHEST_RULE = 1000;
 
@@ -57,19 +54,22 @@ public final class SimulationRun {
             long seeds, long first, long nanos, int trace, PrintStream out) {
         Quiet.engine();
         long begun = System.nanoTime();
-        long step = Math.max(1, seeds / 10);
-        Tally tally = new Tally();
-        while (tally.done < seeds && System.nanoTime() - begun < nanos) {
-            long from = first + tally.done;
-            long count = Math.min(TOGETHER, seeds - tally.done);
-            LongStream.range(from, from + count)
-                    .parallel()
-                    .mapToObj(seed -> Simulation.run(seed, trace))
-                    .forEach(result -> tally.add(result, out));
-            if (tally.done / step > (tally.done - count) / step) {
-                out.println(tally.done + " of " + seeds);
-            }
-        }
+        Tally tally = new Tally(seeds);
+        AtomicLong next = new AtomicLong();
+        // Seeds differ tenfold in their cost: each processor takes the next one when it is free.
+        Runnable play =
+                () -> {
+                    while (System.nanoTime() - begun < nanos) {
+                        long index = next.getAndIncrement();
+                        if (index >= seeds) {
+                            return;
+                        }
+                        tally.add(Simulation.run(first + index, trace), out);
+                    }
+                };
+        IntStream.range(0, Runtime.getRuntime().availableProcessors())
+                .parallel()
+                .forEach(processor -> play.run());
         out.printf(
                 "seeds %d to %d in %d s; two primaries while a daemon could not act: %d ms in all;"
                         + " members left for an operator: %d%n",
@@ -101,8 +101,17 @@ public final class SimulationRun {
         private long left;
         private final BitSet rules = new BitSet();
 
+        private final long seeds;
+
+        Tally(long seeds) {
+            this.seeds = seeds;
+        }
+
         synchronized void add(Simulation.Result result, PrintStream out) {
             done++;
+            if (done % Math.max(1, seeds / 10) == 0) {
+                out.println(done + " of " + seeds);
+            }
             helplessNanos += result.helplessOverlapNanos();
             left += result.leftForOperator();
             rules.or(result.rules());
