@@ -264,9 +264,13 @@ final class Notices {
                 : names;
     }
 
-    /** Its record shows that it knows the end of maintenance mode. */
+    /**
+     * Its record shows that it knows the end of maintenance mode. One of an earlier timeline may be
+     * from before that mode, out of a backup of the store.
+     */
     private static boolean hasHeard(Situation s, Member member) {
-        return member.apiUrl().isPresent() && !s.paused() && !member.pause();
+        boolean outdated = member.timeline() > 0 && member.timeline() < s.myTimeline();
+        return member.apiUrl().isPresent() && !s.paused() && !member.pause() && !outdated;
     }
 
     /** One that has heard and is a primary still is about to take its lease back. */
