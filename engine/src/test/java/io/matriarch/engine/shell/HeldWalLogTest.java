@@ -2,6 +2,7 @@ package io.matriarch.engine.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
@@ -23,6 +24,8 @@ class HeldWalLogTest {
     void aSlotIsNamedWhenItBeginsToCostAndEachTimeThatItHasDoubled() {
         Logger logger = (Logger) LoggerFactory.getLogger(HeldWalLog.class);
         ListAppender<ILoggingEvent> told = new ListAppender<>();
+        // The simulator, if it ran before, has silenced the engine.
+        logger.setLevel(Level.INFO);
         told.start();
         logger.addAppender(told);
         HeldWalLog log = new HeldWalLog();

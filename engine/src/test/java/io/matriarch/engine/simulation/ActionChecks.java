@@ -157,7 +157,12 @@ final class ActionChecks implements Observer, World.Watcher {
         // A daemon that was started while the store is silent knows what the last one knew.
         boolean known = node.readPause() || remembersPause(node);
         boolean lasts = world.nanos() - cluster.store().pauseBeganAt() > HEARD;
-        if (known && lasts && !node.hidesPause() && cluster.store().pausedWithin(0) && !asked) {
+        if (known
+                && lasts
+                && !node.isPeer()
+                && !node.hidesPause()
+                && cluster.store().pausedWithin(0)
+                && !asked) {
             world.violated("I14", node.name() + " " + what + " in pause");
         }
     }

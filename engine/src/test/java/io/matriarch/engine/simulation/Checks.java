@@ -24,6 +24,7 @@ final class Checks {
 
     static Checks install(Cluster cluster) {
         Leases leases = new Leases();
+        cluster.store().onBreach(leases::breach);
         WriterChecks writers = new WriterChecks(cluster, leases);
         ActionChecks actions = new ActionChecks(cluster);
         LossChecks losses = new LossChecks(cluster);
@@ -43,6 +44,10 @@ final class Checks {
         cluster.world().watch(commits);
         cluster.world().watch(sites);
         cluster.world().watch(new FailsafeChecks(cluster));
+        GuardianChecks guardians = new GuardianChecks(cluster, leases);
+        cluster.observe(guardians);
+        cluster.world().watch(guardians);
+        cluster.observe(new AgreementChecks(cluster));
         return new Checks(writers);
     }
 

@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Everything that one run consists of. Passes what members do on to all observers. */
 final class Cluster implements Observer {
@@ -130,6 +131,11 @@ final class Cluster implements Observer {
                 && store.systemId().filter(id -> !id.equals(mine.get())).isPresent();
     }
 
+    /** Whom the failsafe key names. Without one anybody may lead next. */
+    Set<String> voters() {
+        return store.failsafe().isEmpty() ? nodes.keySet() : store.failsafe();
+    }
+
     /** The one write-enabled node that holds the lease by the store's word. */
     Optional<Node> servingPrimary() {
         return store.holder()
@@ -150,6 +156,11 @@ final class Cluster implements Observer {
     @Override
     public void agrees(Node node, String leader, long until) {
         observers.forEach(o -> o.agrees(node, leader, until));
+    }
+
+    @Override
+    public void feeds(Node node, long until) {
+        observers.forEach(o -> o.feeds(node, until));
     }
 
     @Override

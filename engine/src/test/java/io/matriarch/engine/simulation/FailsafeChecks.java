@@ -43,7 +43,7 @@ final class FailsafeChecks implements World.Watcher {
         for (Node node : cluster.nodes()) {
             Server server = node.server();
             if (server.takesWrites()) {
-                shouldGoOn.put(node, alone);
+                shouldGoOn.put(node, alone && !node.isPeer());
             } else if (!server.isAlive()) {
                 // One that was killed by somebody else was not shut down, and an operator may
                 // restart it.

@@ -155,6 +155,36 @@ class FailsafeScenarioTest {
         assertThat(stage.leader().server().commits().names().count()).isOne();
     }
 
+    @Test
+    void slotsGoOnAdvancingWithoutTheStore() {
+        store(StoreService.State.STOPPED);
+        assertWritesFor(40);
+        long before = leader.server().position();
+        assertWritesFor(10);
+        for (Node node : stage.cluster().nodes()) {
+            assertThat(node.server().slotTargets().get(others.get(0).name()).bytes())
+                    .as(node.name())
+                    .isGreaterThan(before);
+        }
+    }
+
+    /** The sync key still names it, so it may lead next. */
+    @Test
+    void commitsGoOnWaitingForASilentStandbyUntilTheStoreIsBack() {
+        Timing synchronous = TIMING.with(Map.of("synchronous_mode", true));
+        stage.cluster().store().put(EntryKind.CONFIG, synchronous.json(false));
+        stage.pass(30);
+        String name = leader.server().commits().names().names().iterator().next();
+        Server awaited = stage.cluster().find(name).orElseThrow().server();
+        store(StoreService.State.STOPPED);
+        awaited.tempo().mute = true;
+        assertWritesFor(60);
+        assertThat(leader.server().acknowledged()).isEqualTo(awaited.position());
+        store(StoreService.State.HEALTHY);
+        assertWritesFor(30);
+        assertThat(leader.server().acknowledged()).isGreaterThan(awaited.position());
+    }
+
     /** It cannot read that itself. */
     @Test
     void writesEndWhereTheOthersKnowThatTheClusterFollowsAnotherSite() {

@@ -2,6 +2,8 @@ package io.matriarch.engine.simulation;
 
 import io.matriarch.engine.port.MemberControl.RestartOrder;
 import io.matriarch.spi.EntryKind;
+import io.matriarch.spi.Snapshot;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -36,11 +38,13 @@ final class Faults {
             return;
         }
         Node node = target();
-        if (!timing.more().isEmpty() && world.chance(0.15)) {
+        if (!timing.more().isEmpty()
+                && cluster.nodes().stream().noneMatch(Node::isPeer)
+                && world.chance(0.15)) {
             mishaps.changeSynchronousMode();
             return;
         }
-        switch (world.pick(28)) {
+        switch (world.pick(31)) {
             case 0, 1 -> cutFromStore(node);
             case 2 -> storeOutage();
             case 3, 4 -> crashPostgres(node);
@@ -64,6 +68,8 @@ final class Faults {
             case 24 -> mishaps.dieAfterAPause();
             case 25 -> addLogicalSlot();
             case 26 -> mishaps.holdReplay();
+            case 27, 28 -> endLeaseOutOfTime(node);
+            case 29 -> restoreStore();
             default -> shutDown(node);
         }
     }
@@ -148,6 +154,40 @@ final class Faults {
                 () -> {
                     trace("the store is well");
                     cluster.store().set(StoreService.State.HEALTHY);
+                });
+    }
+
+    private void endLeaseOutOfTime(Node node) {
+        StoreService store = cluster.store();
+        if (store.kind().mayEndEarly() && store.serves() && world.chance(0.7)) {
+            trace("the store ends the lease early");
+            store.endLeaseEarly();
+        } else {
+            trace("the store ends leases late");
+            store.prolongLeases(Duration.ofNanos(world.millis(0, 2_000L * timing.ttl())));
+        }
+        if (world.chance(0.5)) {
+            isolate(node);
+        }
+    }
+
+    private void restoreStore() {
+        StoreService store = cluster.store();
+        Snapshot backup = store.snapshot();
+        trace("the store is backed up");
+        Runnable comeBack =
+                () -> {
+                    trace("the store is well, with older data");
+                    store.restore(backup);
+                    store.set(StoreService.State.HEALTHY);
+                };
+        lasting(
+                5_000,
+                60_000,
+                () -> {
+                    trace("the store is stopped");
+                    store.set(StoreService.State.STOPPED);
+                    lasting(5_000, 60_000, comeBack);
                 });
     }
 
@@ -280,7 +320,7 @@ final class Faults {
     }
 
     void shutDown(Node node) {
-        if (node.isDaemonRunning()) {
+        if (node.isDaemonRunning() && !node.isPeer()) {
             node.ordered();
             node.shutDownDaemon();
             restartWhenGone(node);
@@ -347,6 +387,7 @@ final class Faults {
 
     private void restart(Node node) {
         node.lane()
+                .filter(lane -> !node.isPeer())
                 .ifPresent(
                         lane -> {
                             trace("operator restarts PostgreSQL of " + node.name());
@@ -365,7 +406,7 @@ final class Faults {
         List<Node> standbys =
                 cluster.nodes().stream()
                         .filter(n -> n.server().phase() == Server.Phase.STANDBY)
-                        .filter(Node::isDaemonRunning)
+                        .filter(n -> n.isDaemonRunning() && !n.isPeer())
                         .toList();
         if (!standbys.isEmpty()) {
             Node node = world.pick(standbys);
@@ -386,6 +427,7 @@ final class Faults {
         timing = timing.without("standby_cluster");
         cluster.fleet().settle();
         cluster.network().mendAll();
+        cluster.store().prolongLeases(Duration.ZERO);
         cluster.store().set(StoreService.State.HEALTHY);
         cluster.store().put(EntryKind.CONFIG, timing.json(false));
         for (Node node : cluster.nodes()) {

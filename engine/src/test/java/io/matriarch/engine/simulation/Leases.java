@@ -21,6 +21,19 @@ final class Leases implements Observer {
     /** Until when each leader was last backed by all whom the failsafe key named. */
     private final Map<String, Long> backed = new HashMap<>();
 
+    /** Until when each member may believe in a promise that was not kept. */
+    private final Map<String, Long> deceived = new HashMap<>();
+
+    /** The store has ended the lease of this member before its time. */
+    void breach(String holder) {
+        deceived.merge(holder, promised.getOrDefault(holder, NEVER), Math::max);
+        promised.remove(holder);
+    }
+
+    long deceivedUntil(Node node) {
+        return deceived.getOrDefault(node.name(), NEVER);
+    }
+
     @Override
     public void atStore(Node node, StoreCall.Operation operation) {
         if (operation.proves() > 0) {
@@ -56,16 +69,23 @@ final class Leases implements Observer {
         if (!named.contains(leader.name())) {
             return NEVER;
         }
-        long byAll =
-                named.stream()
-                        .filter(name -> !name.equals(leader.name()))
-                        .mapToLong(name -> agreed.getOrDefault(List.of(name, leader.name()), NEVER))
-                        .min()
-                        .orElse(Long.MAX_VALUE);
+        long byAll = agreedUntil(leader, named);
         long before = backed.getOrDefault(leader.name(), NEVER);
         long until = Math.max(byAll, Math.min(before, promisedUntil(leader)));
         backed.put(leader.name(), until);
         return until;
+    }
+
+    /** Until when all of these let it go on, if it is one of them. */
+    long agreedUntil(Node leader, Set<String> named) {
+        if (!named.contains(leader.name())) {
+            return NEVER;
+        }
+        return named.stream()
+                .filter(name -> !name.equals(leader.name()))
+                .mapToLong(name -> agreed.getOrDefault(List.of(name, leader.name()), NEVER))
+                .min()
+                .orElse(Long.MAX_VALUE);
     }
 
     /** The member's own, conservative deadline. */

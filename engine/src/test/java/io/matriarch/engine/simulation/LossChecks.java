@@ -82,11 +82,6 @@ final class LossChecks implements Observer, World.Watcher {
                 .toList();
     }
 
-    private static long setting(Node node, String name) {
-        Object seconds = node.options().bootstrap().orElse(Map.of()).get(name);
-        return Duration.ofSeconds(seconds instanceof Integer value ? value : 10).toNanos();
-    }
-
     // ---- R1: nobody will ever see what a primary writes that reaches neither store nor standby
 
     private void lookAtAlone(Node node, long time) {
@@ -105,6 +100,7 @@ final class LossChecks implements Observer, World.Watcher {
             streamsSince.remove(node.name());
         }
         if (heard
+                || node.isPeer()
                 || node.server().phase() != Server.Phase.PRIMARY
                 || node.server().isBootstrapping()
                 || others(node).stream().noneMatch(other -> mayFollow(node, other))
@@ -119,8 +115,8 @@ final class LossChecks implements Observer, World.Watcher {
         boolean told =
                 since - lastStreamed < NOTICED
                         && lastStreamed - streamsSince.getOrDefault(node.name(), time) > STEADY;
-        long turn = told ? 0 : setting(node, "loop_wait");
-        if (time - since > setting(node, "retry_timeout") + turn + NOTICED) {
+        long turn = told ? 0 : node.setting("loop_wait");
+        if (time - since > node.setting("retry_timeout") + turn + NOTICED) {
             world.violated(
                     "R1",
                     node.name()
@@ -145,6 +141,7 @@ final class LossChecks implements Observer, World.Watcher {
                         && holder.filter(
                                         h ->
                                                 !h.server().takesWrites()
+                                                        && !h.isPeer()
                                                         && h.storeLink().isWhole()
                                                         && !inPause(h)
                                                         && !Checks.helpless(h)
@@ -158,7 +155,7 @@ final class LossChecks implements Observer, World.Watcher {
         if (useless.filter(u -> u.holder() == holder.get()).isEmpty()) {
             useless = Optional.of(new Holding(holder.get(), time));
         }
-        long configured = setting(holder.get(), "primary_start_timeout");
+        long configured = holder.get().setting("primary_start_timeout");
         long allowed = configured == 0 ? Duration.ofSeconds(300).toNanos() : configured;
         if (time - useless.get().since() > allowed + USELESS) {
             world.violated(
@@ -193,6 +190,9 @@ final class LossChecks implements Observer, World.Watcher {
         if (calls.merge(node.name(), 1, Integer::sum) > CALLS_PER_SECOND) {
             world.violated("P7", node.name() + " asks the store without a pause");
         }
+        if (node.isPeer()) {
+            return;
+        }
         boolean free = operation.holderBefore().isEmpty();
         if (operation.verb() == StoreCall.Verb.ACQUIRE && operation.applied() && free) {
             taken(node);
@@ -202,19 +202,13 @@ final class LossChecks implements Observer, World.Watcher {
         }
     }
 
-    /** An operator who names a candidate and no leader accepts a loss. */
-    private boolean isLossAccepted() {
-        String request = cluster.store().text(EntryKind.FAILOVER).orElse("");
-        return request.contains("\"member\"") && !request.contains("\"leader\"");
-    }
-
     // ---- R2: a free lease goes to nobody who lacks what another one has
 
     private void taken(Node node) {
         // In synchronous mode it is not the most that counts, but all that was acknowledged: S1.
         if (node.server().phase() != Server.Phase.STANDBY
                 || inPause(node)
-                || isLossAccepted()
+                || cluster.store().isForced()
                 || cluster.store().followedWithin(Checks.PAUSE_GRACE)
                 || cluster.store().text(EntryKind.SYNC).orElse("").contains("leader")) {
             return;
@@ -263,7 +257,7 @@ final class LossChecks implements Observer, World.Watcher {
                         && !cluster.isForeign(node);
         if (!planned
                 || inPause(node)
-                || isLossAccepted()
+                || cluster.store().isForced()
                 || others(node).stream().noneMatch(this::isKnown)) {
             return;
         }

@@ -1,5 +1,6 @@
 package io.matriarch.engine.simulation;
 
+import io.matriarch.engine.port.FailsafeQuestion;
 import io.matriarch.engine.port.MemberControl;
 import io.matriarch.engine.port.MemberOptions;
 import io.matriarch.engine.port.PeerPort;
@@ -11,8 +12,9 @@ import io.matriarch.spi.EntryKind;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 
-/** A daemon under test: the real shell, or one that a test scripts. */
+/** A daemon under test: the real shell, a model of the peer, or one that a test scripts. */
 interface ManagedMember {
     void start();
 
@@ -25,6 +27,11 @@ interface ManagedMember {
     /** Its own picture says that the cluster is in maintenance mode. */
     default boolean seesPause() {
         return control().map(c -> c.report().settings().pause()).orElse(false);
+    }
+
+    /** {@code POST /failsafe}. */
+    default void failsafe(FailsafeQuestion question, Consumer<MemberControl.Reply> to) {
+        control().ifPresent(control -> control.failsafe(question).thenAccept(to));
     }
 
     void storeChanged(Set<EntryKind> hint);

@@ -25,6 +25,11 @@ final class ModelGuardian {
         there = false;
     }
 
+    /** A daemon has given it a date, whether the program is there or not. */
+    boolean isArmed() {
+        return armed;
+    }
+
     /** It is missing, or maintenance mode stopped it, or there never was a lease. */
     boolean isOff() {
         return !there || !armed;

@@ -68,11 +68,7 @@ final class ModelPeers implements PeerPort {
     }
 
     private void hear(Node peer, FailsafeQuestion question, Consumer<Word> to) {
-        peer.control()
-                .ifPresent(
-                        control ->
-                                control.failsafe(question)
-                                        .thenAccept(reply -> reply(peer, question, reply, to)));
+        peer.failsafe(question, reply -> reply(peer, question, reply, to));
     }
 
     private void reply(
@@ -82,7 +78,9 @@ final class ModelPeers implements PeerPort {
             world.trace(peer.name(), "to " + question.leader() + ": " + reply.body());
         }
         if (agreed) {
-            cluster.agrees(peer, question.leader(), world.nanos() + PROMISE);
+            // A leader of the peer counts on a whole ttl.
+            long lasts = node.isPeer() ? node.setting("ttl") : PROMISE;
+            cluster.agrees(peer, question.leader(), world.nanos() + lasts);
         }
         if (cluster.network().passes(peer.name(), node.name())) {
             Word word =

@@ -18,6 +18,7 @@ import io.matriarch.engine.port.SynchronousStandbys;
 import io.matriarch.engine.port.SynchronousStandbys.Standby;
 import io.matriarch.engine.port.Upstream;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -69,6 +70,7 @@ final class ModelPostgres implements PostgresPort {
 
     @Override
     public void arm(long at, long writesEndAt) {
+        node.observer().feeds(node, lane.trueTime(writesEndAt));
         server.noteLease(OptionalLong.of(lane.trueTime(writesEndAt)));
         proof = Optional.of(new Proof(at + (writesEndAt - at) / 8, writesEndAt));
         if (engaged || server.phase() == Server.Phase.PRIMARY) {
@@ -396,6 +398,7 @@ final class ModelPostgres implements PostgresPort {
     public void apply(Settings settings, Optional<ClusterView> view) {
         // Parameters have no effect in the model.
         server.remember(settings.document());
+        view.ifPresent(seen -> server.advanceSlots(seen.status().slots()));
     }
 
     @Override
@@ -413,8 +416,24 @@ final class ModelPostgres implements PostgresPort {
     @Override
     public void history(int timeline, Consumer<List<HistoryLine>> to) {
         List<HistoryLine> lines =
-                server.tempo().illegibleHistory ? List.of() : server.timeline().history();
+                server.tempo().illegibleHistory ? List.of() : signed(server.timeline().history());
         lane.timer(world.millis(1, 20), () -> to.accept(lines));
+    }
+
+    /** Of the last line alone it is known when it was written, and by whom. */
+    private List<HistoryLine> signed(List<HistoryLine> files) {
+        List<HistoryLine> lines = new ArrayList<>(files);
+        if (!lines.isEmpty()) {
+            HistoryLine last = lines.remove(lines.size() - 1);
+            lines.add(
+                    new HistoryLine(
+                            last.timeline(),
+                            last.switchedAt(),
+                            last.reason(),
+                            Optional.of(lane.wall().toString()),
+                            Optional.of(node.name())));
+        }
+        return lines;
     }
 
     @Override

@@ -1,14 +1,17 @@
 package io.matriarch.engine.simulation;
 
 import io.matriarch.engine.model.Tags;
+import io.matriarch.engine.port.FailsafeQuestion;
 import io.matriarch.engine.port.MemberControl;
 import io.matriarch.engine.port.MemberOptions;
 import io.matriarch.engine.port.MemberReport;
 import io.matriarch.engine.port.PostgresPort;
 import io.matriarch.engine.port.StorePort;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** A machine: a server, a daemon that may die and come back, and cables that may be cut. */
 final class Node {
@@ -26,9 +29,11 @@ final class Node {
     private long changedAt = NEVER;
     private long bootedAt = NEVER;
     private boolean leaving;
+    private boolean peer;
     private long sawPauseAt = NEVER;
     private long toldPauseAt = NEVER;
     private String lastMessage = "";
+    private int lastRule;
     private long orderedAt = NEVER;
     private boolean reinitializeOrdered;
 
@@ -86,7 +91,23 @@ final class Node {
         return options;
     }
 
+    /** A time that the cluster was founded with, in nanoseconds. */
+    long setting(String key) {
+        Object seconds = options.bootstrap().orElse(Map.of()).get(key);
+        return Duration.ofSeconds(seconds instanceof Integer value ? value : 10).toNanos();
+    }
+
     // ---- the daemon
+
+    /** From the next start on its daemon is a {@link ModelPatroni}. */
+    void runPeer() {
+        peer = true;
+    }
+
+    /** What Matriarch promises beyond the peer is not asked of it. */
+    boolean isPeer() {
+        return peer;
+    }
 
     void startDaemon() {
         if (life.filter(l -> !l.lane().isDead()).isPresent()) {
@@ -102,14 +123,14 @@ final class Node {
         ModelPostgres postgres = new ModelPostgres(world, this, lane);
         StorePort storePort = cluster.wrap(this, store);
         PostgresPort postgresPort = cluster.wrap(this, postgres);
+        ManagedMember.Factory factory = peer ? ModelPatroni::new : cluster.factory();
         ManagedMember member =
-                cluster.factory()
-                        .create(
-                                document -> options,
-                                lane,
-                                storePort,
-                                postgresPort,
-                                cluster.wrap(this, new ModelPeers(world, cluster, this, lane)));
+                factory.create(
+                        document -> options,
+                        lane,
+                        storePort,
+                        postgresPort,
+                        cluster.wrap(this, new ModelPeers(world, cluster, this, lane)));
         store.listen(member::storeChanged);
         postgres.listen(member::postgresChanged);
         life = Optional.of(new Life(lane, store, postgres, member));
@@ -154,10 +175,10 @@ final class Node {
     private void traceMessage(MemberControl control) {
         MemberReport report = control.report();
         cluster.rules().set(report.rule());
-        String message = report.message() + " [rule " + report.rule() + "]";
-        if (!message.equals(lastMessage)) {
-            lastMessage = message;
-            world.trace(name, "says: " + message);
+        if (report.rule() != lastRule || !report.message().equals(lastMessage)) {
+            lastRule = report.rule();
+            lastMessage = report.message();
+            world.trace(name, "says: " + lastMessage + " [rule " + lastRule + "]");
         }
     }
 
@@ -218,6 +239,11 @@ final class Node {
     /** Empty while the daemon is dead. */
     Optional<MemberControl> control() {
         return life.filter(l -> !l.lane().isDead()).flatMap(l -> l.member().control());
+    }
+
+    /** A leader asks whether it may go on without the store; a dead daemon does not answer. */
+    void failsafe(FailsafeQuestion question, Consumer<MemberControl.Reply> to) {
+        life.filter(l -> !l.lane().isDead()).ifPresent(l -> l.member().failsafe(question, to));
     }
 
     void storeReconnected() {

@@ -22,6 +22,7 @@ import java.util.function.Supplier;
 final class ObservedDcs implements Dcs {
     private final Dcs dcs;
     private final Supplier<Optional<String>> holder;
+    private final StoreKind store;
     private final long sentAt;
     private final long sentAtMember;
     private final Consumer<StoreCall.Operation> log;
@@ -33,11 +34,13 @@ final class ObservedDcs implements Dcs {
     ObservedDcs(
             Dcs dcs,
             Supplier<Optional<String>> holder,
+            StoreKind store,
             long sentAt,
             long sentAtMember,
             Consumer<StoreCall.Operation> log) {
         this.dcs = dcs;
         this.holder = holder;
+        this.store = store;
         this.sentAt = sentAt;
         this.sentAtMember = sentAtMember;
         this.log = log;
@@ -74,6 +77,15 @@ final class ObservedDcs implements Dcs {
         return noted(verb, Optional.empty(), Optional.empty(), Optional.empty(), call);
     }
 
+    private Outcome<Lease> proven(Outcome<Lease> granted) {
+        if (!granted.isApplied()) {
+            return granted;
+        }
+        Lease lease = granted.applied().orElseThrow();
+        long until = lease.validUntil() - store.unproven(dcs.traits().effectiveTtl());
+        return Outcome.applied(new Lease(lease.member(), lease.epoch(), until, lease.version()));
+    }
+
     @Override
     public DcsTraits traits() {
         return dcs.traits();
@@ -82,7 +94,7 @@ final class ObservedDcs implements Dcs {
     @Override
     public Snapshot read(Scope scope, Deadline deadline) {
         Snapshot snapshot = dcs.read(scope, deadline);
-        Optional<String> now = holder.get();
+        Optional<String> now = snapshot.leader();
         log.accept(
                 new StoreCall.Operation(
                         StoreCall.Verb.READ,
@@ -99,12 +111,12 @@ final class ObservedDcs implements Dcs {
 
     @Override
     public Outcome<Lease> acquire(Snapshot judged, Deadline deadline) {
-        return noted(StoreCall.Verb.ACQUIRE, () -> dcs.acquire(judged, deadline));
+        return noted(StoreCall.Verb.ACQUIRE, () -> proven(dcs.acquire(judged, deadline)));
     }
 
     @Override
     public Outcome<Lease> renew(Snapshot seen, LeaderUpdate update, Deadline deadline) {
-        return noted(StoreCall.Verb.RENEW, () -> dcs.renew(seen, update, deadline));
+        return noted(StoreCall.Verb.RENEW, () -> proven(dcs.renew(seen, update, deadline)));
     }
 
     @Override

@@ -13,6 +13,9 @@ interface Observer {
     /** The member lets that leader go on without the store until this true instant. */
     default void agrees(Node node, String leader, long until) {}
 
+    /** The member tells its guardian that writes may go on until this true instant. */
+    default void feeds(Node node, long until) {}
+
     /** The member does something that is not mere looking. */
     default void effect(Node node, Effect effect) {}
 

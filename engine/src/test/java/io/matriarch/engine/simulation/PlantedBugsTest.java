@@ -232,6 +232,52 @@ class PlantedBugsTest {
     }
 
     @Test
+    void i19AnOldLineLosesItsLeader() {
+        write("a", EntryKind.HISTORY, Optional.of("[[1,1,\"x\",\"noon\",\"a\"]]"), Guard.any());
+        script.pass(20);
+        write("b", EntryKind.HISTORY, Optional.of("[[1,1,\"x\"],[2,2,\"x\"]]"), Guard.any());
+        assertCaught("I19");
+    }
+
+    @Test
+    void i10MemberThatTheFailsafeKeyLacksTakesTheLease() {
+        script.makePrimary("a");
+        script.makeStandby("b", "a");
+        script.cluster().store().put(EntryKind.FAILSAFE, "{\"a\":\"http://a:8008\"}");
+        script.act("a", stop());
+        script.pass(31);
+        script.acquire("b");
+        assertCaught("I10");
+    }
+
+    @Test
+    void i16AGuardianIsFedBeyondTheProof() {
+        script.makePrimary("a");
+        long now = script.node("a").lane().orElseThrow().nanos();
+        script.postgres("a").arm(now, now + Duration.ofSeconds(28).toNanos());
+        assertFine();
+        script.postgres("a").arm(now, now + Duration.ofSeconds(31).toNanos());
+        assertCaught("I16");
+    }
+
+    @Test
+    void i16APrimaryLosesItsGuardian() {
+        Stage stage = new Stage(3, Timing.COMMON.get(0));
+        stage.leader().guardian().release();
+        stage.world().runFor(Duration.ofSeconds(1));
+        assertThat(stage.world().violation().map(Violation::invariant)).contains("I16");
+    }
+
+    @Test
+    void i17WhoHasAgreedRaces() {
+        long until = script.world().nanos() + Duration.ofSeconds(20).toNanos();
+        script.cluster().agrees(script.node("b"), "a", until);
+        script.pass(19);
+        script.acquire("b");
+        assertCaught("I17");
+    }
+
+    @Test
     void i14ActingInPause() {
         script.makePrimary("a");
         script.setPause(true);
@@ -466,7 +512,7 @@ class PlantedBugsTest {
 
     @Test
     void aLeaderThatTakesSilenceForAgreementIsFound() {
-        assertFoundBehindTheShell(true, Meddling.agreeing(), "I1", "I3");
+        assertFoundBehindTheShell(true, Meddling.agreeing(), "I1", "I3", "I16");
     }
 
     private static void assertFoundBehindTheShell(Cluster.Wrapping bug, String... invariants) {

@@ -58,6 +58,7 @@ final class Server {
     private Optional<Agreement> agreement = Optional.empty();
     private Map<String, String> failsafe = Map.of();
     private Map<String, Object> remembered = Map.of();
+    private Map<String, Lsn> slotTargets = Map.of();
     private boolean rewindFailed;
     private OptionalLong slotAddedAt = OptionalLong.empty();
     private Optional<Replayed> heldUp = Optional.empty();
@@ -211,9 +212,7 @@ final class Server {
 
     /** The walsenders of this server, as pg_stat_replication shows them. */
     List<Map<String, Object>> senders() {
-        return fleet.servers().stream()
-                .filter(other -> other != this && other.isStreaming())
-                .filter(other -> other.upstream.filter(u -> u.member().equals(name)).isPresent())
+        return standbys().stream()
                 .map(
                         other ->
                                 Map.<String, Object>of(
@@ -234,9 +233,13 @@ final class Server {
     /** Whoever streams from here. */
     List<Server> standbys() {
         fleet.settle();
-        return fleet.servers().stream()
-                .filter(other -> other != this && other.isStreaming() && other.streamsFrom(this))
-                .toList();
+        List<Server> standbys = new ArrayList<>();
+        for (Server other : fleet.servers()) {
+            if (other != this && other.streamsFrom(this) && other.isStreaming()) {
+                standbys.add(other);
+            }
+        }
+        return standbys;
     }
 
     /** One for each other server of this cluster. */
@@ -248,6 +251,15 @@ final class Server {
             }
         }
         return slots;
+    }
+
+    void advanceSlots(Map<String, Lsn> positions) {
+        slotTargets = positions;
+    }
+
+    /** How far its daemon last said that the slots of the cluster are. */
+    Map<String, Lsn> slotTargets() {
+        return slotTargets;
     }
 
     /** The position as it was last brought up to date. */

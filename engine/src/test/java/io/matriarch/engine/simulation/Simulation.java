@@ -30,6 +30,10 @@ final class Simulation {
 
     private final long seed;
     private final boolean failsafe;
+
+    /** Some members are of the peer, whose model knows one site and asynchronous replication. */
+    private final boolean mixed;
+
     private final World world;
     private final Timing timing;
     private final Cluster cluster;
@@ -54,9 +58,18 @@ final class Simulation {
         this.seed = seed;
         this.failsafe = failsafe;
         this.world = new World(seed, traceLines);
-        Timing common = world.pick(Timing.COMMON);
+        StoreKind store = world.pick(List.of(StoreKind.values()));
+        this.mixed = seed % 10 != 7 && seed % 10 != 9 && seed % 7 == 0;
+        boolean mayBeShort = store.grantsShortLeases() && !mixed;
+        Timing common =
+                world.pick(
+                        Timing.COMMON.stream()
+                                .filter(t -> mayBeShort || !t.more().containsKey("short_ttl"))
+                                .toList());
         Timing plain =
-                world.chance(SYNCHRONOUS) ? common.with(world.pick(Timing.SYNCHRONOUS)) : common;
+                !mixed && world.chance(SYNCHRONOUS)
+                        ? common.with(world.pick(Timing.SYNCHRONOUS))
+                        : common;
         this.timing = failsafe ? plain.with(Map.of("failsafe_mode", true)) : plain;
         boolean drifting = world.chance(0.5);
         this.cluster =
@@ -66,6 +79,8 @@ final class Simulation {
                         wrapping,
                         world.chance(0.2) ? 0 : BYTES_PER_SECOND,
                         drifting);
+        cluster.store().behaveLike(store);
+        world.trace("##", "the store is like " + store + ", with " + timing.json(false));
         this.checks = Checks.install(cluster);
         this.faults = new Faults(cluster, timing);
     }
@@ -156,12 +171,15 @@ final class Simulation {
     }
 
     private void populate() {
-        List<String> names = List.of("a", "b", "c", "d");
-        int members = world.chance(0.7) ? 3 : world.chance(0.5) ? 2 : 4;
+        List<String> names = List.of("a", "b", "c", "d", "e", "f", "g");
+        int members = world.chance(0.65) ? 3 : world.pick(List.of(2, 2, 2, 4, 4, 4, 5, 5, 6, 7));
         for (String name : names.subList(0, members)) {
             boolean excluded = name.equals("c") && world.chance(0.15);
             Tags tags = excluded ? new Tags(Map.of("nofailover", true)) : Tags.NONE;
             Node node = cluster.add(name, tags, timing.document(false));
+            if (mixed && List.of("b", "d", "f").contains(name)) {
+                node.runPeer();
+            }
             if (seed % 10 == 9) {
                 node.guardian().remove();
             }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.matriarch.engine.model.Tags;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /** Three real members, healthy and with a leader; what happens then is up to the test. */
@@ -14,12 +15,24 @@ final class Stage {
     private final Checks checks;
 
     Stage(long seed, Timing timing) {
+        this(seed, timing, StoreKind.EXACT, Set.of());
+    }
+
+    /**
+     * @param peers those of a, b and c that are members of the peer
+     */
+    Stage(long seed, Timing timing, StoreKind store, Set<String> peers) {
         Quiet.engine();
         world = new World(seed, 400);
         cluster = new Cluster(world, RealMember.FACTORY, Cluster.Wrapping.NONE, 20_000, false);
+        cluster.store().behaveLike(store);
         checks = Checks.install(cluster);
         for (String name : List.of("a", "b", "c")) {
-            cluster.add(name, Tags.NONE, timing.document(false)).startDaemon();
+            Node node = cluster.add(name, Tags.NONE, timing.document(false));
+            if (peers.contains(name)) {
+                node.runPeer();
+            }
+            node.startDaemon();
         }
         await(
                 Duration.ofSeconds(60),

@@ -1,8 +1,13 @@
 package io.matriarch.engine.simulation;
 
+import io.matriarch.engine.codec.ClusterCodec;
+import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.spi.EntryKind;
 import io.matriarch.spi.Guard;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -19,6 +24,11 @@ final class StoreChecks implements Observer {
     private final Cluster cluster;
     private final World world;
     private final Leases leases;
+
+    /** When each member could last have read that it may race. */
+    private final Map<String, Long> namedAt = new HashMap<>();
+
+    private List<HistoryLine> history = List.of();
     private long historyWrittenAt;
 
     StoreChecks(Cluster cluster, Leases leases) {
@@ -29,6 +39,9 @@ final class StoreChecks implements Observer {
 
     @Override
     public void atStore(Node node, StoreCall.Operation operation) {
+        if (cluster.voters().contains(node.name())) {
+            namedAt.put(node.name(), world.nanos());
+        }
         switch (operation.verb()) {
             case ACQUIRE, RENEW -> {
                 if (operation.applied()) {
@@ -76,6 +89,10 @@ final class StoreChecks implements Observer {
         if (node.options().tags().nofailover() && server.phase() == Server.Phase.STANDBY) {
             world.violated("I10", node.name() + " takes the lease though it is nofailover");
         }
+        if (server.phase() == Server.Phase.STANDBY && racesUnnamed(node, operation)) {
+            world.violated(
+                    "I10", node.name() + " takes the lease though the failsafe key lacks it");
+        }
         if (server.phase() == Server.Phase.PRIMARY
                 && !cluster.store().pausedWithin(Checks.PAUSE_GRACE)) {
             int known = knownTimeline(operation.sentAt());
@@ -89,6 +106,14 @@ final class StoreChecks implements Observer {
                                 + known);
             }
         }
+    }
+
+    private boolean racesUnnamed(Node node, StoreCall.Operation operation) {
+        return operation.verb() == StoreCall.Verb.ACQUIRE
+                && !cluster.voters().contains(node.name())
+                && operation.sentAt() - namedAt.getOrDefault(node.name(), 0L) > HEARD
+                && !cluster.store().followedWithin(Checks.PAUSE_GRACE)
+                && !cluster.store().isForced();
     }
 
     /** By the history key, if it has been there long enough; else 0. */
@@ -179,8 +204,31 @@ final class StoreChecks implements Observer {
                             + " = "
                             + operation.text().orElse("(deleted)"));
             if (operation.writes(EntryKind.HISTORY)) {
-                historyWrittenAt = world.nanos();
                 checkHistory(node, operation.text().orElse(""));
+                checkOldLines(node, operation);
+            }
+        }
+    }
+
+    private void checkOldLines(Node node, StoreCall.Operation operation) {
+        List<HistoryLine> before = history;
+        history = ClusterCodec.view(cluster.store().snapshot()).history().orElse(List.of());
+        boolean seen =
+                operation.sentAt() - historyWrittenAt > HEARD
+                        && !node.isPeer()
+                        && cluster.store().restoredAt() < historyWrittenAt
+                        && !cluster.store().wipedWithin(world.nanos() - historyWrittenAt);
+        historyWrittenAt = world.nanos();
+        for (HistoryLine old : before) {
+            boolean changed =
+                    history.stream()
+                            .filter(line -> line.timeline() == old.timeline())
+                            .anyMatch(
+                                    line ->
+                                            line.switchedAt().equals(old.switchedAt())
+                                                    && !line.equals(old));
+            if (seen && changed && old.newLeader().isPresent()) {
+                world.violated("I19", node.name() + " forgets the time or the leader of " + old);
             }
         }
     }

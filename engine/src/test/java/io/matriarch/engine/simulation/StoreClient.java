@@ -169,7 +169,8 @@ final class StoreClient implements StorePort {
             sendingAt = sentAtMember;
             Ticker sending = () -> sentAtMember;
             ObservedDcs observed =
-                    new ObservedDcs(dcs, service::holder, sentAt, sentAtMember, this::note);
+                    new ObservedDcs(
+                            dcs, service::holder, service.kind(), sentAt, sentAtMember, this::note);
             StoreAnswer<T> answer = attempt(observed, new Deadline(sending, deadlineAt));
             service.arm();
             boolean lost = world.chance(link.lossRate()) || !link.repliesPass();

@@ -11,6 +11,7 @@ import io.matriarch.spi.Deadline;
 import io.matriarch.spi.Entry;
 import io.matriarch.spi.EntryKind;
 import io.matriarch.spi.Guard;
+import io.matriarch.spi.MemberEntry;
 import io.matriarch.spi.Scope;
 import io.matriarch.spi.Section;
 import io.matriarch.spi.Snapshot;
@@ -22,22 +23,32 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
 
 /** The store as a whole, on true time, and an operator's own way to it, which never fails. */
 final class StoreService {
     /** A member that saw it silent has looked again and written its record. */
     private static final long HEARD_AGAIN = Duration.ofSeconds(5).toNanos();
 
+    private static final Pattern SYSTEM_ID = Pattern.compile("[0-9]{10,}");
+
     static final Scope SCOPE = new Scope("/service/", "sim");
 
     private final World world;
+    private final LeaseClock clock;
     private final MemoryStore store;
     private final MemoryDcsProvider provider;
     private final Dcs operator;
     private final List<Runnable> onRecovery = new ArrayList<>();
     // The checks ask after each event, and few events change the store.
     private Optional<Snapshot> known = Optional.empty();
+    private Optional<String> holder = Optional.empty();
+    private boolean holderChanged;
     private State state = State.HEALTHY;
+    private StoreKind kind = StoreKind.EXACT;
+    private Consumer<String> onBreach = holder -> {};
+    private long restoredAt = Long.MIN_VALUE / 2;
     private long alarmAt = Long.MAX_VALUE;
     private String note = "";
     private String failsafeText = "";
@@ -54,9 +65,10 @@ final class StoreService {
 
     StoreService(World world) {
         this.world = world;
-        this.store = new MemoryStore(world);
+        this.clock = new LeaseClock(world);
+        this.store = new MemoryStore(clock);
         this.provider = new MemoryDcsProvider(store);
-        this.operator = provider.open(config(Optional.empty(), world), hint -> forget());
+        this.operator = provider.open(config(Optional.empty(), world), this::heard);
     }
 
     /** What all clients see of it. */
@@ -67,6 +79,63 @@ final class StoreService {
         STOPPED,
         /** Connections are accepted and nothing is answered. */
         FROZEN
+    }
+
+    StoreKind kind() {
+        return kind;
+    }
+
+    void behaveLike(StoreKind like) {
+        kind = like;
+        clock.pace(like.pace());
+    }
+
+    /** As when it has lost its own leader: every lease ends so much later. */
+    void prolongLeases(Duration time) {
+        if (serves()) {
+            clock.rest(time);
+            arm();
+        }
+    }
+
+    /** The session of the leader ends before its time, and both of its records with it. */
+    void endLeaseEarly() {
+        holder().ifPresent(onBreach);
+        snapshot().entry(EntryKind.LEADER).flatMap(Entry::session).ifPresent(store::endSession);
+    }
+
+    /** Hears whose lease ends before the time that was promised. */
+    void onBreach(Consumer<String> listener) {
+        onBreach = listener;
+    }
+
+    /**
+     * What members wrote is as it was then, and whoever led then has the lease for a ttl. Versions
+     * do not go back, and what operators wrote stays.
+     */
+    void restore(Snapshot backup) {
+        endLeaseEarly();
+        for (EntryKind key :
+                List.of(EntryKind.STATUS, EntryKind.HISTORY, EntryKind.SYNC, EntryKind.FAILSAFE)) {
+            backup.entry(key).ifPresentOrElse(old -> put(key, old.text()), () -> delete(key));
+        }
+        backup.members().forEach((name, record) -> revive(name, record, backup));
+        restoredAt = world.nanos();
+        arm();
+    }
+
+    private void revive(String name, Entry record, Snapshot backup) {
+        try (Dcs session = provider.open(config(Optional.of(name), world), hint -> {})) {
+            session.touch(new MemberEntry(name, Value.of(record.text()), "", ""), soon());
+            if (backup.leader().filter(name::equals).isPresent()) {
+                session.acquire(backup, soon());
+            }
+        }
+    }
+
+    /** True nanoseconds; long ago if it never was. */
+    long restoredAt() {
+        return restoredAt;
     }
 
     State state() {
@@ -81,10 +150,14 @@ final class StoreService {
         boolean recovered = !serves() && (next == State.HEALTHY || next == State.SLOW);
         if (serves() && (next == State.STOPPED || next == State.FROZEN)) {
             silentAt = world.nanos();
+            if (kind.restsInAnOutage()) {
+                clock.rest(Duration.ofDays(1));
+            }
         }
         state = next;
         if (recovered) {
             recoveredAt = world.nanos();
+            prolongLeases(Duration.ZERO);
             List.copyOf(onRecovery).forEach(Runnable::run);
         }
     }
@@ -102,7 +175,7 @@ final class StoreService {
         return new DcsTraits(
                 known.effectiveTtl(),
                 known.smallestTtl(),
-                known.mayEndEarly(),
+                kind.mayEndEarly(),
                 known.linearizableReads(),
                 note);
     }
@@ -119,21 +192,29 @@ final class StoreService {
     /** Call after each operation: sessions end by themselves, on true time. */
     void arm() {
         OptionalLong next = store.nextExpiry();
-        if (next.isPresent() && (next.getAsLong() < alarmAt || alarmAt <= world.nanos())) {
-            alarmAt = next.getAsLong();
+        long at = next.isPresent() ? clock.trueTime(next.getAsLong()) : Long.MAX_VALUE;
+        if (next.isPresent() && (at < alarmAt || alarmAt <= world.nanos())) {
+            alarmAt = at;
             world.at(
                     alarmAt,
                     () -> {
-                        alarmAt = Long.MAX_VALUE;
-                        store.expire();
-                        arm();
+                        // One that an earlier alarm has replaced sets no further one.
+                        if (alarmAt == at) {
+                            alarmAt = Long.MAX_VALUE;
+                            store.expire();
+                            arm();
+                        }
                     });
         }
     }
 
     /** Who holds the lease by the store's own word. */
     Optional<String> holder() {
-        return text(EntryKind.LEADER);
+        if (holderChanged) {
+            holder = store.holder(SCOPE);
+            holderChanged = false;
+        }
+        return holder;
     }
 
     Snapshot snapshot() {
@@ -143,7 +224,13 @@ final class StoreService {
         return known.get();
     }
 
+    private void heard(Set<EntryKind> hint) {
+        known = Optional.empty();
+        holderChanged |= hint.isEmpty() || hint.contains(EntryKind.LEADER);
+    }
+
     private void forget() {
+        holderChanged = true;
         known = Optional.empty();
     }
 
@@ -175,6 +262,12 @@ final class StoreService {
             forcedAt = world.nanos();
         }
         arm();
+    }
+
+    /** An operator who names a candidate and no leader accepts a loss. */
+    boolean isForced() {
+        String request = text(EntryKind.FAILOVER).orElse("");
+        return request.contains("\"member\"") && !request.contains("\"leader\"");
     }
 
     /** The operator named a new leader and no old one, and so answers for what that one does. */
@@ -221,7 +314,7 @@ final class StoreService {
 
     /** The valid system identifier of the cluster. */
     Optional<String> systemId() {
-        return text(EntryKind.INITIALIZE).filter(id -> id.matches("[0-9]{10,}"));
+        return text(EntryKind.INITIALIZE).filter(id -> SYSTEM_ID.matcher(id).matches());
     }
 
     /** A store that breaks its promise: the record vanishes before its time. */

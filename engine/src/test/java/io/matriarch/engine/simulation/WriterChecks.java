@@ -84,6 +84,9 @@ final class WriterChecks implements Observer, World.Watcher {
         if (writers.stream().anyMatch(leftBehind::contains)) {
             return; // others lead after whoever led first beside it
         }
+        if (writers.stream().filter(n -> leases.deceivedUntil(n) < world.nanos()).count() < 2) {
+            return; // nobody can keep a promise that another has broken; I3 and I4 bound the time
+        }
         if (writers.stream().anyMatch(WriterChecks::isAbandoned)) {
             helplessOverlapNanos += span;
             return;
@@ -118,19 +121,11 @@ final class WriterChecks implements Observer, World.Watcher {
         return helplessOverlapNanos;
     }
 
-    /** Whom the failsafe key names. Without one anybody may lead next. */
-    private Set<String> voters() {
-        Set<String> named = cluster.store().failsafe();
-        return named.isEmpty()
-                ? cluster.nodes().stream().map(Node::name).collect(Collectors.toSet())
-                : named;
-    }
-
     private void checkRight(Node node, long time) {
         long until = leases.toldUntil(node);
         boolean excused =
                 time <= until
-                        || time <= leases.backedUntil(node, voters())
+                        || time <= leases.backedUntil(node, cluster.voters())
                         || node.server().isBootstrapping()
                         || cluster.store().pausedWithin(Checks.PAUSE_GRACE)
                         || cluster.store().wipedWithin(Checks.PAUSE_GRACE)

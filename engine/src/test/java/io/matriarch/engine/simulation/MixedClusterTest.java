@@ -1,0 +1,54 @@
+package io.matriarch.engine.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** One member of Matriarch and two modelled ones of the peer. All checks watch each test. */
+class MixedClusterTest {
+    private static final Timing TIMING =
+            new Timing(30, 10, 10, 300).with(Map.of("failsafe_mode", true));
+    private static final Duration PATIENCE = Duration.ofSeconds(90);
+
+    private final Stage stage = new Stage(4, TIMING, StoreKind.EXACT, Set.of("b", "c"));
+    private final Node ours = stage.leader();
+    private final Node theirs = stage.standby();
+
+    @Test
+    void eachKindLetsTheOtherGoOnWithoutTheStore() {
+        outliveTheStore(ours);
+        handOver(ours, theirs);
+        outliveTheStore(theirs);
+        handOver(theirs, ours);
+    }
+
+    @Test
+    void thePeerTakesOverFromALeaderThatIsCutOff() {
+        Faults faults = new Faults(stage.cluster(), TIMING);
+        faults.cutOff(ours);
+        stage.awaitOtherLeader(ours, PATIENCE);
+        faults.join(ours);
+        stage.awaitStandby(ours, PATIENCE);
+    }
+
+    private void handOver(Node from, Node to) {
+        new Faults(stage.cluster(), TIMING).request(from, to);
+        stage.awaitOtherLeader(from, PATIENCE);
+        assertThat(stage.leader()).isSameAs(to);
+        stage.awaitStandby(from, PATIENCE);
+        stage.pass(30);
+    }
+
+    private void outliveTheStore(Node leader) {
+        long since = leader.server().enteredAt();
+        stage.cluster().store().set(StoreService.State.FROZEN);
+        stage.pass(120);
+        stage.cluster().store().set(StoreService.State.HEALTHY);
+        stage.pass(60);
+        assertThat(stage.leader()).isSameAs(leader);
+        assertThat(leader.server().enteredAt()).isEqualTo(since);
+    }
+}
