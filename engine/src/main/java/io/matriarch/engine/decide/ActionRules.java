@@ -25,35 +25,22 @@ final class ActionRules {
                             201,
                             "the lease was lost before the promotion",
                             s -> promotionCanBeStopped(s) && !s.leading(),
-                            s ->
-                                    Move.say(s, "lost leader before promote")
-                                            .then(new Effect.CancelAction())),
+                            ActionRules::cancelForLostLease),
                     rule(
                             202,
                             "the cluster has come to follow another site before the promotion",
                             s -> promotionCanBeStopped(s) && s.followsOtherSite(),
-                            s ->
-                                    Move.say(s, "not promoting in a standby cluster")
-                                            .then(new Effect.CancelAction())),
+                            ActionRules::cancelForOtherSite),
                     rule(
                             203,
                             "the operator's word is stronger than the action in flight",
                             ActionRules::mustYield,
-                            s ->
-                                    Move.say(s, title(s) + " is cancelled")
-                                            .then(new Effect.CancelAction())),
+                            ActionRules::cancelForOrder),
                     rule(
                             204,
                             "the cluster has come to follow another site while PostgreSQL still promotes itself",
                             s -> promotes(s) && s.followsOtherSite() && !s.paused(),
-                            s ->
-                                    Move.say(
-                                                    s,
-                                                    "stopping PostgreSQL, which promotes itself in a standby cluster")
-                                            .then(
-                                                    new Effect.Fence(
-                                                            StopMode.FAST,
-                                                            SafetyRules.IMMEDIATE_BUDGET))),
+                            ActionRules::fencePromotion),
                     rule(
                             205,
                             "PostgreSQL has shut down cleanly and still archives: hand over as soon as somebody has"
@@ -70,6 +57,23 @@ final class ActionRules {
                             "an action is in flight",
                             s -> s.action().isPresent(),
                             s -> Move.say(s, title(s) + " in progress")));
+
+    private static Move cancelForLostLease(Situation s) {
+        return Move.say(s, "lost leader before promote").then(new Effect.CancelAction());
+    }
+
+    private static Move cancelForOtherSite(Situation s) {
+        return Move.say(s, "not promoting in a standby cluster").then(new Effect.CancelAction());
+    }
+
+    private static Move cancelForOrder(Situation s) {
+        return Move.say(s, title(s) + " is cancelled").then(new Effect.CancelAction());
+    }
+
+    private static Move fencePromotion(Situation s) {
+        return Move.say(s, "stopping PostgreSQL, which promotes itself in a standby cluster")
+                .then(new Effect.Fence(StopMode.FAST, SafetyRules.IMMEDIATE_BUDGET));
+    }
 
     private static String title(Situation s) {
         return s.action().map(a -> a.action().title()).orElse("");

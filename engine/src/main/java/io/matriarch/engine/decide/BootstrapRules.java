@@ -55,26 +55,12 @@ final class BootstrapRules {
                             405,
                             "the new cluster is up: make it known",
                             s -> up(s) && s.cluster().systemId().isEmpty(),
-                            s ->
-                                    Move.say(s, "writing the system identifier of the new cluster")
-                                            .then(
-                                                    new Effect.WriteInitialize(
-                                                            s.local().systemId().get(),
-                                                            s.memory()
-                                                                    .claim()
-                                                                    .map(Guard::version)
-                                                                    .orElse(Guard.any())))
-                                            .then(
-                                                    new Effect.WriteConfig(
-                                                            s.me().bootstrap().orElse(Map.of())))),
+                            BootstrapRules::publishSystemId),
                     rule(
                             406,
                             "the new cluster is known: lead it",
                             s -> up(s) && !s.leading(),
-                            s ->
-                                    Move.say(s, "initialized a new cluster")
-                                            .then(new Effect.Acquire())
-                                            .lookAgainAfter(Duration.ofMillis(500))),
+                            BootstrapRules::leadNewCluster),
                     rule(
                             407,
                             "the right to bootstrap is ours",
@@ -85,6 +71,21 @@ final class BootstrapRules {
                             "whoever bootstraps is gone: let others try",
                             s -> !s.paused() && abandoned(s),
                             BootstrapRules::takeOver));
+
+    private static Move publishSystemId(Situation s) {
+        return Move.say(s, "writing the system identifier of the new cluster")
+                .then(
+                        new Effect.WriteInitialize(
+                                s.local().systemId().get(),
+                                s.memory().claim().map(Guard::version).orElse(Guard.any())))
+                .then(new Effect.WriteConfig(s.me().bootstrap().orElse(Map.of())));
+    }
+
+    private static Move leadNewCluster(Situation s) {
+        return Move.say(s, "initialized a new cluster")
+                .then(new Effect.Acquire())
+                .lookAgainAfter(Duration.ofMillis(500));
+    }
 
     /** A standby cluster begins with a copy of the other site. */
     private static Move found(Situation s) {

@@ -30,37 +30,18 @@ final class DataRules {
                     rule(
                             400,
                             "a server that lost its data directory must not go on writing",
-                            s ->
-                                    !s.paused()
-                                            && !directory(s, DataDirectory.PRESENT)
-                                            && s.mayTakeWrites(),
-                            s ->
-                                    Move.say(
-                                                    s,
-                                                    "stopping PostgreSQL because its data directory is gone")
-                                            .then(
-                                                    new Effect.Fence(
-                                                            StopMode.IMMEDIATE,
-                                                            SafetyRules.IMMEDIATE_BUDGET))),
+                            DataRules::writesWithoutData,
+                            DataRules::fenceWithoutData),
                     rule(
                             401,
                             "a leader without its data cannot lead",
                             s -> directory(s, DataDirectory.UNREADABLE) && s.named(),
-                            s ->
-                                    Move.say(
-                                                    s,
-                                                    "released leader key voluntarily as data dir not accessible and"
-                                                            + " currently leader")
-                                            .then(giveUp(s))),
+                            DataRules::releaseWithoutDirectory),
                     rule(
                             402,
                             "nothing can be done without the data directory",
                             s -> directory(s, DataDirectory.UNREADABLE),
-                            s ->
-                                    Move.say(
-                                            s,
-                                            "data directory is not accessible: "
-                                                    + s.local().problem())));
+                            DataRules::tellOfDirectory));
 
     static final List<Rule> TABLE =
             List.of(
@@ -68,12 +49,7 @@ final class DataRules {
                             409,
                             "a leader without data cannot lead",
                             s -> directory(s, DataDirectory.EMPTY) && s.named(),
-                            s ->
-                                    Move.say(
-                                                    s,
-                                                    "released leader key voluntarily as data dir empty and currently"
-                                                            + " leader")
-                                            .then(giveUp(s))),
+                            DataRules::releaseWithoutData),
                     rule(
                             411,
                             "maintenance mode starts nothing",
@@ -88,19 +64,12 @@ final class DataRules {
                             413,
                             "nobody has initialised this cluster",
                             s -> mayFound(s) && s.me().unkept().isEmpty(),
-                            s ->
-                                    Move.say(s, "claiming the initialize key")
-                                            .then(new Effect.ClaimInitialize())),
+                            DataRules::claimInitialize),
                     rule(
                             414,
                             "a cluster is not founded by who cannot keep a setting that protects data",
                             DataRules::mayFound,
-                            s ->
-                                    Move.say(
-                                            s,
-                                            "not bootstrapping a new cluster, because this member cannot keep "
-                                                    + String.join(", ", s.me().unkept())
-                                                    + ": take it out of the configuration")),
+                            DataRules::refuseToFound),
                     maybe(
                             415,
                             "there is a leader to clone from",
@@ -109,56 +78,28 @@ final class DataRules {
                     rule(
                             416,
                             "nobody leads, but a backup of this cluster needs no leader",
-                            s ->
-                                    directory(s, DataDirectory.EMPTY)
-                                            && (s.me().copiesWithoutLeader()
-                                                    || s.followsOtherSite())
-                                            && s.unlocked()
-                                            && s.cluster().systemId().isPresent()
-                                            && s.due(),
-                            s ->
-                                    Move.say(s, "trying to bootstrap (without leader)")
-                                            .then(new Effect.Start(copyWithoutLeader(s)))),
+                            DataRules::canCopyWithoutLeader,
+                            DataRules::startCopyWithoutLeader),
                     rule(
                             417,
                             "nobody to clone from yet",
                             s -> directory(s, DataDirectory.EMPTY),
-                            s ->
-                                    Move.say(
-                                            s,
-                                            "waiting for leader to bootstrap"
-                                                    + (malformed(s)
-                                                            ? ": the initialize key holds no system identifier;"
-                                                                    + " if no member has data, remove it"
-                                                            : ""))),
+                            DataRules::awaitLeader),
                     rule(
                             421,
                             "a data directory that cannot tell whose it is must not be used",
                             s -> s.local().systemId().isEmpty(),
-                            s ->
-                                    Move.say(
-                                            s,
-                                            "data dir for the cluster is not empty, but system ID is invalid;"
-                                                    + " consider doing reinitialize")),
+                            DataRules::tellOfInvalidSystemId),
                     rule(
                             423,
                             "a foreign data directory does not lead, also in maintenance mode",
                             s -> foreign(s) && s.paused() && s.leading(),
-                            s ->
-                                    Move.say(
-                                                    s,
-                                                    "released leader key voluntarily due to the system ID mismatch")
-                                            .then(new Effect.Release(Optional.empty()))),
+                            DataRules::releaseAsForeign),
                     rule(
                             424,
                             "a foreign data directory is left alone in maintenance mode",
                             s -> foreign(s) && s.paused(),
-                            s ->
-                                    Move.say(
-                                            s,
-                                            "system ID has changed while in paused mode. Matriarch will exit when"
-                                                    + " resuming unless system ID is reset: "
-                                                    + ids(s))),
+                            DataRules::tellOfChangedSystemId),
                     rule(
                             425,
                             "a foreign data directory never joins, and takes no writes of this cluster's clients",
@@ -167,81 +108,33 @@ final class DataRules {
                     rule(
                             426,
                             "a store that was emptied gets the lease back before anything that lets others race",
-                            s ->
-                                    s.settings().failsafeMode()
-                                            && unknownCluster(s)
-                                            && s.leading()
-                                            && s.primary(),
-                            s ->
-                                    Move.say(
-                                                    s,
-                                                    "proving the lease to a store that has forgotten the cluster")
-                                            .then(new Effect.Renew())
-                                            .lookAgainAfter(SOON)),
+                            DataRules::leadsInEmptiedStore,
+                            DataRules::proveToEmptiedStore),
                     rule(
                             427,
                             "a running standby of an unknown cluster must not be promoted",
-                            s ->
-                                    unknownCluster(s)
-                                            && !s.followsOtherSite()
-                                            && !s.memory().ledOrFollowed()
-                                            && s.running()
-                                            && !s.primary(),
-                            s ->
-                                    Move.say(s, NO_INITIALIZE)
-                                            .then(
-                                                    new Effect.Exit(
-                                                            1,
-                                                            NO_INITIALIZE
-                                                                    + ". Please first start Matriarch on the node"
-                                                                    + " running as primary; if there is none, stop"
-                                                                    + " PostgreSQL here and start Matriarch again"))),
+                            DataRules::isStandbyOfUnknownCluster,
+                            DataRules::exitAsUnknownStandby),
                     rule(
                             429,
                             "existing data makes the cluster known",
                             DataRules::unknownCluster,
-                            s ->
-                                    Move.say(
-                                                    s,
-                                                    "writing the system identifier of the existing data directory")
-                                            .then(
-                                                    new Effect.WriteInitialize(
-                                                            s.local().systemId().get(),
-                                                            s.cluster()
-                                                                    .initializeVersion()
-                                                                    .map(Guard::version)
-                                                                    .orElse(Guard.absent())))),
+                            DataRules::publishExistingData),
                     rule(
                             430,
                             "somebody bootstraps",
-                            s ->
-                                    s.unlocked()
-                                            && !s.paused()
-                                            && s.cluster()
-                                                    .initialize()
-                                                    .filter(String::isEmpty)
-                                                    .isPresent(),
+                            DataRules::somebodyBootstraps,
                             s -> Move.say(s, "waiting for leader to bootstrap")),
                     rule(
                             431,
                             "the leader sees to it that the cluster is known",
                             s -> s.leading() && s.cluster().systemId().isEmpty(),
-                            s ->
-                                    Move.say(s, "writing the system identifier")
-                                            .then(
-                                                    new Effect.WriteInitialize(
-                                                            s.local().systemId().get(),
-                                                            Guard.any()))),
+                            DataRules::publishSystemId),
                     rule(
                             433,
                             "the leader sees to it that the configuration is known",
-                            s ->
-                                    s.leading()
-                                            && s.cluster().configVersion().isEmpty()
-                                            && !lastKnown(s).isEmpty(),
-                            s ->
-                                    Move.say(s, "writing the dynamic configuration")
-                                            .then(new Effect.WriteConfig(lastKnown(s)))),
+                            DataRules::leadsWithoutConfigKey,
+                            DataRules::publishConfiguration),
                     rule(
                             434,
                             "the record carries my name, but I have agreed that another member leads",
@@ -250,22 +143,172 @@ final class DataRules {
                     rule(
                             435,
                             "the record carries my name: prove it",
-                            s ->
-                                    s.named()
-                                            && !s.leading()
-                                            && s.lease().state() != LeaseBelief.State.REFUSED
-                                            && s.lease().state() != LeaseBelief.State.RELEASING,
-                            s ->
-                                    Move.say(s, "proving the lease that carries my name")
-                                            .then(new Effect.Renew())),
+                            DataRules::isNamedWithoutProof,
+                            DataRules::proveLease),
                     rule(
                             437,
                             "a lease that was given up must not be proven again: the release may still arrive",
                             s -> s.named() && s.lease().state() == LeaseBelief.State.RELEASING,
-                            s ->
-                                    Move.say(
-                                            s,
-                                            "waiting until the store has released the leader key")));
+                            DataRules::awaitRelease));
+
+    private static boolean writesWithoutData(Situation s) {
+        return !s.paused() && !directory(s, DataDirectory.PRESENT) && s.mayTakeWrites();
+    }
+
+    private static Move fenceWithoutData(Situation s) {
+        return Move.say(s, "stopping PostgreSQL because its data directory is gone")
+                .then(new Effect.Fence(StopMode.IMMEDIATE, SafetyRules.IMMEDIATE_BUDGET));
+    }
+
+    private static Move releaseWithoutDirectory(Situation s) {
+        return Move.say(
+                        s,
+                        "released leader key voluntarily as data dir not accessible and"
+                                + " currently leader")
+                .then(giveUp(s));
+    }
+
+    private static Move tellOfDirectory(Situation s) {
+        return Move.say(s, "data directory is not accessible: " + s.local().problem());
+    }
+
+    private static Move releaseWithoutData(Situation s) {
+        return Move.say(
+                        s,
+                        "released leader key voluntarily as data dir empty and currently"
+                                + " leader")
+                .then(giveUp(s));
+    }
+
+    private static Move claimInitialize(Situation s) {
+        return Move.say(s, "claiming the initialize key").then(new Effect.ClaimInitialize());
+    }
+
+    private static Move refuseToFound(Situation s) {
+        return Move.say(
+                s,
+                "not bootstrapping a new cluster, because this member cannot keep "
+                        + String.join(", ", s.me().unkept())
+                        + ": take it out of the configuration");
+    }
+
+    private static boolean canCopyWithoutLeader(Situation s) {
+        return directory(s, DataDirectory.EMPTY)
+                && (s.me().copiesWithoutLeader() || s.followsOtherSite())
+                && s.unlocked()
+                && s.cluster().systemId().isPresent()
+                && s.due();
+    }
+
+    private static Move startCopyWithoutLeader(Situation s) {
+        return Move.say(s, "trying to bootstrap (without leader)")
+                .then(new Effect.Start(copyWithoutLeader(s)));
+    }
+
+    private static Move awaitLeader(Situation s) {
+        return Move.say(
+                s,
+                "waiting for leader to bootstrap"
+                        + (malformed(s)
+                                ? ": the initialize key holds no system identifier;"
+                                        + " if no member has data, remove it"
+                                : ""));
+    }
+
+    private static Move tellOfInvalidSystemId(Situation s) {
+        return Move.say(
+                s,
+                "data dir for the cluster is not empty, but system ID is invalid;"
+                        + " consider doing reinitialize");
+    }
+
+    private static Move releaseAsForeign(Situation s) {
+        return Move.say(s, "released leader key voluntarily due to the system ID mismatch")
+                .then(new Effect.Release(Optional.empty()));
+    }
+
+    private static Move tellOfChangedSystemId(Situation s) {
+        return Move.say(
+                s,
+                "system ID has changed while in paused mode. Matriarch will exit when"
+                        + " resuming unless system ID is reset: "
+                        + ids(s));
+    }
+
+    private static boolean leadsInEmptiedStore(Situation s) {
+        return s.settings().failsafeMode() && unknownCluster(s) && s.leading() && s.primary();
+    }
+
+    private static Move proveToEmptiedStore(Situation s) {
+        return Move.say(s, "proving the lease to a store that has forgotten the cluster")
+                .then(new Effect.Renew())
+                .lookAgainAfter(SOON);
+    }
+
+    private static boolean isStandbyOfUnknownCluster(Situation s) {
+        return unknownCluster(s)
+                && !s.followsOtherSite()
+                && !s.memory().ledOrFollowed()
+                && s.running()
+                && !s.primary();
+    }
+
+    private static Move exitAsUnknownStandby(Situation s) {
+        return Move.say(s, NO_INITIALIZE)
+                .then(
+                        new Effect.Exit(
+                                1,
+                                NO_INITIALIZE
+                                        + ". Please first start Matriarch on the node"
+                                        + " running as primary; if there is none, stop"
+                                        + " PostgreSQL here and start Matriarch again"));
+    }
+
+    private static Move publishExistingData(Situation s) {
+        return Move.say(s, "writing the system identifier of the existing data directory")
+                .then(
+                        new Effect.WriteInitialize(
+                                s.local().systemId().get(),
+                                s.cluster()
+                                        .initializeVersion()
+                                        .map(Guard::version)
+                                        .orElse(Guard.absent())));
+    }
+
+    private static boolean somebodyBootstraps(Situation s) {
+        return s.unlocked()
+                && !s.paused()
+                && s.cluster().initialize().filter(String::isEmpty).isPresent();
+    }
+
+    private static Move publishSystemId(Situation s) {
+        return Move.say(s, "writing the system identifier")
+                .then(new Effect.WriteInitialize(s.local().systemId().get(), Guard.any()));
+    }
+
+    private static boolean leadsWithoutConfigKey(Situation s) {
+        return s.leading() && s.cluster().configVersion().isEmpty() && !lastKnown(s).isEmpty();
+    }
+
+    private static Move publishConfiguration(Situation s) {
+        return Move.say(s, "writing the dynamic configuration")
+                .then(new Effect.WriteConfig(lastKnown(s)));
+    }
+
+    private static boolean isNamedWithoutProof(Situation s) {
+        return s.named()
+                && !s.leading()
+                && s.lease().state() != LeaseBelief.State.REFUSED
+                && s.lease().state() != LeaseBelief.State.RELEASING;
+    }
+
+    private static Move proveLease(Situation s) {
+        return Move.say(s, "proving the lease that carries my name").then(new Effect.Renew());
+    }
+
+    private static Move awaitRelease(Situation s) {
+        return Move.say(s, "waiting until the store has released the leader key");
+    }
 
     /** A record of mine that is not proven is proven first: nothing else prolongs or ends it. */
     private static Effect giveUp(Situation s) {

@@ -28,19 +28,13 @@ final class LockedRules {
                     rule(
                             801,
                             "an own promotion came to nothing: let another member lead",
-                            s ->
-                                    s.leading()
-                                            && standby(s)
-                                            && UnlockedRules.failedPromotion(s).isPresent(),
+                            LockedRules::holdsAfterFailedPromotion,
                             LockedRules::giveUp),
                     rule(
                             802,
                             "in maintenance mode only the candidate of a failover is promoted",
                             s -> s.leading() && standby(s) && s.paused() && !namedCandidate(s),
-                            s ->
-                                    letGo(
-                                            s,
-                                            "removed leader lock because postgres is not running as primary")),
+                            LockedRules::letGoInPause),
                     rule(
                             803,
                             "this standby holds the lease",
@@ -56,11 +50,7 @@ final class LockedRules {
                             817,
                             "the standbys have fallen silent: does the store still answer?",
                             s -> s.leading() && s.primary() && !s.paused() && CutOff.isPossible(s),
-                            s ->
-                                    Move.say(
-                                                    s,
-                                                    "no standby confirms what is written: asking DCS whether I still lead")
-                                            .then(new Effect.Renew())),
+                            LockedRules::askWhetherLeading),
                     rule(
                             819,
                             "the leader leads",
@@ -70,11 +60,7 @@ final class LockedRules {
                             821,
                             "the lease carries my name but is not proven",
                             Situation::named,
-                            s ->
-                                    Move.say(
-                                                    s,
-                                                    "not promoting because failed to update leader lock in DCS")
-                                            .then(new Effect.Renew())),
+                            LockedRules::proveLease),
                     rule(
                             831,
                             "maintenance mode leaves a primary alone",
@@ -84,45 +70,22 @@ final class LockedRules {
                             833,
                             "a standby that does not stream may have left the leader's timeline",
                             s -> !s.paused() && suspicious(s) && s.due() && uncertain(s),
-                            s ->
-                                    Move.say(s, "checking whether a rewind is needed")
-                                            .then(
-                                                    new Effect.Start(
-                                                            new PostgresAction.CheckDivergence(
-                                                                    SiteRules.truth(s)
-                                                                            .orElseThrow())))),
+                            LockedRules::checkDivergence),
                     rule(
                             834,
                             "the standby has left the leader's timeline, and nothing that would mend it is allowed",
-                            s ->
-                                    !s.paused()
-                                            && suspicious(s)
-                                            && diverged(s)
-                                            && !s.me().usePgRewind()
-                                            && !s.me().removeOnDivergedTimelines(),
+                            LockedRules::cannotBeMended,
                             s -> settled(s, "this standby receives nothing: " + wayOut(s))),
                     rule(
                             835,
                             "a diverged standby is stopped, to be rewound",
-                            s ->
-                                    !s.paused()
-                                            && suspicious(s)
-                                            && diverged(s)
-                                            && s.due()
-                                            && s.me().usePgRewind(),
+                            LockedRules::isDueForRewind,
                             LockedRules::stopToRewind),
                     rule(
                             836,
                             "a diverged standby is copied again, as the operator allows",
-                            s ->
-                                    !s.paused()
-                                            && suspicious(s)
-                                            && diverged(s)
-                                            && s.due()
-                                            && s.me().removeOnDivergedTimelines(),
-                            s ->
-                                    Move.say(s, "reinitializing due to diverged timelines")
-                                            .then(new Effect.Start(wipe(s)))),
+                            LockedRules::isDueForNewCopy,
+                            LockedRules::copyAnew),
                     rule(
                             837,
                             "the standby streams from somebody else than it should",
@@ -134,6 +97,57 @@ final class LockedRules {
                             LockedRules::strays,
                             s -> settled(s, Retries.story(s)).lookAgainAfter(SOON)),
                     rule(839, "the standby follows", s -> true, LockedRules::secondary));
+
+    private static boolean holdsAfterFailedPromotion(Situation s) {
+        return s.leading() && standby(s) && UnlockedRules.failedPromotion(s).isPresent();
+    }
+
+    private static Move letGoInPause(Situation s) {
+        return letGo(s, "removed leader lock because postgres is not running as primary");
+    }
+
+    private static Move askWhetherLeading(Situation s) {
+        return Move.say(s, "no standby confirms what is written: asking DCS whether I still lead")
+                .then(new Effect.Renew());
+    }
+
+    private static Move proveLease(Situation s) {
+        return Move.say(s, "not promoting because failed to update leader lock in DCS")
+                .then(new Effect.Renew());
+    }
+
+    private static Move checkDivergence(Situation s) {
+        return Move.say(s, "checking whether a rewind is needed")
+                .then(
+                        new Effect.Start(
+                                new PostgresAction.CheckDivergence(
+                                        SiteRules.truth(s).orElseThrow())));
+    }
+
+    private static boolean cannotBeMended(Situation s) {
+        return !s.paused()
+                && suspicious(s)
+                && diverged(s)
+                && !s.me().usePgRewind()
+                && !s.me().removeOnDivergedTimelines();
+    }
+
+    private static boolean isDueForRewind(Situation s) {
+        return !s.paused() && suspicious(s) && diverged(s) && s.due() && s.me().usePgRewind();
+    }
+
+    private static boolean isDueForNewCopy(Situation s) {
+        return !s.paused()
+                && suspicious(s)
+                && diverged(s)
+                && s.due()
+                && s.me().removeOnDivergedTimelines();
+    }
+
+    private static Move copyAnew(Situation s) {
+        return Move.say(s, "reinitializing due to diverged timelines")
+                .then(new Effect.Start(wipe(s)));
+    }
 
     static Move stopToRewind(Situation s) {
         return Move.say(s, "stopping to rewind")

@@ -18,9 +18,7 @@ final class OrderRules {
                     rule(
                             381,
                             "there is nobody to copy from",
-                            s ->
-                                    s.ordered(Order.Reinitialize.class)
-                                            && (s.unlocked() || noSource(s)),
+                            OrderRules::copyLacksSource,
                             s -> refuse(s, "Cluster has no leader, can not reinitialize")),
                     rule(
                             383,
@@ -49,10 +47,7 @@ final class OrderRules {
                             503,
                             "a restart must not bring up a primary without a lease",
                             s -> s.ordered(Order.Restart.class),
-                            s ->
-                                    refuse(
-                                            s,
-                                            "postgres would start as primary without the leader lock")));
+                            OrderRules::refuseWithoutLease));
 
     /** A restart that should not happen after all. */
     static final List<Rule> NO_RESTART =
@@ -60,32 +55,17 @@ final class OrderRules {
                     rule(
                             331,
                             "PostgreSQL was restarted since this restart was planned",
-                            s ->
-                                    restart(s)
-                                            .filter(o -> Restarts.hasHappened(o, s.local()))
-                                            .isPresent(),
-                            s ->
-                                    refuse(
-                                            s,
-                                            "Cancelling scheduled restart: postgres restart has"
-                                                    + " already happened at "
-                                                    + Restarts.startTime(s.local()).orElse(""))),
+                            OrderRules::restartHasHappened,
+                            OrderRules::dropDoneRestart),
                     rule(
                             333,
                             "a restart whose time has long passed is not made up for",
                             s -> restart(s).filter(o -> Restarts.isStale(o, s)).isPresent(),
-                            s ->
-                                    refuse(
-                                            s,
-                                            "Found a stale schedule value, cleaning up: "
-                                                    + plannedAt(s))),
+                            OrderRules::dropStaleRestart),
                     rule(
                             335,
                             "the operator wants a restart only under conditions, and they do not hold",
-                            s ->
-                                    restart(s)
-                                            .filter(o -> !Restarts.isWanted(o, s.local()))
-                                            .isPresent(),
+                            OrderRules::restartIsUnwanted,
                             s -> refuse(s, "restart conditions are not satisfied")));
 
     /** What needs no store does not wait for it; what needs one is refused, not forgotten. */
@@ -94,19 +74,50 @@ final class OrderRules {
                     rule(
                             341,
                             "an operator's restart does not wait for the store",
-                            s ->
-                                    s.view().isEmpty()
-                                            && s.ordered(Order.Restart.class)
-                                            && mayRestart(s),
+                            OrderRules::mayRestartWithoutStore,
                             OrderRules::begin),
                     rule(
                             343,
                             "an operator's order that needs the store is refused while it is silent",
-                            s ->
-                                    s.view().isEmpty()
-                                            && (s.ordered(Order.Restart.class)
-                                                    || s.ordered(Order.Reinitialize.class)),
+                            OrderRules::orderNeedsSilentStore,
                             s -> refuse(s, "DCS is not accessible")));
+
+    private static boolean copyLacksSource(Situation s) {
+        return s.ordered(Order.Reinitialize.class) && (s.unlocked() || noSource(s));
+    }
+
+    private static Move refuseWithoutLease(Situation s) {
+        return refuse(s, "postgres would start as primary without the leader lock");
+    }
+
+    private static boolean restartHasHappened(Situation s) {
+        return restart(s).filter(o -> Restarts.hasHappened(o, s.local())).isPresent();
+    }
+
+    private static Move dropDoneRestart(Situation s) {
+        return refuse(
+                s,
+                "Cancelling scheduled restart: postgres restart has"
+                        + " already happened at "
+                        + Restarts.startTime(s.local()).orElse(""));
+    }
+
+    private static Move dropStaleRestart(Situation s) {
+        return refuse(s, "Found a stale schedule value, cleaning up: " + plannedAt(s));
+    }
+
+    private static boolean restartIsUnwanted(Situation s) {
+        return restart(s).filter(o -> !Restarts.isWanted(o, s.local())).isPresent();
+    }
+
+    private static boolean mayRestartWithoutStore(Situation s) {
+        return s.view().isEmpty() && s.ordered(Order.Restart.class) && mayRestart(s);
+    }
+
+    private static boolean orderNeedsSilentStore(Situation s) {
+        return s.view().isEmpty()
+                && (s.ordered(Order.Restart.class) || s.ordered(Order.Reinitialize.class));
+    }
 
     /**
      * Also in maintenance mode a primary needs its lease, unless it runs without one already. One

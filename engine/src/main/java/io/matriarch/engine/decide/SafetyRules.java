@@ -25,25 +25,13 @@ final class SafetyRules {
                     rule(
                             101,
                             "the last proof of the lease is about to run out",
-                            s ->
-                                    !s.paused()
-                                            && !s.fencing()
-                                            && s.mayTakeWrites()
-                                            && s.lease().lease().isPresent()
-                                            && s.now() - s.lease().stopAt() >= 0,
-                            s ->
-                                    Move.say(
-                                                    s,
-                                                    "demoted self because DCS is not accessible and I was a leader")
-                                            .then(fence(s, StopMode.FAST))),
+                            SafetyRules::proofRunsOut,
+                            SafetyRules::fenceInTime),
                     rule(
                             102,
                             "PostgreSQL is being fenced",
                             Situation::fencing,
-                            s ->
-                                    Move.say(
-                                            s,
-                                            "stopping PostgreSQL because the leader lease can not be proven")),
+                            SafetyRules::awaitFence),
                     rule(
                             103,
                             "the store says that the lease is not ours",
@@ -53,68 +41,90 @@ final class SafetyRules {
                             104,
                             "the lease was lost, but maintenance mode leaves PostgreSQL alone",
                             s -> s.paused() && s.primary() && refused(s) && s.view().isEmpty(),
-                            s ->
-                                    Move.say(
-                                            s,
-                                            "continue to run as primary after failing to update leader lock in"
-                                                    + " DCS")),
+                            SafetyRules::goOnInPause),
                     rule(
                             105,
                             "another member leads",
                             s -> !s.paused() && s.mayTakeWrites() && anotherLeads(s),
-                            s ->
-                                    Move.say(
-                                                    s,
-                                                    "demoting self because I do not have the lock and I was a leader")
-                                            .then(immediate())),
+                            SafetyRules::yieldToLeader),
                     rule(
                             106,
                             "the store names another leader: is the lease still ours?",
                             s -> !s.paused() && s.leading() && s.mayTakeWrites() && anotherNamed(s),
-                            s ->
-                                    Move.say(
-                                                    s,
-                                                    "proving the lease because the store names another leader")
-                                            .lookAgainAfter(DOUBTED)
-                                            .then(new Effect.Renew())),
+                            SafetyRules::proveLease),
                     rule(
                             107,
                             "a primary found without any lease could not prove one in time",
-                            s ->
-                                    !s.paused()
-                                            && s.primary()
-                                            && s.memory()
-                                                    .unprovenFor(
-                                                            s.settings().retryTimeout(), s.now()),
-                            s ->
-                                    Move.say(
-                                                    s,
-                                                    "demoted self because DCS is not accessible and I was a leader")
-                                            .then(
-                                                    new Effect.Fence(
-                                                            StopMode.FAST,
-                                                            s.lease().stopBudget()))),
+                            SafetyRules::isUnprovenTooLong,
+                            SafetyRules::fenceUnproven),
                     rule(
                             108,
                             "nobody will ever see what is written: neither the store nor a standby answers",
                             s -> isCutOff(s) && !Failsafe.mayAsk(s),
-                            s ->
-                                    Move.say(
-                                                    s,
-                                                    "demoted self because DCS is not accessible and I was a leader,"
-                                                            + " and no standby receives what is written")
-                                            .then(
-                                                    new Effect.Fence(
-                                                            StopMode.FAST,
-                                                            s.lease().stopBudget()))),
+                            SafetyRules::fenceCutOff),
                     rule(
                             109,
                             "neither the store nor a standby answers: do all members agree that it goes on?",
                             SafetyRules::isCutOff,
-                            s ->
-                                    Move.say(s, "asking all members whether I may lead without DCS")
-                                            .lookAgainAfter(DOUBTED)
-                                            .then(new Effect.AskMembers(false))));
+                            SafetyRules::askMembers));
+
+    private static boolean proofRunsOut(Situation s) {
+        return !s.paused()
+                && !s.fencing()
+                && s.mayTakeWrites()
+                && s.lease().lease().isPresent()
+                && s.now() - s.lease().stopAt() >= 0;
+    }
+
+    private static Move fenceInTime(Situation s) {
+        return Move.say(s, "demoted self because DCS is not accessible and I was a leader")
+                .then(fence(s, StopMode.FAST));
+    }
+
+    private static Move awaitFence(Situation s) {
+        return Move.say(s, "stopping PostgreSQL because the leader lease can not be proven");
+    }
+
+    private static Move goOnInPause(Situation s) {
+        return Move.say(
+                s, "continue to run as primary after failing to update leader lock in" + " DCS");
+    }
+
+    private static Move yieldToLeader(Situation s) {
+        return Move.say(s, "demoting self because I do not have the lock and I was a leader")
+                .then(immediate());
+    }
+
+    private static Move proveLease(Situation s) {
+        return Move.say(s, "proving the lease because the store names another leader")
+                .lookAgainAfter(DOUBTED)
+                .then(new Effect.Renew());
+    }
+
+    private static boolean isUnprovenTooLong(Situation s) {
+        return !s.paused()
+                && s.primary()
+                && s.memory().unprovenFor(s.settings().retryTimeout(), s.now());
+    }
+
+    private static Move fenceUnproven(Situation s) {
+        return Move.say(s, "demoted self because DCS is not accessible and I was a leader")
+                .then(new Effect.Fence(StopMode.FAST, s.lease().stopBudget()));
+    }
+
+    private static Move fenceCutOff(Situation s) {
+        return Move.say(
+                        s,
+                        "demoted self because DCS is not accessible and I was a leader,"
+                                + " and no standby receives what is written")
+                .then(new Effect.Fence(StopMode.FAST, s.lease().stopBudget()));
+    }
+
+    private static Move askMembers(Situation s) {
+        return Move.say(s, "asking all members whether I may lead without DCS")
+                .lookAgainAfter(DOUBTED)
+                .then(new Effect.AskMembers(false));
+    }
 
     private static boolean isCutOff(Situation s) {
         return !s.paused() && s.mayTakeWrites() && s.lease().held() && CutOff.isOver(s);

@@ -28,12 +28,7 @@ final class ShutdownRules {
                             301,
                             "maintenance mode leaves PostgreSQL alone",
                             s -> s.ordered(Order.Shutdown.class) && s.paused(),
-                            s ->
-                                    Move.say(
-                                                    s,
-                                                    "Leader key is not deleted and Postgresql is not stopped due"
-                                                            + " paused state")
-                                            .then(new Effect.Exit(0, ""))),
+                            ShutdownRules::exitInPause),
                     maybe(
                             302,
                             "a standby that commits wait for says that it leaves before it stops",
@@ -43,21 +38,7 @@ final class ShutdownRules {
                             303,
                             "the daemon ends, and PostgreSQL with it",
                             s -> s.ordered(Order.Shutdown.class) && s.local().postmasterAlive(),
-                            s ->
-                                    Move.say(s, "stopping PostgreSQL because the daemon ends")
-                                            .then(
-                                                    new Effect.Start(
-                                                            new PostgresAction.Stop(
-                                                                    StopMode.FAST,
-                                                                    s.leading(),
-                                                                    patience(s),
-                                                                    "shutdown")))
-                                            .remembering(
-                                                    s.memory()
-                                                            .withHandover(
-                                                                    Optional.of(
-                                                                            Handover.begun(
-                                                                                    s.now()))))),
+                            ShutdownRules::stopServer),
                     rule(
                             305,
                             "PostgreSQL is stopped: hand the lease over to somebody who has everything",
@@ -68,6 +49,23 @@ final class ShutdownRules {
                             "nothing is left to do",
                             s -> s.ordered(Order.Shutdown.class),
                             s -> Move.say(s, "the daemon ends").then(new Effect.Exit(0, ""))));
+
+    private static Move exitInPause(Situation s) {
+        return Move.say(
+                        s,
+                        "Leader key is not deleted and Postgresql is not stopped due"
+                                + " paused state")
+                .then(new Effect.Exit(0, ""));
+    }
+
+    private static Move stopServer(Situation s) {
+        return Move.say(s, "stopping PostgreSQL because the daemon ends")
+                .then(
+                        new Effect.Start(
+                                new PostgresAction.Stop(
+                                        StopMode.FAST, s.leading(), patience(s), "shutdown")))
+                .remembering(s.memory().withHandover(Optional.of(Handover.begun(s.now()))));
+    }
 
     /**
      * A server that has not opened holds nothing that is worth a long wait, and may hang: at a log

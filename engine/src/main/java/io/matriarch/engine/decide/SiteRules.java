@@ -32,11 +32,7 @@ final class SiteRules {
             maybe(
                     604,
                     "a stopped server of a standby cluster comes up as a standby, whatever it was",
-                    s ->
-                            s.followsOtherSite()
-                                    && !s.paused()
-                                    && !s.local().postmasterAlive()
-                                    && (!s.memory().startFailed() || !s.leading() && s.due()),
+                    SiteRules::mayComeUp,
                     s -> Optional.of(comeUp(s)));
 
     static final List<Rule> TABLE =
@@ -55,35 +51,16 @@ final class SiteRules {
                             685,
                             "the standby leader streams from somebody else than the other site",
                             s -> leads(s) && strays(s) && !Retries.waits(s, follow(s)),
-                            s ->
-                                    Move.say(
-                                                    s,
-                                                    "promoted self to a standby leader because i had"
-                                                            + " the session lock")
-                                            .then(new Effect.Start(follow(s)))),
+                            SiteRules::turnToOtherSite),
                     rule(
                             687,
                             "a standby leader that does not stream may have left the other site's timeline",
-                            s ->
-                                    leads(s)
-                                            && !s.paused()
-                                            && LockedRules.receivesNothing(s)
-                                            && canBeCompared(s)
-                                            && s.due()
-                                            && LockedRules.uncertain(s),
-                            s ->
-                                    Move.say(s, "checking whether a rewind is needed")
-                                            .then(new Effect.Start(check(s)))),
+                            SiteRules::isDueForComparison,
+                            SiteRules::checkDivergence),
                     rule(
                             688,
                             "a standby leader that has left the other site's timeline is stopped, to be rewound",
-                            s ->
-                                    leads(s)
-                                            && !s.paused()
-                                            && LockedRules.receivesNothing(s)
-                                            && LockedRules.diverged(s)
-                                            && s.due()
-                                            && s.me().usePgRewind(),
+                            SiteRules::isDueForRewind,
                             LockedRules::stopToRewind),
                     maybe(
                             689,
@@ -110,6 +87,40 @@ final class SiteRules {
                             "a cluster that stops following another site promotes the member that has most of it",
                             SiteRules::hasFetchedAll,
                             SiteRules::letBetterOneLead));
+
+    private static boolean mayComeUp(Situation s) {
+        return s.followsOtherSite()
+                && !s.paused()
+                && !s.local().postmasterAlive()
+                && (!s.memory().startFailed() || !s.leading() && s.due());
+    }
+
+    private static Move turnToOtherSite(Situation s) {
+        return Move.say(s, "promoted self to a standby leader because i had" + " the session lock")
+                .then(new Effect.Start(follow(s)));
+    }
+
+    private static boolean isDueForComparison(Situation s) {
+        return leads(s)
+                && !s.paused()
+                && LockedRules.receivesNothing(s)
+                && canBeCompared(s)
+                && s.due()
+                && LockedRules.uncertain(s);
+    }
+
+    private static Move checkDivergence(Situation s) {
+        return Move.say(s, "checking whether a rewind is needed").then(new Effect.Start(check(s)));
+    }
+
+    private static boolean isDueForRewind(Situation s) {
+        return leads(s)
+                && !s.paused()
+                && LockedRules.receivesNothing(s)
+                && LockedRules.diverged(s)
+                && s.due()
+                && s.me().usePgRewind();
+    }
 
     /** Needs no view of the cluster. */
     static boolean mustStop(Situation s) {

@@ -35,21 +35,13 @@ final class StoppedRules {
                     rule(
                             600,
                             "the server was stopped to hand the lease over to somebody who has everything",
-                            s ->
-                                    stopped(s)
-                                            && s.leadingStill()
-                                            && !s.followsOtherSite()
-                                            && handover(s).filter(h -> !h.released()).isPresent(),
+                            StoppedRules::isStoppedToHandOver,
                             StoppedRules::handOver),
                     rule(
                             601,
                             "maintenance mode does not start PostgreSQL, and a stopped one does not lead",
                             s -> stopped(s) && s.paused() && s.leading(),
-                            s ->
-                                    Move.say(
-                                                    s,
-                                                    "removed leader lock because postgres is not running")
-                                            .then(new Effect.Release(Optional.empty()))),
+                            StoppedRules::releaseInPause),
                     rule(
                             603,
                             "maintenance mode does not start PostgreSQL, but for one that was stopped to hand over",
@@ -59,10 +51,7 @@ final class StoppedRules {
                     maybe(
                             605,
                             "a crashed primary hands over if somebody else can lead at once",
-                            s ->
-                                    crashedPrimary(s)
-                                            && s.settings().primaryStartTimeout().isZero()
-                                            && Failsafe.bindsOthers(s).isZero(),
+                            StoppedRules::failsOverAtOnce,
                             StoppedRules::failOverAfterCrash),
                     rule(
                             607,
@@ -73,21 +62,12 @@ final class StoppedRules {
                             609,
                             "a primary that does not start cannot lead",
                             s -> stopped(s) && s.leading() && s.memory().startFailed(),
-                            s ->
-                                    Move.say(
-                                                    s,
-                                                    "removed leader key after trying and failing to start postgres")
-                                            .then(new Effect.Release(Optional.empty()))),
+                            StoppedRules::releaseAfterFailedStart),
                     rule(
                             610,
                             "an own promotion came to nothing and ended the server: let another member lead",
-                            s ->
-                                    stopped(s)
-                                            && s.leading()
-                                            && UnlockedRules.failedPromotion(s).isPresent(),
-                            s ->
-                                    Move.say(s, "released leader key because the promotion failed")
-                                            .then(new Effect.Release(Optional.empty()))),
+                            StoppedRules::diedInPromotion,
+                            StoppedRules::releaseAfterFailedPromotion),
                     rule(
                             611,
                             "the lease was handed over: wait for who takes it",
@@ -102,70 +82,27 @@ final class StoppedRules {
                             613,
                             "a crashed primary has to end its recovery alone before it can lead or be rewound",
                             s -> stopped(s) && !s.leading() && needsCrashRecovery(s),
-                            s ->
-                                    Move.say(s, "doing crash recovery in a single user mode")
-                                            .then(
-                                                    new Effect.Start(
-                                                            new PostgresAction.CrashRecovery()))),
+                            StoppedRules::recoverAlone),
                     rule(
                             614,
                             "the new leader has not finished its promotion",
-                            s ->
-                                    stopped(s)
-                                            && formerPrimary(s)
-                                            && followsSomebody(s)
-                                            && !leaderIsPrimary(s)
-                                            && !s.unlocked()
-                                            && !s.named()
-                                            && stoppedLately(s),
-                            s ->
-                                    Move.say(s, "waiting for the leader to finish its promotion")
-                                            .lookAgainAfter(Duration.ofMillis(500))),
+                            StoppedRules::leaderIsBeingPromoted,
+                            StoppedRules::awaitPromotion),
                     rule(
                             615,
                             "a former primary may have left the leader's timeline",
-                            s ->
-                                    stopped(s)
-                                            && formerPrimary(s)
-                                            && leaderIsPrimary(s)
-                                            && unknownDivergence(s)
-                                            && s.due(),
-                            s ->
-                                    Move.say(s, "checking whether a rewind is needed")
-                                            .then(
-                                                    new Effect.Start(
-                                                            new PostgresAction.CheckDivergence(
-                                                                    s.leaderMember()
-                                                                            .orElseThrow())))
-                                            .lookAgainAfter(RETRY)),
+                            StoppedRules::isDueForComparison,
+                            StoppedRules::checkDivergence),
                     rule(
                             617,
                             "the local WAL has left the leader's timeline",
-                            s ->
-                                    stopped(s)
-                                            && followsSomebody(s)
-                                            && !mayWipeAfterFailure(s)
-                                            && hasDiverged(s)
-                                            && rewindable(s)
-                                            && s.due(),
-                            s ->
-                                    Move.say(
-                                                    s,
-                                                    "running pg_rewind from "
-                                                            + s.leaderMember().orElseThrow().name())
-                                            .then(
-                                                    new Effect.Start(
-                                                            new PostgresAction.Rewind(
-                                                                    s.leaderMember()
-                                                                            .orElseThrow())))
-                                            .lookAgainAfter(RETRY)),
+                            StoppedRules::isDueForRewind,
+                            StoppedRules::rewind),
                     rule(
                             619,
                             "a rewind is not to be had, and the operator allows a new copy",
                             s -> stopped(s) && followsSomebody(s) && mayWipe(s) && s.due(),
-                            s ->
-                                    Move.say(s, "reinitializing due to diverged timelines")
-                                            .then(new Effect.Start(LockedRules.wipe(s)))),
+                            StoppedRules::copyAnew),
                     rule(
                             620,
                             "a check or a rewind is tried again in a while; until then a server that may"
@@ -176,20 +113,11 @@ final class StoppedRules {
                             621,
                             "the lease is ours: come up, then be promoted",
                             s -> stopped(s) && s.leading(),
-                            s ->
-                                    start(
-                                            s,
-                                            Optional.empty(),
-                                            "starting as readonly because i had the session lock")),
+                            StoppedRules::startToBePromoted),
                     rule(
                             622,
                             "the local WAL has left the leader's timeline, and nothing that would mend it is allowed",
-                            s ->
-                                    stopped(s)
-                                            && followsSomebody(s)
-                                            && diverged(s, Divergence.YES)
-                                            && !rewindable(s)
-                                            && !mayWipe(s),
+                            StoppedRules::cannotBeMended,
                             s -> Move.say(s, "PostgreSQL stays stopped: " + LockedRules.wayOut(s))),
                     rule(
                             625,
@@ -205,30 +133,135 @@ final class StoppedRules {
                             653,
                             "the leader is starting",
                             StoppedRules::isStartingLeader,
-                            s ->
-                                    Move.say(
-                                                    s,
-                                                    "PostgreSQL is still starting up, "
-                                                            + startLeft(s)
-                                                            + " seconds until timeout")
-                                            .lookAgainAfter(RETRY)),
+                            StoppedRules::awaitStart),
                     rule(
                             654,
                             "a leader that does not answer one question is no dead leader",
                             s -> silent(s) && s.leading(),
-                            s ->
-                                    Move.say(
-                                                    s,
-                                                    "Error communicating with PostgreSQL. Will try again"
-                                                            + " later")
-                                            .lookAgainAfter(RETRY)),
+                            StoppedRules::askServerAgain),
                     rule(
                             655,
                             "the server does not answer yet",
                             StoppedRules::silent,
-                            s ->
-                                    Move.say(s, "Still starting up as a standby.")
-                                            .lookAgainAfter(RETRY)));
+                            StoppedRules::awaitStandby));
+
+    private static boolean isStoppedToHandOver(Situation s) {
+        return stopped(s)
+                && s.leadingStill()
+                && !s.followsOtherSite()
+                && handover(s).filter(h -> !h.released()).isPresent();
+    }
+
+    private static Move releaseInPause(Situation s) {
+        return Move.say(s, "removed leader lock because postgres is not running")
+                .then(new Effect.Release(Optional.empty()));
+    }
+
+    private static boolean failsOverAtOnce(Situation s) {
+        return crashedPrimary(s)
+                && s.settings().primaryStartTimeout().isZero()
+                && Failsafe.bindsOthers(s).isZero();
+    }
+
+    private static Move releaseAfterFailedStart(Situation s) {
+        return Move.say(s, "removed leader key after trying and failing to start postgres")
+                .then(new Effect.Release(Optional.empty()));
+    }
+
+    private static boolean diedInPromotion(Situation s) {
+        return stopped(s) && s.leading() && UnlockedRules.failedPromotion(s).isPresent();
+    }
+
+    private static Move releaseAfterFailedPromotion(Situation s) {
+        return Move.say(s, "released leader key because the promotion failed")
+                .then(new Effect.Release(Optional.empty()));
+    }
+
+    private static Move recoverAlone(Situation s) {
+        return Move.say(s, "doing crash recovery in a single user mode")
+                .then(new Effect.Start(new PostgresAction.CrashRecovery()));
+    }
+
+    private static boolean leaderIsBeingPromoted(Situation s) {
+        return stopped(s)
+                && formerPrimary(s)
+                && followsSomebody(s)
+                && !leaderIsPrimary(s)
+                && !s.unlocked()
+                && !s.named()
+                && stoppedLately(s);
+    }
+
+    private static Move awaitPromotion(Situation s) {
+        return Move.say(s, "waiting for the leader to finish its promotion")
+                .lookAgainAfter(Duration.ofMillis(500));
+    }
+
+    private static boolean isDueForComparison(Situation s) {
+        return stopped(s)
+                && formerPrimary(s)
+                && leaderIsPrimary(s)
+                && unknownDivergence(s)
+                && s.due();
+    }
+
+    private static Move checkDivergence(Situation s) {
+        return Move.say(s, "checking whether a rewind is needed")
+                .then(
+                        new Effect.Start(
+                                new PostgresAction.CheckDivergence(s.leaderMember().orElseThrow())))
+                .lookAgainAfter(RETRY);
+    }
+
+    private static boolean isDueForRewind(Situation s) {
+        return stopped(s)
+                && followsSomebody(s)
+                && !mayWipeAfterFailure(s)
+                && hasDiverged(s)
+                && rewindable(s)
+                && s.due();
+    }
+
+    private static Move rewind(Situation s) {
+        return Move.say(s, "running pg_rewind from " + s.leaderMember().orElseThrow().name())
+                .then(new Effect.Start(new PostgresAction.Rewind(s.leaderMember().orElseThrow())))
+                .lookAgainAfter(RETRY);
+    }
+
+    private static Move copyAnew(Situation s) {
+        return Move.say(s, "reinitializing due to diverged timelines")
+                .then(new Effect.Start(LockedRules.wipe(s)));
+    }
+
+    private static Move startToBePromoted(Situation s) {
+        return start(s, Optional.empty(), "starting as readonly because i had the session lock");
+    }
+
+    private static boolean cannotBeMended(Situation s) {
+        return stopped(s)
+                && followsSomebody(s)
+                && diverged(s, Divergence.YES)
+                && !rewindable(s)
+                && !mayWipe(s);
+    }
+
+    private static Move awaitStart(Situation s) {
+        return Move.say(
+                        s,
+                        "PostgreSQL is still starting up, "
+                                + startLeft(s)
+                                + " seconds until timeout")
+                .lookAgainAfter(RETRY);
+    }
+
+    private static Move askServerAgain(Situation s) {
+        return Move.say(s, "Error communicating with PostgreSQL. Will try again" + " later")
+                .lookAgainAfter(RETRY);
+    }
+
+    private static Move awaitStandby(Situation s) {
+        return Move.say(s, "Still starting up as a standby.").lookAgainAfter(RETRY);
+    }
 
     private static boolean stopped(Situation s) {
         return !s.local().postmasterAlive();

@@ -37,9 +37,7 @@ final class StoreRules {
                             347,
                             "all members have agreed that the former leader leads again",
                             Failsafe::leadsAgain,
-                            s ->
-                                    Move.say(s, "promoted self to leader because all members agree")
-                                            .then(new Effect.Start(new PostgresAction.Promote()))),
+                            StoreRules::promoteByConsent),
                     rule(
                             349,
                             "a crashed primary comes back where it was while all members agree that it leads",
@@ -49,45 +47,61 @@ final class StoreRules {
                             350,
                             "all members agree that the leader goes on without the store",
                             s -> Failsafe.holds(s) && s.primary() && !s.paused(),
-                            s ->
-                                    Move.say(
-                                                    s,
-                                                    "continue to run as a leader because failsafe mode is enabled and"
-                                                            + " all members are accessible")
-                                            .lookAgainAfter(LEADING)),
+                            StoreRules::goOnByConsent),
                     rule(
                             351,
                             "the store does not answer, but the lease holds",
                             s -> s.view().isEmpty() && s.primary() && s.leading() && !s.paused(),
-                            s ->
-                                    Move.say(
-                                                    s,
-                                                    "DCS is not accessible; writes are taken for "
-                                                            + (s.lease().stopAt() - s.now())
-                                                                    / 1_000_000_000L
-                                                            + " more seconds"
-                                                            + objection(s))
-                                            .lookAgainAfter(LEADING)),
+                            StoreRules::goOnUnderLease),
                     rule(
                             352,
                             "reads go on while the store is silent",
                             StoreRules::mayRead,
-                            s ->
-                                    Move.say(s, "starting as readonly while DCS is not accessible")
-                                            .then(
-                                                    new Effect.Start(
-                                                            new PostgresAction.StartStandby(
-                                                                    formerUpstream(s),
-                                                                    s.startTimeout(),
-                                                                    "starting as readonly")))),
+                            StoreRules::startForReads),
                     rule(
                             353,
                             "the store does not answer",
                             s -> s.view().isEmpty(),
-                            s ->
-                                    Move.say(s, "DCS is not accessible")
-                                            .because(Reasons.mine(s).silentStore())
-                                            .lookAgainAfter(AGAIN)));
+                            StoreRules::awaitStore));
+
+    private static Move promoteByConsent(Situation s) {
+        return Move.say(s, "promoted self to leader because all members agree")
+                .then(new Effect.Start(new PostgresAction.Promote()));
+    }
+
+    private static Move goOnByConsent(Situation s) {
+        return Move.say(
+                        s,
+                        "continue to run as a leader because failsafe mode is enabled and"
+                                + " all members are accessible")
+                .lookAgainAfter(LEADING);
+    }
+
+    private static Move goOnUnderLease(Situation s) {
+        return Move.say(
+                        s,
+                        "DCS is not accessible; writes are taken for "
+                                + (s.lease().stopAt() - s.now()) / 1_000_000_000L
+                                + " more seconds"
+                                + objection(s))
+                .lookAgainAfter(LEADING);
+    }
+
+    private static Move startForReads(Situation s) {
+        return Move.say(s, "starting as readonly while DCS is not accessible")
+                .then(
+                        new Effect.Start(
+                                new PostgresAction.StartStandby(
+                                        formerUpstream(s),
+                                        s.startTimeout(),
+                                        "starting as readonly")));
+    }
+
+    private static Move awaitStore(Situation s) {
+        return Move.say(s, "DCS is not accessible")
+                .because(Reasons.mine(s).silentStore())
+                .lookAgainAfter(AGAIN);
+    }
 
     /** Nobody who does not answer, or has more, is passed over. */
     private static Optional<Move> returnByAll(Situation s) {

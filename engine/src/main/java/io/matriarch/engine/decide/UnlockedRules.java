@@ -29,111 +29,123 @@ final class UnlockedRules {
                             701,
                             "the record vanished under a proven lease: renewing puts it back",
                             s -> s.unlocked() && s.leading(),
-                            s ->
-                                    Move.say(s, "proving the lease after its record vanished")
-                                            .then(new Effect.Renew())),
+                            UnlockedRules::restoreRecord),
                     rule(
                             703,
                             "a primary on an old timeline must not lead again",
                             s -> s.unlocked() && s.primary() && !s.paused() && stale(s),
-                            s ->
-                                    Move.say(
-                                                    s,
-                                                    "demoting self because i am not the healthiest node")
-                                            .then(
-                                                    new Effect.Fence(
-                                                            StopMode.IMMEDIATE,
-                                                            SafetyRules.IMMEDIATE_BUDGET))),
+                            UnlockedRules::fenceStalePrimary),
                     rule(
                             704,
                             "the last leader still writes, and the operator wants it waited for",
                             UnlockedRules::isLastLeaderAwaited,
-                            s ->
-                                    Move.say(
-                                                    s,
-                                                    "My wal position moved since last heart beat loop, "
-                                                            + s.memory()
-                                                                    .arrivals()
-                                                                    .patience(s)
-                                                                    .toSeconds()
-                                                            + " seconds until leader race")
-                                            .because(Reasons.mine(s).stillWritten())
-                                            .lookAgainAfter(LEADERLESS)),
+                            UnlockedRules::awaitLastLeader),
                     rule(
                             705,
                             "a running primary takes its lease",
                             s -> s.unlocked() && s.primary() && !stale(s),
-                            s ->
-                                    Move.say(s, "acquired session lock as a leader")
-                                            .then(new Effect.Acquire())),
+                            UnlockedRules::acquireAsPrimary),
                     rule(
                             706,
                             "whoever led last may go on without the store, and would not ask this member",
                             s -> s.unlocked() && Failsafe.isUnnamed(s, s.me().name()) && !forced(s),
-                            s ->
-                                    Move.say(
-                                                    s,
-                                                    "not taking over, because the failsafe key does not name me yet")
-                                            .because(Reasons.mine(s).unnamed())
-                                            .lookAgainAfter(LEADERLESS)),
+                            UnlockedRules::standBackUnnamed),
                     rule(
                             707,
                             "an own promotion came to nothing a moment ago",
                             s -> s.unlocked() && failedPromotion(s).isPresent(),
-                            s ->
-                                    Move.say(s, backoff(failedPromotion(s).orElseThrow()))
-                                            .because(
-                                                    Reasons.mine(s)
-                                                            .backoff(
-                                                                    failedPromotion(s)
-                                                                            .orElseThrow()))),
+                            UnlockedRules::standBackAfterFailure),
                     rule(
                             708,
                             "a cluster is not taken over by who cannot keep a setting that protects data",
-                            s ->
-                                    s.unlocked()
-                                            && !s.followsOtherSite()
-                                            && !s.me().unkept().isEmpty()
-                                            && !s.memory().wasPrimary()
-                                            && !forced(s),
-                            s ->
-                                    Move.say(
-                                                    s,
-                                                    "not taking over, because this member cannot keep "
-                                                            + String.join(", ", s.me().unkept())
-                                                            + ": turn it off to let it lead")
-                                            .because(Reasons.mine(s).unkept(s.me().unkept()))),
+                            UnlockedRules::cannotKeepSettings,
+                            UnlockedRules::standBackForSettings),
                     rule(
                             709,
                             "maintenance mode: nobody races but the candidate of a failover",
                             s -> s.unlocked() && s.paused() && !LockedRules.namedCandidate(s),
-                            s ->
-                                    Move.say(s, "no action. I am (" + s.me().name() + ")")
-                                            .because(Reasons.mine(s).paused())),
+                            UnlockedRules::standBackInPause),
                     maybe(
                             710,
                             "who led in maintenance mode may not have heard of its end",
-                            s ->
-                                    s.unlocked()
-                                            && lastLeaderWrote(s)
-                                            && !absent(s).isEmpty()
-                                            && !forced(s),
+                            UnlockedRules::pausedLeaderMayWrite,
                             UnlockedRules::awaitPausedLeaders),
                     rule(
                             711,
                             "the operator keeps this member out of the race",
                             s -> s.unlocked() && s.me().tags().nofailover(),
-                            s ->
-                                    Move.say(
-                                                    s,
-                                                    "following a different leader because I am not allowed to promote")
-                                            .because(Reasons.mine(s).nofailover())),
+                            UnlockedRules::standBackByTag),
                     rule(
                             712,
                             "a leader that lost the store was told that it may go on",
                             s -> s.unlocked() && Failsafe.agreement(s).isPresent(),
                             UnlockedRules::keepWord),
                     rule(713, "the lease is free", Situation::unlocked, UnlockedRules::race));
+
+    private static Move restoreRecord(Situation s) {
+        return Move.say(s, "proving the lease after its record vanished").then(new Effect.Renew());
+    }
+
+    private static Move fenceStalePrimary(Situation s) {
+        return Move.say(s, "demoting self because i am not the healthiest node")
+                .then(new Effect.Fence(StopMode.IMMEDIATE, SafetyRules.IMMEDIATE_BUDGET));
+    }
+
+    private static Move awaitLastLeader(Situation s) {
+        return Move.say(
+                        s,
+                        "My wal position moved since last heart beat loop, "
+                                + s.memory().arrivals().patience(s).toSeconds()
+                                + " seconds until leader race")
+                .because(Reasons.mine(s).stillWritten())
+                .lookAgainAfter(LEADERLESS);
+    }
+
+    private static Move acquireAsPrimary(Situation s) {
+        return Move.say(s, "acquired session lock as a leader").then(new Effect.Acquire());
+    }
+
+    private static Move standBackUnnamed(Situation s) {
+        return Move.say(s, "not taking over, because the failsafe key does not name me yet")
+                .because(Reasons.mine(s).unnamed())
+                .lookAgainAfter(LEADERLESS);
+    }
+
+    private static Move standBackAfterFailure(Situation s) {
+        return Move.say(s, backoff(failedPromotion(s).orElseThrow()))
+                .because(Reasons.mine(s).backoff(failedPromotion(s).orElseThrow()));
+    }
+
+    private static boolean cannotKeepSettings(Situation s) {
+        return s.unlocked()
+                && !s.followsOtherSite()
+                && !s.me().unkept().isEmpty()
+                && !s.memory().wasPrimary()
+                && !forced(s);
+    }
+
+    private static Move standBackForSettings(Situation s) {
+        return Move.say(
+                        s,
+                        "not taking over, because this member cannot keep "
+                                + String.join(", ", s.me().unkept())
+                                + ": turn it off to let it lead")
+                .because(Reasons.mine(s).unkept(s.me().unkept()));
+    }
+
+    private static Move standBackInPause(Situation s) {
+        return Move.say(s, "no action. I am (" + s.me().name() + ")")
+                .because(Reasons.mine(s).paused());
+    }
+
+    private static boolean pausedLeaderMayWrite(Situation s) {
+        return s.unlocked() && lastLeaderWrote(s) && !absent(s).isEmpty() && !forced(s);
+    }
+
+    private static Move standBackByTag(Situation s) {
+        return Move.say(s, "following a different leader because I am not allowed to promote")
+                .because(Reasons.mine(s).nofailover());
+    }
 
     /** Whoever an operator has named is not kept waiting. */
     private static boolean isLastLeaderAwaited(Situation s) {
