@@ -306,7 +306,8 @@ final class Race {
         if (status.runningAsPrimary()) {
             return Optional.of(alive(peer));
         }
-        if (new Candidates(s).limitation(peer).isPresent()) {
+        // Whom the failsafe key lacks would be waited for in vain: only a leader writes that key.
+        if (new Candidates(s).limitation(peer).isPresent() || Failsafe.isUnnamed(s, peer.name())) {
             return Optional.empty();
         }
         Standing standing = Standing.of(s, status);

@@ -185,6 +185,22 @@ class FailsafeScenarioTest {
         assertThat(leader.server().acknowledged()).isGreaterThan(awaited.position());
     }
 
+    /** It has left the key while it could not reach the store, and went on receiving. */
+    @Test
+    void nobodyWaitsForAMemberThatHasMoreAndMayNotLead() {
+        Node unnamed = others.get(0);
+        unnamed.storeLink().cutRequests();
+        stage.pass(50);
+        assertThat(stage.cluster().store().failsafe()).doesNotContain(unnamed.name());
+        others.get(1).server().tempo().laggingReplication = true;
+        stage.pass(3);
+        leader.killDaemon();
+        leader.server().crash();
+        unnamed.storeLink().mend();
+        stage.awaitOtherLeader(leader, Duration.ofSeconds(60));
+        assertThat(stage.leader()).isSameAs(others.get(1));
+    }
+
     /** It cannot read that itself. */
     @Test
     void writesEndWhereTheOthersKnowThatTheClusterFollowsAnotherSite() {
