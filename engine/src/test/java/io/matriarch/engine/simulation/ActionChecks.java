@@ -179,6 +179,7 @@ final class ActionChecks implements Observer, World.Watcher {
                         || action instanceof PostgresAction.CloneFromBackup
                         || action instanceof PostgresAction.CloneOtherSite
                         || action instanceof PostgresAction.Bootstrap
+                        || node.options().removeOnDivergedTimelines()
                         || node.isReinitializeOrdered();
         if (!own) {
             world.violated(

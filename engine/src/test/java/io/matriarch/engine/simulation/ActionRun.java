@@ -362,6 +362,10 @@ final class ActionRun {
             fail("PostgreSQL is not a running standby");
             return;
         }
+        if (server.tempo().fixedUpstream) {
+            fail("the configuration cannot be written");
+            return;
+        }
         server.configure(true, upstream);
         if (world.chance(0.05)) {
             restart(Duration.ofSeconds(60));

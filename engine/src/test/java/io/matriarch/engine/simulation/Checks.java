@@ -25,6 +25,7 @@ final class Checks {
     static Checks install(Cluster cluster) {
         Leases leases = new Leases();
         cluster.store().onBreach(leases::breach);
+        cluster.store().onOlderFailsafe(leases::replaced);
         WriterChecks writers = new WriterChecks(cluster, leases);
         ActionChecks actions = new ActionChecks(cluster);
         LossChecks losses = new LossChecks(cluster);

@@ -70,7 +70,9 @@ final class CommitChecks implements Observer, World.Watcher {
         if (snapshot != read) {
             read = snapshot;
             synchronous =
-                    has(EntryKind.CONFIG, "\"synchronous_mode\":") && has(EntryKind.SYNC, "leader");
+                    has(EntryKind.CONFIG, "\"synchronous_mode\":")
+                            && has(EntryKind.SYNC, "leader")
+                            && !cluster.store().isSyncOutdated();
         }
         return synchronous && !cluster.store().forcedSince(world.nanos() - Checks.PAUSE_GRACE);
     }

@@ -24,6 +24,19 @@ final class Leases implements Observer {
     /** Until when each member may believe in a promise that was not kept. */
     private final Map<String, Long> deceived = new HashMap<>();
 
+    /**
+     * Whom the failsafe key named before a backup replaced it, for those that have had no proof
+     * since.
+     */
+    private final Map<String, Set<String>> formerKey = new HashMap<>();
+
+    /**
+     * Those whom the key named go on asking each other, and cannot know that this is not enough.
+     */
+    void replaced(Set<String> named) {
+        named.forEach(name -> formerKey.putIfAbsent(name, named));
+    }
+
     /** The store has ended the lease of this member before its time. */
     void breach(String holder) {
         deceived.merge(holder, promised.getOrDefault(holder, NEVER), Math::max);
@@ -31,11 +44,18 @@ final class Leases implements Observer {
     }
 
     long deceivedUntil(Node node) {
-        return deceived.getOrDefault(node.name(), NEVER);
+        return Math.max(deceived.getOrDefault(node.name(), NEVER), byFormerKey(node));
+    }
+
+    private long byFormerKey(Node node) {
+        return agreedUntil(node, formerKey.getOrDefault(node.name(), Set.of()));
     }
 
     @Override
     public void atStore(Node node, StoreCall.Operation operation) {
+        if (operation.proves() > 0 && node.isPeer()) {
+            breaksItsWord(node);
+        }
         if (operation.proves() > 0) {
             promised.merge(node.name(), operation.sentAt() + operation.proves(), Math::max);
         }
@@ -44,11 +64,22 @@ final class Leases implements Observer {
         }
     }
 
+    /** The peer forgets it with its daemon, and gives it also while it races. */
+    private void breaksItsWord(Node peer) {
+        agreed.forEach(
+                (pair, until) -> {
+                    if (pair.get(0).equals(peer.name())) {
+                        deceived.merge(pair.get(1), until, Math::max);
+                    }
+                });
+    }
+
     @Override
     public void answered(Node node, StoreCall.Operation operation) {
         if (operation.proves() > 0) {
             told.merge(node.name(), operation.sentAt() + operation.proves(), Math::max);
             node.server().bootstrapped();
+            formerKey.remove(node.name());
         }
         if (operation.verb() == StoreCall.Verb.RELEASE && operation.applied()) {
             told.remove(node.name());
@@ -67,13 +98,13 @@ final class Leases implements Observer {
      */
     long backedUntil(Node leader, Set<String> named) {
         if (!named.contains(leader.name())) {
-            return NEVER;
+            return byFormerKey(leader);
         }
         long byAll = agreedUntil(leader, named);
         long before = backed.getOrDefault(leader.name(), NEVER);
         long until = Math.max(byAll, Math.min(before, promisedUntil(leader)));
         backed.put(leader.name(), until);
-        return until;
+        return Math.max(until, byFormerKey(leader));
     }
 
     /** Until when all of these let it go on, if it is one of them. */

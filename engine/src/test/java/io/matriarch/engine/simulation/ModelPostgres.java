@@ -174,13 +174,11 @@ final class ModelPostgres implements PostgresPort {
 
     private LocalState look() {
         track();
-        boolean up = server.isUp();
+        boolean up = server.isUp() && !server.tempo().refusesDaemon;
         return new LocalState(
-                server.hasData()
-                        ? LocalState.DataDirectory.PRESENT
-                        : LocalState.DataDirectory.EMPTY,
+                directory(),
                 "",
-                server.systemId(),
+                server.tempo().illegibleControl ? Optional.empty() : server.systemId(),
                 server.isAlive(),
                 lastState,
                 lastRole,
@@ -191,6 +189,13 @@ final class ModelPostgres implements PostgresPort {
                 Map.of(),
                 stateSince,
                 Optional.empty());
+    }
+
+    private LocalState.DataDirectory directory() {
+        if (server.tempo().lockedDirectory) {
+            return LocalState.DataDirectory.UNREADABLE;
+        }
+        return server.hasData() ? LocalState.DataDirectory.PRESENT : LocalState.DataDirectory.EMPTY;
     }
 
     private ControlData control() {

@@ -24,7 +24,7 @@ final class Node {
     private final ModelGuardian guardian;
     private final StoreLink storeLink = new StoreLink();
     private final Cluster cluster;
-    private final MemberOptions options;
+    private MemberOptions options;
     private Optional<Life> life = Optional.empty();
     private long changedAt = NEVER;
     private long bootedAt = NEVER;
@@ -47,20 +47,40 @@ final class Node {
         this.name = name;
         this.server = cluster.fleet().add(name);
         this.guardian = new ModelGuardian(world, server);
-        this.options =
-                new MemberOptions(
-                        name,
-                        StoreService.SCOPE.name(),
-                        "postgres://" + name + ":5432/postgres",
-                        "http://" + name + ":8008/patroni",
-                        Optional.empty(),
-                        tags,
-                        Optional.of(bootstrap),
-                        true,
-                        false,
-                        false,
-                        false,
-                        List.of());
+        this.options = options(tags, Optional.of(bootstrap), Mending.REWIND, List.of());
+    }
+
+    /** What the operator allows for data that has left the leader's timeline. */
+    enum Mending {
+        REWIND,
+        COPY,
+        NONE
+    }
+
+    private MemberOptions options(
+            Tags tags,
+            Optional<Map<String, Object>> bootstrap,
+            Mending mending,
+            List<String> unkept) {
+        return new MemberOptions(
+                name,
+                StoreService.SCOPE.name(),
+                "postgres://" + name + ":5432/postgres",
+                "http://" + name + ":8008/patroni",
+                Optional.empty(),
+                tags,
+                bootstrap,
+                mending == Mending.REWIND,
+                mending == Mending.COPY,
+                false,
+                false,
+                unkept);
+    }
+
+    /** The operator changes its file, and has it read. */
+    void configure(Mending mending, String... unkept) {
+        options = options(options.tags(), options.bootstrap(), mending, List.of(unkept));
+        control().ifPresent(MemberControl::reload);
     }
 
     String name() {

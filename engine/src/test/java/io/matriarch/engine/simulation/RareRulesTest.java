@@ -2,10 +2,12 @@ package io.matriarch.engine.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.engine.port.MemberControl;
 import io.matriarch.engine.port.MemberControl.Reply;
 import io.matriarch.spi.EntryKind;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -101,5 +103,35 @@ class RareRulesTest {
         assertThat(reply.join()).isEqualTo(new Reply(503, "DCS is not accessible"));
         assertDecided(stage, 343);
         assertThat(standby.server().hasData()).isTrue();
+    }
+
+    @Test
+    void ordersThatDoNotFitTheLeaderAreRefused() {
+        long started = old.server().startedAt();
+        MemberControl control = old.control().orElseThrow();
+        control.reinitialize(false, true);
+        stage.awaitRules(383);
+        control.restart(
+                new MemberControl.RestartOrder(Optional.of("replica"), Optional.empty(), false),
+                Optional.empty());
+        stage.awaitRules(335);
+        stage.pass(10);
+        assertThat(stage.leader().server().startedAt()).isEqualTo(started);
+    }
+
+    @Test
+    void aPrimaryWhoseLeaseIsAnothersStops() {
+        stage.cluster().store().replaceLeader("elsewhere");
+        stage.awaitRules(106, 103);
+        stage.pass(1);
+        assertThat(old.server().takesWrites()).isFalse();
+    }
+
+    @Test
+    void inMaintenanceModeItGoesOn() {
+        pause(true);
+        stage.cluster().store().replaceLeader("elsewhere");
+        stage.awaitRules(831);
+        assertThat(old.server().takesWrites()).isTrue();
     }
 }

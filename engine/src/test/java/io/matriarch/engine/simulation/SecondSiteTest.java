@@ -134,7 +134,19 @@ class SecondSiteTest {
                 "writes at this site",
                 () -> sites.stage.cluster().servingPrimary().isPresent());
 
+        sites.stage.awaitRules(697);
         assertThat(sites.stage.leader().server().timeline().begins()).isEqualTo(received);
+    }
+
+    @Test
+    void aStandbyLeaderThatCannotTurnToTheOtherSiteTriesAgain() {
+        Sites sites = new Sites();
+        sites.moveThere();
+        sites.stage.cluster().nodes().forEach(node -> node.server().tempo().fixedUpstream = true);
+        lose(sites.standbyLeader().orElseThrow());
+        sites.stage.awaitRules(690);
+        sites.stage.cluster().nodes().forEach(node -> node.server().tempo().fixedUpstream = false);
+        sites.awaitStandbyLeader();
     }
 
     private static void lose(Node node) {
@@ -173,6 +185,7 @@ class SecondSiteTest {
                 "the candidate as standby leader",
                 () -> sites.standbyLeader().filter(node -> node == next).isPresent());
 
+        sites.stage.awaitRules(689);
         assertThat(old.server().isAlive()).isTrue();
         sites.awaitStandbyLeader();
         assertThat(sites.stage.cluster().store().text(EntryKind.FAILOVER).orElse("{}"))

@@ -102,6 +102,18 @@ final class Server {
 
         /** Its timeline history files cannot be read. */
         boolean illegibleHistory;
+
+        /** The daemon may not enter the data directory. */
+        boolean lockedDirectory;
+
+        /** pg_control cannot be read. */
+        boolean illegibleControl;
+
+        /** It runs, and refuses the connections of its daemon. */
+        boolean refusesDaemon;
+
+        /** Whom it follows cannot be written into its configuration. */
+        boolean fixedUpstream;
     }
 
     // ---- observation

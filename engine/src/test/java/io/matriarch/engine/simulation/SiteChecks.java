@@ -23,6 +23,9 @@ final class SiteChecks implements Observer, World.Watcher {
     private final Map<Node, Long> writesSince = new HashMap<>();
     private long sampledAt;
 
+    /** For how long the store has served since the cluster was told to follow. */
+    private long readable;
+
     /** Since the cluster followed the other site nobody of it has taken writes. */
     private boolean followed;
 
@@ -41,6 +44,8 @@ final class SiteChecks implements Observer, World.Watcher {
         if (time - sampledAt < SAMPLE) {
             return;
         }
+        long served = cluster.store().serves() ? time - sampledAt : 0;
+        readable = cluster.store().followsFor(0) ? readable + served : 0;
         sampledAt = time;
         boolean writes =
                 cluster.nodes().stream()
@@ -67,7 +72,7 @@ final class SiteChecks implements Observer, World.Watcher {
                             || Checks.helpless(node);
             if (excused) {
                 writesSince.remove(node);
-            } else if (cluster.store().followsFor(HEARD + time - node.server().enteredAt())) {
+            } else if (readable >= HEARD + time - node.server().enteredAt()) {
                 world.violated("T1", node.name() + " began to take writes in a standby cluster");
             } else if (time - writesSince.computeIfAbsent(node, n -> time) > DEMOTED) {
                 world.violated("T1", node.name() + " goes on taking writes in a standby cluster");
@@ -82,7 +87,10 @@ final class SiteChecks implements Observer, World.Watcher {
 
     @Override
     public void promotes(Node node) {
-        if (cluster.store().followsFor(HEARD) && !Checks.helpless(node)) {
+        boolean knows = node.control().flatMap(c -> c.report().settings().otherSite()).isPresent();
+        if (cluster.store().followsFor(HEARD)
+                && (knows || readable >= HEARD)
+                && !Checks.helpless(node)) {
             world.violated("T1", node.name() + " is promoted in a standby cluster");
         }
         boolean lossAccepted = cluster.store().forcedSince(world.nanos() - Checks.PAUSE_GRACE);

@@ -90,6 +90,13 @@ final class Stage {
                 () -> cluster.servingPrimary().filter(n -> n != old).isPresent());
     }
 
+    /** Until each of these has decided something. */
+    void awaitRules(int... rules) {
+        for (int rule : rules) {
+            await(Duration.ofSeconds(90), "rule " + rule, () -> cluster.rules().get(rule));
+        }
+    }
+
     void awaitStandby(Node node, Duration patience) {
         await(patience, node.name() + " as a streaming standby", () -> node.server().isStreaming());
     }

@@ -58,7 +58,7 @@ class StoreKindsTest {
     }
 
     @Test
-    void olderDataWithAnotherLeaderCostsNoRows() {
+    void aLeaderOfOlderDataStandsBackForAStandbyThatHasMore() {
         Stage stage = new Stage(2, FAILSAFE);
         Node former = stage.leader();
         Snapshot backup = stage.cluster().store().snapshot();
@@ -76,6 +76,33 @@ class StoreKindsTest {
         assertThat(next.timeline().continues(timeline, written, next.position()))
                 .as(() -> String.join("\n", stage.world().traceLines()))
                 .isTrue();
+    }
+
+    /** As the manual tells operators to. */
+    @Test
+    void withoutItsLeaderAndSyncKeysABackupCostsNoAcknowledgedCommit() {
+        Timing timing = TIMING.with(Map.of("synchronous_mode", "quorum"));
+        Stage stage = new Stage(2, timing);
+        StoreService store = stage.cluster().store();
+        Node former = stage.leader();
+        Snapshot backup = store.snapshot();
+        new Faults(stage.cluster(), timing).request(former, stage.standby());
+        stage.awaitOtherLeader(former, PATIENCE);
+        stage.pass(30);
+        former.server().tempo().mute = true;
+        Server last = stage.leader().server();
+        store.set(StoreService.State.STOPPED);
+        stage.pass(60);
+        long acknowledged = last.commits().acknowledged();
+        assertThat(acknowledged).isGreaterThan(former.server().position());
+        store.restore(backup);
+        store.loseLeader();
+        store.delete(EntryKind.SYNC);
+        store.set(StoreService.State.HEALTHY);
+        stage.pass(60);
+
+        assertThat(stage.leader().server().timeline().begins())
+                .isGreaterThanOrEqualTo(acknowledged);
     }
 
     /** The older data say that it is a standby, and knows of no maintenance mode. */

@@ -48,6 +48,8 @@ final class StoreService {
     private State state = State.HEALTHY;
     private StoreKind kind = StoreKind.EXACT;
     private Consumer<String> onBreach = holder -> {};
+    private Consumer<Set<String>> onOlderFailsafe = named -> {};
+    private Optional<Entry> olderSync = Optional.empty();
     private long restoredAt = Long.MIN_VALUE / 2;
     private long alarmAt = Long.MAX_VALUE;
     private String note = "";
@@ -114,6 +116,9 @@ final class StoreService {
      * do not go back, and what operators wrote stays.
      */
     void restore(Snapshot backup) {
+        boolean wasOlder = isSyncOutdated();
+        Set<String> named = failsafe();
+        Optional<String> sync = text(EntryKind.SYNC);
         endLeaseEarly();
         for (EntryKind key :
                 List.of(EntryKind.STATUS, EntryKind.HISTORY, EntryKind.SYNC, EntryKind.FAILSAFE)) {
@@ -121,7 +126,24 @@ final class StoreService {
         }
         backup.members().forEach((name, record) -> revive(name, record, backup));
         restoredAt = world.nanos();
+        if (!named.equals(failsafe())) {
+            onOlderFailsafe.accept(named);
+        }
+        olderSync =
+                snapshot()
+                        .entry(EntryKind.SYNC)
+                        .filter(now -> wasOlder || !sync.equals(Optional.of(now.text())));
         arm();
+    }
+
+    /** Hears whom the failsafe key named before older data took its place. */
+    void onOlderFailsafe(Consumer<Set<String>> listener) {
+        onOlderFailsafe = listener;
+    }
+
+    /** The sync key is that of a backup, and not what a leader wrote last. */
+    boolean isSyncOutdated() {
+        return olderSync.isPresent() && olderSync.equals(snapshot().entry(EntryKind.SYNC));
     }
 
     private void revive(String name, Entry record, Snapshot backup) {
