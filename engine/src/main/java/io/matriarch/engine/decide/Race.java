@@ -197,6 +197,20 @@ final class Race {
                         .isPresent();
     }
 
+    /**
+     * This member is the candidate of a switchover whose leader has been gone for longer than the
+     * end of its WAL is on the way. The last look at that leader may be a cycle older.
+     */
+    boolean isOverdueCandidate() {
+        return !s.paused()
+                && s.now() - ledAt()
+                        > s.settings().loopWait().plus(ON_ITS_WAY.multipliedBy(2)).toNanos()
+                && due().filter(request -> request.leader().isPresent())
+                        .flatMap(FailoverRequest::candidate)
+                        .filter(s.me().name()::equals)
+                        .isPresent();
+    }
+
     /** When somebody was last seen to lead. */
     private long ledAt() {
         return s.oldView().map(view -> view.snapshot().sentAt()).orElse(Long.MIN_VALUE / 2);

@@ -277,12 +277,19 @@ final class UnlockedRules {
             return ask(s, ask);
         }
         Race.Verdict.No no = (Race.Verdict.No) verdict;
-        return Move.say(
-                        s,
-                        "following a different leader because i am not the healthiest node ("
-                                + no.words()
-                                + ")")
-                .because(no.reasons())
-                .lookAgainAfter(LEADERLESS);
+        Move standingBack =
+                Move.say(
+                                s,
+                                "following a different leader because i am not the healthiest node ("
+                                        + no.words()
+                                        + ")")
+                        .because(no.reasons())
+                        .lookAgainAfter(LEADERLESS);
+        // Patroni waits for the candidate whatever that lacks, and would be waited for in turn.
+        return s.cluster()
+                .failoverVersion()
+                .filter(version -> new Race(s).isOverdueCandidate())
+                .map(version -> standingBack.then(new Effect.ClearFailover(version)))
+                .orElse(standingBack);
     }
 }

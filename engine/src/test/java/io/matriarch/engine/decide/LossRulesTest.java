@@ -281,8 +281,17 @@ class LossRulesTest {
                         Effect.Acquire.class),
                 row(
                         713,
-                        "and that candidate stands back",
+                        "a candidate that has stood back for a cycle withdraws the request",
                         member().standby(900)
+                                .requested(Optional.of("b"), Optional.of("a"))
+                                .silentPeer("b")
+                                .peer("c", false, 1000, Map.of()),
+                        Effect.ClearFailover.class),
+                row(
+                        713,
+                        "at first it only stands back",
+                        member().standby(900)
+                                .formerlyLedBy("b")
                                 .requested(Optional.of("b"), Optional.of("a"))
                                 .silentPeer("b")
                                 .peer("c", false, 1000, Map.of()),

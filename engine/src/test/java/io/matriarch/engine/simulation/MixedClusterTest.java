@@ -34,6 +34,19 @@ class MixedClusterTest {
         stage.awaitStandby(ours, PATIENCE);
     }
 
+    /** The peer waits for the candidate of a switchover, whatever that lacks. */
+    @Test
+    void aCandidateThatStandsBackWithdrawsTheRequest() {
+        handOver(ours, theirs);
+        ours.server().tempo().mute = true;
+        stage.pass(5);
+        theirs.killDaemon();
+        theirs.server().crash();
+        new Faults(stage.cluster(), TIMING).request(theirs, ours);
+        stage.awaitOtherLeader(theirs, PATIENCE);
+        assertThat(stage.leader().isPeer()).isTrue();
+    }
+
     private void handOver(Node from, Node to) {
         new Faults(stage.cluster(), TIMING).request(from, to);
         stage.awaitOtherLeader(from, PATIENCE);
