@@ -67,6 +67,7 @@ final class ModelPatroni implements ManagedMember {
     private Settings settings;
     private ClusterView view = ClusterCodec.view(Snapshot.empty(0));
     private LocalState local;
+    private Map<String, String> written = Map.of();
     private Optional<PostgresPort.Running> action = Optional.empty();
     private Scheduler.Cancellable nap = () -> {};
     private boolean cycling;
@@ -155,6 +156,7 @@ final class ModelPatroni implements ManagedMember {
 
     private void read(Snapshot snapshot) {
         view = ClusterCodec.view(snapshot);
+        written = Map.of();
         view.config()
                 .filter(document -> !document.equals(settings.document()))
                 .ifPresent(document -> settings = DynamicConfig.settings(document).settings());
@@ -283,6 +285,7 @@ final class ModelPatroni implements ManagedMember {
             return;
         }
         Map<String, String> others = new TreeMap<>(view.failsafe());
+        others.putAll(written);
         if (others.remove(me.name()) == null || !settings.failsafeMode()) {
             demote();
             return;
@@ -437,6 +440,7 @@ final class ModelPatroni implements ManagedMember {
     private LeaderUpdate update() {
         Map<String, String> all = new TreeMap<>(Map.of(me.name(), me.apiUrl()));
         view.members().forEach((name, m) -> m.apiUrl().ifPresent(url -> all.put(name, url)));
+        written = all;
         return new LeaderUpdate(
                 local.status()
                         .map(

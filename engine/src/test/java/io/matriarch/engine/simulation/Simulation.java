@@ -4,9 +4,11 @@ import io.matriarch.engine.model.Tags;
 import io.matriarch.spi.EntryKind;
 import java.time.Duration;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /** One run: a cluster comes up, things happen to it, everything is mended, and it must serve. */
 final class Simulation {
@@ -221,7 +223,8 @@ final class Simulation {
         }
         faults.end();
         Duration bound = RECOVERY.plusSeconds(timing.ttl()).plusSeconds(timing.loopWait());
-        if (!world.runUntil(() -> cluster.servingPrimary().isPresent(), bound)) {
+        BooleanSupplier serves = () -> cluster.servingPrimary().isPresent();
+        if (!world.runUntil(serves, bound) && !(helpPeer() && world.runUntil(serves, bound))) {
             world.violated(
                     "P1",
                     "no primary within "
@@ -235,6 +238,35 @@ final class Simulation {
             aftermath.check();
             leftForOperator = aftermath.leftForOperator();
         }
+    }
+
+    /**
+     * The peer waits for ever for a member that has more and that the failsafe key lacks. If the
+     * best of those that may lead is of the peer, an operator has to name that member.
+     */
+    private boolean helpPeer() {
+        List<Node> ranked =
+                cluster.nodes().stream()
+                        .filter(n -> n.server().isUp() && !n.options().tags().nofailover())
+                        .sorted(
+                                Comparator.comparingLong((Node n) -> -n.server().position())
+                                        .thenComparing(Node::isPeer))
+                        .toList();
+        boolean waits =
+                ranked.stream()
+                        .filter(n -> cluster.voters().contains(n.name()))
+                        .findFirst()
+                        .filter(
+                                n ->
+                                        n.isPeer()
+                                                && n.server().position()
+                                                        < ranked.get(0).server().position())
+                        .isPresent();
+        if (waits) {
+            cluster.store()
+                    .put(EntryKind.FAILOVER, "{\"member\":\"" + ranked.get(0).name() + "\"}");
+        }
+        return waits;
     }
 
     /** A switchover may be under way, or a rewind; but not for long. */

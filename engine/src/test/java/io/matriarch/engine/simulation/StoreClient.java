@@ -1,9 +1,12 @@
 package io.matriarch.engine.simulation;
 
+import io.matriarch.engine.config.DynamicConfig;
+import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.port.StoreAnswer;
 import io.matriarch.engine.port.StorePort;
 import io.matriarch.spi.Dcs;
 import io.matriarch.spi.DcsException;
+import io.matriarch.spi.DcsSettings;
 import io.matriarch.spi.DcsTraits;
 import io.matriarch.spi.Deadline;
 import io.matriarch.spi.EntryKind;
@@ -42,9 +45,16 @@ final class StoreClient implements StorePort {
         this.node = node;
         this.lane = lane;
         Ticker sending = () -> sendingAt;
+        // As a daemon opens it: the engine tells the backend of changes only.
+        Settings founded =
+                DynamicConfig.settings(node.options().bootstrap().orElseThrow()).settings();
+        DcsSettings timing =
+                new DcsSettings(founded.ttl(), founded.loopWait(), founded.retryTimeout());
         this.dcs =
                 service.provider()
-                        .open(StoreService.config(Optional.of(node.name()), sending), this::hint);
+                        .open(
+                                StoreService.config(Optional.of(node.name()), timing, sending),
+                                this::hint);
         for (Lane each : Lane.values()) {
             waiting.put(each, new ArrayDeque<>());
         }

@@ -31,6 +31,15 @@ class StoreKindsTest {
     }
 
     @Test
+    void aShortLeasePassesOnWithinSeconds() {
+        Stage stage = new Stage(2, TIMING.with(Map.of("short_ttl", 3)));
+        Node old = stage.leader();
+        old.killDaemon();
+        old.server().crash();
+        stage.awaitOtherLeader(old, Duration.ofSeconds(9));
+    }
+
+    @Test
     void aLeaseThatEndsLateIsWaitedFor() {
         Stage stage = new Stage(2, TIMING, StoreKind.ETCD, Set.of());
         Node old = stage.leader();

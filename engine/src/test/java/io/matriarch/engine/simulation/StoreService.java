@@ -15,6 +15,7 @@ import io.matriarch.spi.MemberEntry;
 import io.matriarch.spi.Scope;
 import io.matriarch.spi.Section;
 import io.matriarch.spi.Snapshot;
+import io.matriarch.spi.Ticker;
 import io.matriarch.spi.Value;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -70,7 +71,7 @@ final class StoreService {
         this.clock = new LeaseClock(world);
         this.store = new MemoryStore(clock);
         this.provider = new MemoryDcsProvider(store);
-        this.operator = provider.open(config(Optional.empty(), world), this::heard);
+        this.operator = provider.open(config(Optional.empty()), this::heard);
     }
 
     /** What all clients see of it. */
@@ -147,7 +148,7 @@ final class StoreService {
     }
 
     private void revive(String name, Entry record, Snapshot backup) {
-        try (Dcs session = provider.open(config(Optional.of(name), world), hint -> {})) {
+        try (Dcs session = provider.open(config(Optional.of(name)), hint -> {})) {
             session.touch(new MemberEntry(name, Value.of(record.text()), "", ""), soon());
             if (backup.leader().filter(name::equals).isPresent()) {
                 session.acquire(backup, soon());
@@ -206,9 +207,12 @@ final class StoreService {
         return provider;
     }
 
-    static DcsConfig config(Optional<String> member, io.matriarch.spi.Ticker ticker) {
-        return new DcsConfig(
-                SCOPE, member, new Section("memory", Map.of()), DcsSettings.defaults(), ticker);
+    private DcsConfig config(Optional<String> member) {
+        return config(member, DcsSettings.defaults(), world);
+    }
+
+    static DcsConfig config(Optional<String> member, DcsSettings timing, Ticker ticker) {
+        return new DcsConfig(SCOPE, member, new Section("memory", Map.of()), timing, ticker);
     }
 
     /** Call after each operation: sessions end by themselves, on true time. */

@@ -56,13 +56,14 @@ final class WriterChecks implements Observer, World.Watcher {
     /**
      * Whoever was up in maintenance mode knows that its leader may not have heard of the end, and
      * does not lead beside it; but for an operator who names somebody. Nobody can warn a daemon
-     * that slept through it.
+     * that slept through it, or that a backup of the store tells otherwise.
      */
     private boolean beginsAfterPause() {
         StoreService store = cluster.store();
         return store.pauseBeganAt() > 0
                 && !store.pausedWithin(Checks.THAW_GRACE)
                 && !store.wipedWithin(Checks.PAUSE_GRACE)
+                && store.restoredAt() < store.pauseBeganAt()
                 && !store.forcedSince(store.pauseBeganAt())
                 && writers().stream().allMatch(n -> n.sawPauseSince(store.pauseBeganAt()));
     }
