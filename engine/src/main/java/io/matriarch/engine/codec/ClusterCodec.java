@@ -45,6 +45,14 @@ public final class ClusterCodec {
     /** A field of the status that the peer neither writes nor looks at. */
     static final String FOLLOWED_SITE = "matriarch_followed_site";
 
+    private static final Parsed<Map.Entry<String, String>, Member> MEMBERS =
+            new Parsed<>(61, named -> MemberCodec.read(named.getKey(), named.getValue()));
+    private static final Parsed<String, ClusterStatus> STATUSES =
+            new Parsed<>(7, ValueReader::status);
+    private static final Parsed<String, SyncState> SYNC_STATES = new Parsed<>(7, ValueReader::sync);
+    private static final Parsed<String, Optional<List<HistoryLine>>> HISTORIES =
+            new Parsed<>(7, ValueReader::history);
+
     private ClusterCodec() {}
 
     /** What one read of the store means. */
@@ -57,12 +65,10 @@ public final class ClusterCodec {
                 members(snapshot),
                 text(snapshot, EntryKind.FAILOVER).flatMap(ValueReader::failover),
                 version(snapshot, EntryKind.FAILOVER),
-                text(snapshot, EntryKind.SYNC).map(ValueReader::sync).orElse(SyncState.NONE),
+                text(snapshot, EntryKind.SYNC).map(SYNC_STATES::of).orElse(SyncState.NONE),
                 version(snapshot, EntryKind.SYNC),
-                text(snapshot, EntryKind.HISTORY).flatMap(ValueReader::history),
-                text(snapshot, EntryKind.STATUS)
-                        .map(ValueReader::status)
-                        .orElse(ClusterStatus.NONE),
+                text(snapshot, EntryKind.HISTORY).flatMap(HISTORIES::of),
+                text(snapshot, EntryKind.STATUS).map(STATUSES::of).orElse(ClusterStatus.NONE),
                 text(snapshot, EntryKind.FAILSAFE).map(ValueReader::failsafe).orElse(Map.of()),
                 snapshot);
     }
@@ -82,7 +88,9 @@ public final class ClusterCodec {
     private static SortedMap<String, Member> members(Snapshot snapshot) {
         SortedMap<String, Member> members = new TreeMap<>();
         snapshot.members()
-                .forEach((name, entry) -> members.put(name, MemberCodec.read(name, entry.text())));
+                .forEach(
+                        (name, entry) ->
+                                members.put(name, MEMBERS.of(Map.entry(name, entry.text()))));
         snapshot.leader().ifPresent(name -> members.computeIfAbsent(name, Member::named));
         return members;
     }
