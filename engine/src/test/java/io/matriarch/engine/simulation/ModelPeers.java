@@ -56,7 +56,7 @@ final class ModelPeers implements PeerPort {
         lane.after(budget, () -> tell(told, Word.NONE, to));
         Optional<Node> peer = cluster.find(URI.create(apiUrl).getHost());
         if (peer.filter(p -> cluster.network().passes(node.name(), p.name())).isPresent()) {
-            long there = world.chance(0.02) ? world.millis(20, 4_000) : world.millis(1, 15);
+            long there = world.chance(0.02) ? node.hiccup(20, 4_000) : world.millis(1, 15);
             world.after(there, () -> hear(peer.get(), question, word -> tell(told, word, to)));
         }
     }

@@ -117,6 +117,16 @@ final class Node {
         return Duration.ofSeconds(seconds instanceof Integer value ? value : 10).toNanos();
     }
 
+    /**
+     * A rare delay of a network that is well, in nanoseconds. Short leases are for networks whose
+     * delays are shorter, too; longer ones are faults there.
+     */
+    long hiccup(long leastMillis, long mostMillis) {
+        boolean brief =
+                options.bootstrap().filter(given -> given.containsKey("short_ttl")).isPresent();
+        return world.millis(leastMillis, mostMillis) / (brief ? 10 : 1);
+    }
+
     // ---- the daemon
 
     /** From the next start on its daemon is a {@link ModelPatroni}. */

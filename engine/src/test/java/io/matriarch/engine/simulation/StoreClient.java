@@ -158,7 +158,7 @@ final class StoreClient implements StorePort {
             if (service.state() == StoreService.State.SLOW || node.storeLink().isSlow()) {
                 return world.chance(0.2) ? world.millis(1_000, 20_000) : world.millis(50, 2_500);
             }
-            return world.chance(0.02) ? world.millis(50, 900) : world.millis(1, 12);
+            return world.chance(0.02) ? node.hiccup(50, 900) : world.millis(1, 12);
         }
 
         private void arrive() {
