@@ -19,6 +19,9 @@ final class LossChecks implements Observer, World.Watcher {
     /** Beyond retry_timeout: until a silence is noticed, and the stop. */
     private static final long NOTICED = Duration.ofSeconds(5).toNanos();
 
+    /** In failsafe mode the members have so long to answer before that stop. */
+    private static final long ASKING = Duration.ofSeconds(3).toNanos();
+
     /** A network or a daemon that changed this recently may have hidden a member from a race. */
     private static final long STEADY = Duration.ofSeconds(4).toNanos();
 
@@ -116,7 +119,8 @@ final class LossChecks implements Observer, World.Watcher {
                 since - lastStreamed < NOTICED
                         && lastStreamed - streamsSince.getOrDefault(node.name(), time) > STEADY;
         long turn = told ? 0 : node.setting("loop_wait");
-        if (time - since > node.setting("retry_timeout") + turn + NOTICED) {
+        long asking = cluster.store().failsafe().contains(node.name()) ? ASKING : 0;
+        if (time - since > node.setting("retry_timeout") + turn + asking + NOTICED) {
             world.violated(
                     "R1",
                     node.name()
