@@ -156,6 +156,17 @@ class BrokenMachinesTest {
         stage.awaitOtherLeader(standby, PATIENCE);
     }
 
+    @Test
+    void aBootstrapWhoseClaimHasPassedOnLeadsNothing() {
+        beginAnew();
+        old.startDaemon();
+        stage.await(PATIENCE, "initdb", old.server()::hasData);
+        stage.cluster().store().put(EntryKind.INITIALIZE, stage.cluster().fleet().newSystemId());
+        stage.awaitRules(404);
+        stage.pass(10);
+        assertThat(old.server().takesWrites()).isFalse();
+    }
+
     private void beginAnew() {
         for (Node node : stage.cluster().nodes()) {
             node.killDaemon();

@@ -134,4 +134,30 @@ class RareRulesTest {
         stage.awaitRules(831);
         assertThat(old.server().takesWrites()).isTrue();
     }
+
+    @Test
+    void aDaemonThatKnowsOfTheOtherSiteStopsItsPrimaryWithoutTheStore() {
+        stage.cluster().store().put(EntryKind.CONFIG, TIMING.with(SecondSite.SECTION).json(false));
+        stage.awaitRules(681);
+        old.killDaemon();
+        stage.cluster().store().set(StoreService.State.STOPPED);
+        old.startDaemon();
+        stage.awaitRules(344);
+        stage.pass(3);
+        assertThat(old.server().takesWrites()).isFalse();
+    }
+
+    @Test
+    void aPrimaryThatOthersHaveLeftBehindTakesNoFreeLease() {
+        old.guardian().remove();
+        old.killDaemon();
+        stage.awaitOtherLeader(old, Duration.ofSeconds(60));
+        stage.pass(5);
+        stage.cluster().nodes().forEach(Node::killDaemon);
+        stage.pass(40);
+        old.startDaemon();
+        stage.awaitRules(703);
+        stage.pass(0.3);
+        assertThat(old.server().takesWrites()).isFalse();
+    }
 }
