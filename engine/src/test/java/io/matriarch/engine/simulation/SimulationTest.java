@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
  */
 class SimulationTest {
     /** Some seconds' worth: other modules wait for them, and {@code late-tests} plays many. */
-    private static final long FEW = 100;
+    private static final long FEW = 30;
 
     @Test
     void noSeedViolatesAnInvariant() {
