@@ -73,7 +73,21 @@ final class Notices {
                         || s.leaderMember()
                                 .filter(m -> !before.equals(Optional.of(m)) && writes(s, m))
                                 .isPresent();
-        return written ? Optional.empty() : s.memory().followed();
+        if (written) {
+            return Optional.empty();
+        }
+        return s.memory()
+                .followed()
+                .map(site -> site.withFetched(site.fetched() && s.leading()))
+                .or(() -> followedUnseen(s));
+    }
+
+    /** The status tells one that may lead next of a move that it has slept through. */
+    private static Optional<Followed> followedUnseen(Situation s) {
+        return s.view()
+                .filter(view -> s.running() && (view.isUnlocked() || s.named()))
+                .flatMap(view -> view.status().followedSite())
+                .map(url -> new Followed(Upstream.otherSite(url), Optional.empty()));
     }
 
     private static boolean writes(Situation s, Member leader) {
@@ -250,9 +264,13 @@ final class Notices {
                 : names;
     }
 
-    /** Its record shows that it knows the end of maintenance mode. */
+    /**
+     * Its record shows that it knows the end of maintenance mode. One of an earlier timeline may be
+     * from before that mode, out of a backup of the store.
+     */
     private static boolean hasHeard(Situation s, Member member) {
-        return member.apiUrl().isPresent() && !s.paused() && !member.pause();
+        boolean outdated = member.timeline() > 0 && member.timeline() < s.myTimeline();
+        return member.apiUrl().isPresent() && !s.paused() && !member.pause() && !outdated;
     }
 
     /** One that has heard and is a primary still is about to take its lease back. */

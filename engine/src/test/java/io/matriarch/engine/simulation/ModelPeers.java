@@ -56,7 +56,7 @@ final class ModelPeers implements PeerPort {
         lane.after(budget, () -> tell(told, Word.NONE, to));
         Optional<Node> peer = cluster.find(URI.create(apiUrl).getHost());
         if (peer.filter(p -> cluster.network().passes(node.name(), p.name())).isPresent()) {
-            long there = world.chance(0.02) ? world.millis(20, 4_000) : world.millis(1, 15);
+            long there = world.chance(0.02) ? node.hiccup(20, 4_000) : world.millis(1, 15);
             world.after(there, () -> hear(peer.get(), question, word -> tell(told, word, to)));
         }
     }
@@ -68,11 +68,7 @@ final class ModelPeers implements PeerPort {
     }
 
     private void hear(Node peer, FailsafeQuestion question, Consumer<Word> to) {
-        peer.control()
-                .ifPresent(
-                        control ->
-                                control.failsafe(question)
-                                        .thenAccept(reply -> reply(peer, question, reply, to)));
+        peer.failsafe(question, reply -> reply(peer, question, reply, to));
     }
 
     private void reply(
@@ -82,7 +78,9 @@ final class ModelPeers implements PeerPort {
             world.trace(peer.name(), "to " + question.leader() + ": " + reply.body());
         }
         if (agreed) {
-            cluster.agrees(peer, question.leader(), world.nanos() + PROMISE);
+            // A leader of the peer counts on a whole ttl.
+            long lasts = node.isPeer() ? node.setting("ttl") : PROMISE;
+            cluster.agrees(peer, question.leader(), world.nanos() + lasts);
         }
         if (cluster.network().passes(peer.name(), node.name())) {
             Word word =

@@ -1,14 +1,17 @@
 package io.matriarch.engine.simulation;
 
 import io.matriarch.engine.model.Tags;
+import io.matriarch.engine.port.FailsafeQuestion;
 import io.matriarch.engine.port.MemberControl;
 import io.matriarch.engine.port.MemberOptions;
 import io.matriarch.engine.port.MemberReport;
 import io.matriarch.engine.port.PostgresPort;
 import io.matriarch.engine.port.StorePort;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** A machine: a server, a daemon that may die and come back, and cables that may be cut. */
 final class Node {
@@ -21,14 +24,16 @@ final class Node {
     private final ModelGuardian guardian;
     private final StoreLink storeLink = new StoreLink();
     private final Cluster cluster;
-    private final MemberOptions options;
+    private MemberOptions options;
     private Optional<Life> life = Optional.empty();
     private long changedAt = NEVER;
     private long bootedAt = NEVER;
     private boolean leaving;
+    private boolean peer;
     private long sawPauseAt = NEVER;
     private long toldPauseAt = NEVER;
     private String lastMessage = "";
+    private int lastRule;
     private long orderedAt = NEVER;
     private boolean reinitializeOrdered;
 
@@ -42,20 +47,40 @@ final class Node {
         this.name = name;
         this.server = cluster.fleet().add(name);
         this.guardian = new ModelGuardian(world, server);
-        this.options =
-                new MemberOptions(
-                        name,
-                        StoreService.SCOPE.name(),
-                        "postgres://" + name + ":5432/postgres",
-                        "http://" + name + ":8008/patroni",
-                        Optional.empty(),
-                        tags,
-                        Optional.of(bootstrap),
-                        true,
-                        false,
-                        false,
-                        false,
-                        List.of());
+        this.options = options(tags, Optional.of(bootstrap), Mending.REWIND, List.of());
+    }
+
+    /** What the operator allows for data that has left the leader's timeline. */
+    enum Mending {
+        REWIND,
+        COPY,
+        NONE
+    }
+
+    private MemberOptions options(
+            Tags tags,
+            Optional<Map<String, Object>> bootstrap,
+            Mending mending,
+            List<String> unkept) {
+        return new MemberOptions(
+                name,
+                StoreService.SCOPE.name(),
+                "postgres://" + name + ":5432/postgres",
+                "http://" + name + ":8008/patroni",
+                Optional.empty(),
+                tags,
+                bootstrap,
+                mending == Mending.REWIND,
+                mending == Mending.COPY,
+                false,
+                false,
+                unkept);
+    }
+
+    /** The operator changes its file, and has it read. */
+    void configure(Mending mending, String... unkept) {
+        options = options(options.tags(), options.bootstrap(), mending, List.of(unkept));
+        control().ifPresent(MemberControl::reload);
     }
 
     String name() {
@@ -86,7 +111,33 @@ final class Node {
         return options;
     }
 
+    /** A time that the cluster was founded with, in nanoseconds. */
+    long setting(String key) {
+        Object seconds = options.bootstrap().orElse(Map.of()).get(key);
+        return Duration.ofSeconds(seconds instanceof Integer value ? value : 10).toNanos();
+    }
+
+    /**
+     * A rare delay of a network that is well, in nanoseconds. Short leases are for networks whose
+     * delays are shorter, too; longer ones are faults there.
+     */
+    long hiccup(long leastMillis, long mostMillis) {
+        boolean brief =
+                options.bootstrap().filter(given -> given.containsKey("short_ttl")).isPresent();
+        return world.millis(leastMillis, mostMillis) / (brief ? 10 : 1);
+    }
+
     // ---- the daemon
+
+    /** From the next start on its daemon is a {@link ModelPatroni}. */
+    void runPeer() {
+        peer = true;
+    }
+
+    /** What Matriarch promises beyond the peer is not asked of it. */
+    boolean isPeer() {
+        return peer;
+    }
 
     void startDaemon() {
         if (life.filter(l -> !l.lane().isDead()).isPresent()) {
@@ -102,14 +153,14 @@ final class Node {
         ModelPostgres postgres = new ModelPostgres(world, this, lane);
         StorePort storePort = cluster.wrap(this, store);
         PostgresPort postgresPort = cluster.wrap(this, postgres);
+        ManagedMember.Factory factory = peer ? ModelPatroni::new : cluster.factory();
         ManagedMember member =
-                cluster.factory()
-                        .create(
-                                document -> options,
-                                lane,
-                                storePort,
-                                postgresPort,
-                                cluster.wrap(this, new ModelPeers(world, cluster, this, lane)));
+                factory.create(
+                        document -> options,
+                        lane,
+                        storePort,
+                        postgresPort,
+                        cluster.wrap(this, new ModelPeers(world, cluster, this, lane)));
         store.listen(member::storeChanged);
         postgres.listen(member::postgresChanged);
         life = Optional.of(new Life(lane, store, postgres, member));
@@ -154,10 +205,10 @@ final class Node {
     private void traceMessage(MemberControl control) {
         MemberReport report = control.report();
         cluster.rules().set(report.rule());
-        String message = report.message() + " [rule " + report.rule() + "]";
-        if (!message.equals(lastMessage)) {
-            lastMessage = message;
-            world.trace(name, "says: " + message);
+        if (report.rule() != lastRule || !report.message().equals(lastMessage)) {
+            lastRule = report.rule();
+            lastMessage = report.message();
+            world.trace(name, "says: " + lastMessage + " [rule " + lastRule + "]");
         }
     }
 
@@ -218,6 +269,11 @@ final class Node {
     /** Empty while the daemon is dead. */
     Optional<MemberControl> control() {
         return life.filter(l -> !l.lane().isDead()).flatMap(l -> l.member().control());
+    }
+
+    /** A leader asks whether it may go on without the store; a dead daemon does not answer. */
+    void failsafe(FailsafeQuestion question, Consumer<MemberControl.Reply> to) {
+        life.filter(l -> !l.lane().isDead()).ifPresent(l -> l.member().failsafe(question, to));
     }
 
     void storeReconnected() {

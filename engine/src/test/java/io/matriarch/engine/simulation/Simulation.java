@@ -4,9 +4,11 @@ import io.matriarch.engine.model.Tags;
 import io.matriarch.spi.EntryKind;
 import java.time.Duration;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /** One run: a cluster comes up, things happen to it, everything is mended, and it must serve. */
 final class Simulation {
@@ -30,6 +32,10 @@ final class Simulation {
 
     private final long seed;
     private final boolean failsafe;
+
+    /** Some members are of the peer, whose model knows one site and asynchronous replication. */
+    private final boolean mixed;
+
     private final World world;
     private final Timing timing;
     private final Cluster cluster;
@@ -54,9 +60,18 @@ final class Simulation {
         this.seed = seed;
         this.failsafe = failsafe;
         this.world = new World(seed, traceLines);
-        Timing common = world.pick(Timing.COMMON);
+        StoreKind store = world.pick(List.of(StoreKind.values()));
+        this.mixed = seed % 10 != 7 && seed % 10 != 9 && seed % 7 == 0;
+        boolean mayBeShort = store.grantsShortLeases() && !mixed;
+        Timing common =
+                world.pick(
+                        Timing.COMMON.stream()
+                                .filter(t -> mayBeShort || !t.more().containsKey("short_ttl"))
+                                .toList());
         Timing plain =
-                world.chance(SYNCHRONOUS) ? common.with(world.pick(Timing.SYNCHRONOUS)) : common;
+                !mixed && world.chance(SYNCHRONOUS)
+                        ? common.with(world.pick(Timing.SYNCHRONOUS))
+                        : common;
         this.timing = failsafe ? plain.with(Map.of("failsafe_mode", true)) : plain;
         boolean drifting = world.chance(0.5);
         this.cluster =
@@ -66,6 +81,8 @@ final class Simulation {
                         wrapping,
                         world.chance(0.2) ? 0 : BYTES_PER_SECOND,
                         drifting);
+        cluster.store().behaveLike(store);
+        world.trace("##", "the store is like " + store + ", with " + timing.json(false));
         this.checks = Checks.install(cluster);
         this.faults = new Faults(cluster, timing);
     }
@@ -156,12 +173,15 @@ final class Simulation {
     }
 
     private void populate() {
-        List<String> names = List.of("a", "b", "c", "d");
-        int members = world.chance(0.7) ? 3 : world.chance(0.5) ? 2 : 4;
+        List<String> names = List.of("a", "b", "c", "d", "e", "f", "g");
+        int members = world.chance(0.65) ? 3 : world.pick(List.of(2, 2, 2, 4, 4, 4, 5, 5, 6, 7));
         for (String name : names.subList(0, members)) {
             boolean excluded = name.equals("c") && world.chance(0.15);
             Tags tags = excluded ? new Tags(Map.of("nofailover", true)) : Tags.NONE;
             Node node = cluster.add(name, tags, timing.document(false));
+            if (mixed && List.of("b", "d", "f").contains(name)) {
+                node.runPeer();
+            }
             if (seed % 10 == 9) {
                 node.guardian().remove();
             }
@@ -203,7 +223,8 @@ final class Simulation {
         }
         faults.end();
         Duration bound = RECOVERY.plusSeconds(timing.ttl()).plusSeconds(timing.loopWait());
-        if (!world.runUntil(() -> cluster.servingPrimary().isPresent(), bound)) {
+        BooleanSupplier serves = () -> cluster.servingPrimary().isPresent();
+        if (!world.runUntil(serves, bound) && !(helpPeer() && world.runUntil(serves, bound))) {
             world.violated(
                     "P1",
                     "no primary within "
@@ -217,6 +238,35 @@ final class Simulation {
             aftermath.check();
             leftForOperator = aftermath.leftForOperator();
         }
+    }
+
+    /**
+     * The peer waits for ever for a member that has more and that the failsafe key lacks. If the
+     * best of those that may lead is of the peer, an operator has to name that member.
+     */
+    private boolean helpPeer() {
+        List<Node> ranked =
+                cluster.nodes().stream()
+                        .filter(n -> n.server().isUp() && !n.options().tags().nofailover())
+                        .sorted(
+                                Comparator.comparingLong((Node n) -> -n.server().position())
+                                        .thenComparing(Node::isPeer))
+                        .toList();
+        boolean waits =
+                ranked.stream()
+                        .filter(n -> cluster.voters().contains(n.name()))
+                        .findFirst()
+                        .filter(
+                                n ->
+                                        n.isPeer()
+                                                && n.server().position()
+                                                        < ranked.get(0).server().position())
+                        .isPresent();
+        if (waits) {
+            cluster.store()
+                    .put(EntryKind.FAILOVER, "{\"member\":\"" + ranked.get(0).name() + "\"}");
+        }
+        return waits;
     }
 
     /** A switchover may be under way, or a rewind; but not for long. */
