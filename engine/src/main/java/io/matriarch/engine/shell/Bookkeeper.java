@@ -132,7 +132,7 @@ final class Bookkeeper {
         Optional<ClusterView> view = told.isEmpty() ? s.view() : s.view().or(s::lastView);
         // While something may be missing here PostgreSQL is left as it was set up to follow.
         if (idle && view.isPresent() && s.local().status().isPresent() && !s.leavesOtherSite()) {
-            Optional<ClusterView> shown = entry.leading() ? view.map(retained::shownIn) : view;
+            Optional<ClusterView> shown = view.map(seen -> retained.shownTo(s.me().name(), seen));
             postgres.apply(configuration.settings(), shown.map(this::withTold));
         }
         if (s.view().isEmpty()) {

@@ -65,8 +65,15 @@ final class RetainedSlots {
         return names;
     }
 
-    /** The view as it will be when the leader has published what it keeps. */
-    ClusterView shownIn(ClusterView view) {
+    /**
+     * The view as it will be when the leader has published what it keeps. While nobody leads that
+     * may be this member: a store that has just come back lacks records, and its status may be old
+     * or gone.
+     */
+    ClusterView shownTo(String me, ClusterView view) {
+        if (!view.isUnlocked() && !view.isLeader(me)) {
+            return view;
+        }
         return view.withStatus(view.status().withRetainSlots(names));
     }
 }

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -52,7 +53,7 @@ class RetainedSlotsTest {
                         empty.failsafe(),
                         empty.snapshot());
         retained.see(view, settings, Duration.ofSeconds(second).toNanos());
-        assertThat(retained.shownIn(view).status().retainSlots()).isEqualTo(retained.names());
+        assertThat(retained.shownTo("a", view).status().retainSlots()).isEqualTo(retained.names());
         return retained.names();
     }
 
@@ -74,6 +75,17 @@ class RetainedSlotsTest {
         assertThat(see(600, List.of("a", "b"), "a")).containsExactly("a", "b");
         assertThat(see(659, List.of("a", "b"), "a")).containsExactly("a", "b");
         assertThat(see(660, List.of("a", "b"), "a")).containsExactly("a");
+    }
+
+    @Test
+    void aStoreThatComesBackEmptyCostsNoSlotUntilAnotherLeaderSaysSo() {
+        see(0, List.of(), "a", "b");
+        ClusterView empty = ClusterCodec.view(Snapshot.empty(0));
+        ClusterView led = empty.with(Optional.of("a"), empty.members());
+
+        assertThat(retained.shownTo("c", empty).status().retainSlots()).containsExactly("a", "b");
+        assertThat(retained.shownTo("a", led).status().retainSlots()).containsExactly("a", "b");
+        assertThat(retained.shownTo("c", led).status().retainSlots()).isEmpty();
     }
 
     @Test
