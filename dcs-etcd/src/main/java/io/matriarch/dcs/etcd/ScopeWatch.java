@@ -8,6 +8,7 @@ import io.etcd.jetcd.options.GetOption;
 import io.etcd.jetcd.options.WatchOption;
 import io.etcd.jetcd.watch.WatchEvent;
 import io.etcd.jetcd.watch.WatchResponse;
+import io.matriarch.backend.WatchThread;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.DcsListener;
 import io.matriarch.spi.Deadline;
@@ -37,9 +38,8 @@ import org.slf4j.LoggerFactory;
  * <p>A new watch is announced by one hint without a kind: it covers what was changed between a
  * snapshot and the start of the first watch, and wakes a member that lost sight of the store.
  */
-final class ScopeWatch implements Runnable, AutoCloseable {
+final class ScopeWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ScopeWatch.class);
-    private static final Duration PAUSE = Duration.ofMillis(250);
 
     private static final Duration SHORTEST_CHECK = Duration.ofSeconds(1);
 
@@ -51,9 +51,7 @@ final class ScopeWatch implements Runnable, AutoCloseable {
     private final Connections connections;
     private final Topology topology;
     private final Ticker ticker;
-    private final DcsListener listener;
-    private final Thread thread;
-    private final CountDownLatch closed = new CountDownLatch(1);
+    private final WatchThread thread;
     private volatile Duration rediscovery;
 
     /**
@@ -73,6 +71,9 @@ final class ScopeWatch implements Runnable, AutoCloseable {
     private volatile Optional<String> leader = Optional.empty();
     private volatile boolean answersProbes;
 
+    /** Whether name services are to be asked before the next watch. Of its thread alone. */
+    private boolean unresolved = true;
+
     ScopeWatch(
             Keys keys,
             Calls calls,
@@ -85,15 +86,13 @@ final class ScopeWatch implements Runnable, AutoCloseable {
         this.connections = connections;
         this.topology = topology;
         this.ticker = ticker;
-        this.listener = listener;
         this.rediscovery = Duration.ofMinutes(5);
         this.check = SHORTEST_CHECK;
-        this.thread = new Thread(this, "etcd-watch");
-        this.thread.setDaemon(true);
+        this.thread = new WatchThread("etcd", listener);
     }
 
     void start() {
-        thread.start();
+        thread.start(this::watchUntilItEnds);
     }
 
     void timing(Duration ttl) {
@@ -102,29 +101,18 @@ final class ScopeWatch implements Runnable, AutoCloseable {
         check = Collections.max(List.of(ttl.dividedBy(4).minus(patience), SHORTEST_CHECK));
     }
 
-    @Override
-    public void run() {
+    private Duration watchUntilItEnds() throws InterruptedException {
         try {
-            topology.resolve();
-            do {
-                watchUntilItEnds();
-            } while (!closed.await(PAUSE.toMillis(), TimeUnit.MILLISECONDS));
-        } catch (InterruptedException e) {
-            LOG.warn("the watch of etcd was interrupted and is not started again", e);
-        }
-    }
-
-    private void watchUntilItEnds() throws InterruptedException {
-        try {
+            if (unresolved) {
+                topology.resolve();
+                unresolved = false;
+            }
             watchOnce();
         } catch (DcsException | StoreRejected e) {
-            if (closed.getCount() > 0) {
-                LOG.debug("cannot watch etcd: {}", e.getMessage());
-                topology.resolve();
-            }
-        } catch (RuntimeException e) {
-            LOG.error("the watch of etcd failed and is started again", e);
+            LOG.debug("cannot watch etcd: {}", e.getMessage());
+            unresolved = true;
         }
+        return WatchThread.PAUSE;
     }
 
     private void watchOnce() throws InterruptedException {
@@ -138,7 +126,7 @@ final class ScopeWatch implements Runnable, AutoCloseable {
                         deadline,
                         c -> new Stream(c).open());
         try {
-            tell(Set.of());
+            thread.tell(Set.of());
             topology.discover();
             supervise(stream);
         } finally {
@@ -196,18 +184,10 @@ final class ScopeWatch implements Runnable, AutoCloseable {
         }
     }
 
-    private void tell(Set<EntryKind> hint) {
-        try {
-            listener.changed(hint);
-        } catch (RuntimeException e) {
-            LOG.error("the listener failed on a change of {}", hint, e);
-        }
-    }
-
     /** The thread ends when its connection does, which the owner closes. */
     @Override
     public void close() {
-        closed.countDown();
+        thread.close();
     }
 
     /** One watch on one connection. Callbacks come from the library's threads. */
@@ -287,7 +267,7 @@ final class ScopeWatch implements Runnable, AutoCloseable {
                 keys.kind(kv.getKey()).filter(kind -> matters(kind, event)).ifPresent(hint::add);
             }
             if (!hint.isEmpty()) {
-                tell(hint);
+                thread.tell(hint);
             }
         }
 

@@ -139,12 +139,17 @@ final class Session {
             return Prolonged.NOT;
         }
         try {
-            Alive alive = prolong(lease.get(), deadline);
-            if (ticker.nanos() - lease.get().endsAt() < 0) {
+            // After an outage no answer could count, and writes wait for the new lease.
+            Optional<Alive> inTime =
+                    lease.filter(this::surelyLasts)
+                            .map(known -> prolong(known, deadline))
+                            .filter(answer -> surelyLasts(lease.get()));
+            if (inTime.isPresent()) {
+                Alive alive = inTime.get();
                 long term = alive.term().orElseThrow();
                 sawTerm(term);
                 lease.get().proven(alive.sentAt());
-                return new Prolonged(Optional.of(alive), term > lease.get().term());
+                return new Prolonged(inTime, term > lease.get().term());
             }
             LOG.info("the lease of this member may have run out in etcd, asking for a new one");
         } catch (StoreRejected e) {
@@ -155,6 +160,10 @@ final class Session {
         }
         forget(lease.get().id());
         return Prolonged.NOT;
+    }
+
+    private boolean surelyLasts(Granted lease) {
+        return ticker.nanos() - lease.endsAt() < 0;
     }
 
     private Alive prolong(Granted lease, Deadline deadline) {
