@@ -11,6 +11,7 @@ import io.undertow.util.HttpString;
 import io.undertow.util.SameThreadExecutor;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Locale;
@@ -152,7 +153,9 @@ final class ExchangeHandler implements HttpHandler {
                             (name, value) ->
                                     exchange.getResponseHeaders().put(new HttpString(name), value));
         }
-        exchange.getResponseSender().send(response.body(), StandardCharsets.UTF_8);
+        // A text would be cut into Undertow's own buffers, which have 512 bytes in a small heap.
+        byte[] body = response.body().getBytes(StandardCharsets.UTF_8);
+        exchange.getResponseSender().send(ByteBuffer.wrap(body));
     }
 
     private String serverToken() {
