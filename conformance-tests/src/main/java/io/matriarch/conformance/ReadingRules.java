@@ -12,6 +12,7 @@ import io.matriarch.spi.Lease;
 import io.matriarch.spi.Snapshot;
 import io.matriarch.spi.Version;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -228,13 +229,19 @@ interface ReadingRules extends Rules {
     @Test
     default void R4_scopesWithACommonPrefixAreApart() {
         List<String> names = List.of("bat", "batman", "batman2", "batman-2");
+        // All connect first: on a busy machine that may take longer than a short lease lasts.
+        List<Client> clients = new ArrayList<>();
         for (String name : names) {
             Client client = bench().member("of-" + name, bench().scope(name));
-            client.touch("{}");
-            client.take();
             client.put(EntryKind.CONFIG, name);
+            clients.add(client);
         }
         Client reader = bench().reader();
+        reader.read();
+        for (Client client : clients) {
+            client.touch("{}");
+            client.take();
+        }
         for (String name : names) {
             Snapshot snapshot = reader.dcs().read(bench().scope(name), bench().soon());
             assertThat(snapshot.members()).containsOnlyKeys("of-" + name);
