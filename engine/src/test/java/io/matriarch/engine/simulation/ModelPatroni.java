@@ -64,6 +64,7 @@ final class ModelPatroni implements ManagedMember {
     private final PostgresPort postgres;
     private final PeerPort peers;
     private final Map<String, Member> known = new TreeMap<>();
+    private final CompletableFuture<Ended> ended = new CompletableFuture<>();
     private Settings settings;
     private ClusterView view = ClusterCodec.view(Snapshot.empty(0));
     private LocalState local;
@@ -104,7 +105,7 @@ final class ModelPatroni implements ManagedMember {
 
     @Override
     public CompletionStage<Ended> ended() {
-        return new CompletableFuture<>();
+        return ended;
     }
 
     @Override
@@ -142,7 +143,7 @@ final class ModelPatroni implements ManagedMember {
                 });
     }
 
-    // ---- a cycle: each way through it ends in rest()
+    // ---- a cycle: each way through it ends in rest(), or ends the daemon
 
     private void wake() {
         woken = cycling;
@@ -177,7 +178,14 @@ final class ModelPatroni implements ManagedMember {
     }
 
     private void decide() {
-        if (view.isLeader(me.name())) {
+        if (local.systemId().isPresent()
+                && view.systemId().isPresent()
+                && !local.systemId().equals(view.systemId())) {
+            postgres.fence(
+                    StopMode.FAST,
+                    ANSWER,
+                    () -> ended.complete(new Ended(1, "system ID mismatch")));
+        } else if (view.isLeader(me.name())) {
             prove((dcs, deadline) -> dcs.renew(view.snapshot(), update(), deadline), this::lead);
         } else if (promoting) {
             demote();
