@@ -20,6 +20,9 @@ final class Peers {
     /** Somebody slow may have more than all others. */
     private static final Duration OTHERS = Duration.ofSeconds(2);
 
+    /** A standby that answered within this time is not gone, whatever the store says. */
+    private static final Duration JUST_HEARD = Duration.ofSeconds(4);
+
     private final Scheduler scheduler;
     private final PeerPort port;
     private final Runnable changed;
@@ -33,10 +36,16 @@ final class Peers {
 
     void ask(Member member, boolean gone) {
         long askedAt = scheduler.nanos();
+        boolean heard =
+                Optional.ofNullable(answers.get(member.name()))
+                        .filter(last -> askedAt - last.askedAt() < JUST_HEARD.toNanos())
+                        .flatMap(PeerAnswer::status)
+                        .filter(status -> !status.runningAsPrimary())
+                        .isPresent();
         answers.put(member.name(), new PeerAnswer(askedAt, true, Optional.empty()));
         port.probe(
                 member,
-                gone ? GONE : OTHERS,
+                gone && !heard ? GONE : OTHERS,
                 status -> {
                     answers.put(member.name(), new PeerAnswer(askedAt, false, status));
                     changed.run();

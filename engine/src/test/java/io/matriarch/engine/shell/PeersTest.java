@@ -1,0 +1,54 @@
+package io.matriarch.engine.shell;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.engine.model.Lsn;
+import io.matriarch.engine.model.Member;
+import io.matriarch.engine.model.PeerStatus;
+import io.matriarch.engine.model.Tags;
+import io.matriarch.engine.port.FailsafeQuestion;
+import io.matriarch.engine.port.PeerPort;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+
+class PeersTest implements PeerPort {
+    private static final PeerStatus STANDBY =
+            new PeerStatus(true, false, new Lsn(7), 1, Tags.NONE, false);
+
+    private final HeldLane lane = new HeldLane();
+    private final Peers peers = new Peers(lane, this, () -> {});
+    private Duration takes = Duration.ZERO;
+
+    @Override
+    public void probe(Member member, Duration budget, Consumer<Optional<PeerStatus>> to) {
+        to.accept(Optional.of(STANDBY).filter(status -> takes.compareTo(budget) < 0));
+    }
+
+    @Override
+    public void plead(
+            String apiUrl, FailsafeQuestion question, Duration budget, Consumer<Word> to) {
+        to.accept(Word.NONE);
+    }
+
+    private boolean isHeardWithoutARecord(int millis) {
+        takes = Duration.ofMillis(millis);
+        peers.ask(Member.named("c"), true);
+        return peers.answers().get("c").status().isPresent();
+    }
+
+    @Test
+    void whoHasJustAnsweredMayBeAsSlowAsAnybody() {
+        assertThat(isHeardWithoutARecord(10)).isTrue();
+        lane.passed(Duration.ofSeconds(1));
+        assertThat(isHeardWithoutARecord(1500)).isTrue();
+    }
+
+    @Test
+    void whoAnsweredLongAgoDelaysNoRace() {
+        assertThat(isHeardWithoutARecord(10)).isTrue();
+        lane.passed(Duration.ofSeconds(10));
+        assertThat(isHeardWithoutARecord(1500)).isFalse();
+    }
+}
