@@ -367,7 +367,7 @@ final class Race {
      * more: the cluster went on without it.
      */
     private Optional<Reason> publishesMore(String name, Lsn mine) {
-        if (!mayHaveCommits(name)) {
+        if (!mayHaveCommits(name) || Failsafe.isUnnamed(s, name)) {
             return Optional.empty();
         }
         return Optional.ofNullable(s.cluster().members().get(name))

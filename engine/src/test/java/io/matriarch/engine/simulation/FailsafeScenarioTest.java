@@ -8,6 +8,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Failsafe mode in virtual time, with the times that leave the least room. */
 class FailsafeScenarioTest {
@@ -186,8 +188,9 @@ class FailsafeScenarioTest {
     }
 
     /** It has left the key while it could not reach the store, and went on receiving. */
-    @Test
-    void nobodyWaitsForAMemberThatHasMoreAndMayNotLead() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void nobodyWaitsForAMemberThatHasMoreAndMayNotLead(boolean silent) {
         Node unnamed = others.get(0);
         unnamed.storeLink().cutRequests();
         stage.pass(50);
@@ -197,7 +200,10 @@ class FailsafeScenarioTest {
         leader.killDaemon();
         leader.server().crash();
         unnamed.storeLink().mend();
-        stage.awaitOtherLeader(leader, Duration.ofSeconds(60));
+        if (silent) {
+            stage.cluster().network().cutBoth(unnamed.name(), others.get(1).name());
+        }
+        stage.awaitOtherLeader(leader, Duration.ofSeconds(35));
         assertThat(stage.leader()).isSameAs(others.get(1));
     }
 
