@@ -99,7 +99,8 @@ final class LossChecks implements Observer, World.Watcher {
             streamsSince.putIfAbsent(node.name(), time);
         }
         boolean heard = streamed || node.storeLink().isWhole() && cluster.store().serves();
-        if (heard && !confirmed) {
+        // Only a primary looks at what is confirmed.
+        if (heard && !confirmed || node.server().phase() != Server.Phase.PRIMARY) {
             streamsSince.remove(node.name());
         }
         if (heard
