@@ -346,6 +346,7 @@ final class RaftDcs implements Dcs {
     @Override
     public void close() {
         watch.close();
+        log.close();
         wire.close();
         store.ifPresent(StoreMember::close);
     }

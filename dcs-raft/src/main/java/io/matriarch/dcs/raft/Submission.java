@@ -61,6 +61,11 @@ final class Submission {
         this.clock = new SeenClock(ticker, FRESH.toNanos() + 1);
     }
 
+    /** Calls that are under way make no further attempt. */
+    void close() {
+        lifetime.end();
+    }
+
     /** Who is asked first: who led the store at the last answer. */
     Address leader() {
         return preferred;
