@@ -96,8 +96,7 @@ final class ExchangeHandler implements HttpHandler {
             answer.whenComplete(send);
         } else {
             // Only on the connection's own thread: while another one ends an exchange, Undertow
-            // lets this
-            // one spin on the next request of a kept connection, and all its other clients wait.
+            // lets this one spin on the next request, and all its other clients wait.
             exchange.dispatch(
                     SameThreadExecutor.INSTANCE,
                     () -> answer.whenCompleteAsync(send, exchange.getIoThread()));

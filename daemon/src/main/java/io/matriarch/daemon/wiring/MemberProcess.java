@@ -130,8 +130,7 @@ public final class MemberProcess {
         ClusterStore store =
                 new ClusterStore(dcs, config.scope(), decision, () -> retryTimeout(first));
         // A member that waits for its store has started. The members' own store begins only with
-        // the last of them,
-        // so whoever starts one after the other must not be kept waiting by the first.
+        // the last of them: who starts one after the other must not be kept waiting by the first.
         Runnable waits = () -> manager.running(decision);
         if (!new TwinCheck(store, client, stopped, this::serverRuns, waits).pass(config.name())) {
             return 0;
