@@ -63,7 +63,7 @@ final class Candidates {
         return members;
     }
 
-    /** Is there anybody on a later timeline than mine, with no less WAL? */
+    /** Is there anybody on a later timeline than mine, with no less of the cluster's WAL? */
     Race.Verdict further() {
         Set<Member> others = eligible();
         Answers answers = new Answers(s, Answers.FRESH);
@@ -78,7 +78,8 @@ final class Candidates {
                         .anyMatch(
                                 status ->
                                         status.timeline() > s.myTimeline()
-                                                && !s.myPosition().after(status.lsn()));
+                                                && !Standing.mine(s)
+                                                        .isAheadOf(Standing.of(s, status)));
         return any
                 ? new Race.Verdict.Yes()
                 : Race.Verdict.No.because("nobody is on a later timeline");

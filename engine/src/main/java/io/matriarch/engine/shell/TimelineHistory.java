@@ -14,6 +14,7 @@ import io.matriarch.spi.Version;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,6 +41,9 @@ final class TimelineHistory {
     /** The last history that was seen: the files know neither who led nor, of old lines, when. */
     private List<HistoryLine> known = List.of();
 
+    /** The system identifier of the cluster that it was seen in. */
+    private Optional<String> knownOf = Optional.empty();
+
     private Optional<Written> written = Optional.empty();
     private boolean busy;
 
@@ -55,7 +59,33 @@ final class TimelineHistory {
     }
 
     void viewed(ClusterView view) {
-        view.history().filter(lines -> !lines.isEmpty()).ifPresent(lines -> known = lines);
+        view.history()
+                .filter(lines -> !lines.isEmpty())
+                .ifPresent(
+                        lines -> {
+                            known = lines;
+                            knownOf = view.systemId();
+                        });
+        boolean lost =
+                view.history().isEmpty() && knownOf.isPresent() && knownOf.equals(view.systemId());
+        if (lost && !busy && configuration.settings().otherSite().isPresent()) {
+            putBack();
+        }
+    }
+
+    /**
+     * A standby cluster has no primary that would. Without the history a member that wrote on after
+     * the cluster had left its timeline is taken for the one with the most rows.
+     */
+    private void putBack() {
+        busy = true;
+        write(
+                known,
+                Guard.absent(),
+                answer -> {
+                    LOG.info("the store has lost the history; putting it back: {}", answer);
+                    pause(RETRY);
+                });
     }
 
     /**
@@ -119,6 +149,11 @@ final class TimelineHistory {
     }
 
     private void put(int timeline, List<HistoryLine> lines) {
+        write(lines, Guard.any(), answer -> answered(timeline, lines, answer));
+    }
+
+    private void write(
+            List<HistoryLine> lines, Guard guard, Consumer<StoreAnswer<Outcome<Version>>> to) {
         store.submit(
                 StorePort.Lane.VIEW,
                 configuration.settings().retryTimeout(),
@@ -126,9 +161,9 @@ final class TimelineHistory {
                         dcs.write(
                                 EntryKind.HISTORY,
                                 Optional.of(ClusterCodec.history(lines)),
-                                Guard.any(),
+                                guard,
                                 deadline),
-                answer -> answered(timeline, lines, answer));
+                to);
     }
 
     private void answered(

@@ -193,6 +193,23 @@ class SecondSiteTest {
     }
 
     @Test
+    void aStandbyClusterPutsItsHistoryBackIntoAStoreThatHasLostIt() {
+        Sites sites = new Sites();
+        Node first = sites.stage.leader();
+        sites.faults.request(first, sites.stage.standby());
+        sites.stage.awaitOtherLeader(first, PATIENCE);
+        sites.stage.pass(30);
+        sites.moveThere();
+        StoreService store = sites.stage.cluster().store();
+        String history = store.text(EntryKind.HISTORY).orElseThrow();
+
+        store.wipe();
+        sites.stage.pass(30);
+
+        assertThat(store.text(EntryKind.HISTORY)).contains(history);
+    }
+
+    @Test
     void aStandbyLeaderGoesOnWithoutTheStore() {
         Sites sites = new Sites();
         sites.moveThere();
