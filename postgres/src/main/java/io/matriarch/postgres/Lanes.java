@@ -1,5 +1,6 @@
 package io.matriarch.postgres;
 
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -119,5 +120,15 @@ final class Lanes {
         notes.shutdown();
         guardian.shutdown();
         readers.shutdown();
+        try {
+            // These write into the data directory, which is somebody else's from here on.
+            for (ExecutorService lane : List.of(applying, notes)) {
+                if (!lane.awaitTermination(1, TimeUnit.SECONDS)) {
+                    lane.shutdownNow();
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 }
