@@ -110,6 +110,7 @@ final class StoreChecks implements Observer {
 
     private boolean racesUnnamed(Node node, StoreCall.Operation operation) {
         return operation.verb() == StoreCall.Verb.ACQUIRE
+                && !node.isPeer()
                 && !cluster.voters().contains(node.name())
                 && operation.sentAt() - namedAt.getOrDefault(node.name(), 0L) > HEARD
                 && !cluster.store().followedWithin(Checks.PAUSE_GRACE)
