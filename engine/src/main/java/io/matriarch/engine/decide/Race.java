@@ -198,17 +198,24 @@ final class Race {
     }
 
     /**
-     * This member is the candidate of a switchover whose leader has been gone for longer than the
-     * end of its WAL is on the way. The last look at that leader may be a cycle older.
+     * This member is a candidate of a switchover whose leader has been gone for longer than the end
+     * of its WAL is on the way. The last look at that leader may be a cycle older.
      */
     boolean isOverdueCandidate() {
         return !s.paused()
                 && s.now() - ledAt()
                         > s.settings().loopWait().plus(ON_ITS_WAY.multipliedBy(2)).toNanos()
                 && due().filter(request -> request.leader().isPresent())
-                        .flatMap(FailoverRequest::candidate)
-                        .filter(s.me().name()::equals)
+                        .filter(this::isMeant)
                         .isPresent();
+    }
+
+    /** A switchover that names no candidate means all but its leader. */
+    private boolean isMeant(FailoverRequest request) {
+        String me = s.me().name();
+        return request.candidate()
+                .map(me::equals)
+                .orElse(!request.leader().equals(Optional.of(me)));
     }
 
     /** When somebody was last seen to lead. */

@@ -289,6 +289,14 @@ class LossRulesTest {
                         Effect.ClearFailover.class),
                 row(
                         713,
+                        "so does any member, if the request names no candidate",
+                        member().standby(900)
+                                .requested(Optional.of("b"), Optional.empty())
+                                .silentPeer("b")
+                                .peer("c", false, 1000, Map.of()),
+                        Effect.ClearFailover.class),
+                row(
+                        713,
                         "at first it only stands back",
                         member().standby(900)
                                 .formerlyLedBy("b")
