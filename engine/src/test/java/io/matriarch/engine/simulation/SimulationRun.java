@@ -20,6 +20,9 @@ public final class SimulationRun {
 
     private static final int HIGHEST_RULE = 1000;
 
+    /** Other tests go first, and may leave no time at all: these get twice as long. */
+    private static final int FEW = 300;
+
     private SimulationRun() {}
 
     /** Exit status 1 if there was a violation. */
@@ -59,7 +62,7 @@ public final class SimulationRun {
         // Seeds differ tenfold in their cost: each processor takes the next one when it is free.
         Runnable play =
                 () -> {
-                    while (System.nanoTime() - begun < nanos) {
+                    while ((System.nanoTime() - begun) / (next.get() < FEW ? 2 : 1) < nanos) {
                         long index = next.getAndIncrement();
                         if (index >= seeds) {
                             return;
