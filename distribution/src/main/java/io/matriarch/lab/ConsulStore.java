@@ -1,12 +1,17 @@
 package io.matriarch.lab;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /** One Consul server beside the members, which is its only agent. */
 final class ConsulStore implements LabStore {
+    private static final Pattern BEFORE_GRPC_TLS = Pattern.compile("Consul v?1\\.(\\d|1[0-3])\\.");
+
     private final Children children;
     private final Scratch scratch;
     private final Path program;
@@ -21,12 +26,12 @@ final class ConsulStore implements LabStore {
         scratch.write("consul.json", configuration(), "rw-r--r--");
     }
 
-    private String configuration() {
+    private String configuration() throws IOException {
         return """
                {"server": true, "bootstrap_expect": 1, "node_name": "demo", "datacenter": "dc1",
                 "data_dir": "%s", "bind_addr": "127.0.0.1", "client_addr": "127.0.0.1",
                 "ports": {"http": %d, "server": %d, "serf_lan": %d, "serf_wan": -1, "dns": -1,
-                          "grpc": -1, "grpc_tls": %d},
+                          "grpc": -1%s},
                 "performance": {"raft_multiplier": 1},
                 "telemetry": {"prometheus_retention_time": "24h"},
                 "disable_update_check": true, "log_level": "warn"}
@@ -36,7 +41,18 @@ final class ConsulStore implements LabStore {
                         ports.get(0),
                         ports.get(1),
                         ports.get(2),
-                        ports.get(3));
+                        knowsGrpcTls() ? ", \"grpc_tls\": " + ports.get(3) : "");
+    }
+
+    /** One that knows this port opens it unasked, and an older one refuses its name. */
+    private boolean knowsGrpcTls() throws IOException {
+        Process asked =
+                new ProcessBuilder(program.toString(), "version").redirectErrorStream(true).start();
+        try (InputStream said = asked.getInputStream()) {
+            return !BEFORE_GRPC_TLS
+                    .matcher(new String(said.readAllBytes(), StandardCharsets.UTF_8))
+                    .find();
+        }
     }
 
     @Override

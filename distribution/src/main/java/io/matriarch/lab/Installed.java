@@ -22,7 +22,10 @@ final class Installed {
                 .findFirst();
     }
 
-    /** The one on the PATH, or else the newest that the scripts in {@code dev/} made. */
+    /**
+     * The one on the PATH, or else the newest that the scripts in {@code dev/} made; one that they
+     * built has a "v" before its version, and goes before one that they unpacked.
+     */
     static Path program(String name, String script) throws LabException {
         return onPath(name)
                 .or(() -> cached(name))
@@ -53,7 +56,7 @@ final class Installed {
                         .orElse(Path.of(System.getProperty("user.home"), ".cache"))
                         .resolve("matriarch");
         try (Stream<Path> files = Files.list(cache)) {
-            return files.filter(file -> file.getFileName().toString().startsWith(name + "-v"))
+            return files.filter(file -> file.getFileName().toString().matches(name + "-v?\\d.*"))
                     .filter(wanted)
                     .max(Comparator.naturalOrder());
         } catch (IOException e) {
