@@ -53,9 +53,11 @@ final class ExchangeHandler implements HttpHandler {
                 exchange.getRequestHeaders().contains(Headers.CONTENT_LENGTH)
                         || exchange.getRequestHeaders().contains(Headers.TRANSFER_ENCODING);
         if (!announced) {
+            hangUpAfter(exchange);
             answer(exchange, Optional.empty());
             return;
         }
+        // A client that sends its body drop by drop is cut off.
         XnioExecutor.Key limit =
                 exchange.getIoThread()
                         .executeAfter(
@@ -78,12 +80,26 @@ final class ExchangeHandler implements HttpHandler {
                         });
     }
 
-    /** A client that sends its body drop by drop is cut off. */
+    /**
+     * Undertow would wait until the client has hung up, too, lest a reset for what was not read
+     * overtakes the answer. A request without a body has been read whole. TLS has an end of its
+     * own.
+     */
+    private static void hangUpAfter(HttpServerExchange exchange) {
+        if (!exchange.isPersistent() && exchange.getConnection().getSslSessionInfo() == null) {
+            exchange.addExchangeCompleteListener(
+                    (done, next) -> {
+                        drop(done.getConnection());
+                        next.proceed();
+                    });
+        }
+    }
+
     private static void drop(Closeable connection) {
         try {
             connection.close();
         } catch (IOException e) {
-            LOG.debug("a slow connection did not close cleanly", e);
+            LOG.debug("a connection did not close cleanly", e);
         }
     }
 

@@ -2,38 +2,45 @@ package io.matriarch.daemon.http;
 
 import io.matriarch.engine.config.RestApiConfig;
 import io.matriarch.engine.rest.TlsContexts;
-import io.undertow.Undertow;
 import io.undertow.UndertowOptions;
+import io.undertow.server.DefaultByteBufferPool;
+import io.undertow.server.protocol.http.HttpOpenListener;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.xnio.IoUtils;
 import org.xnio.OptionMap;
 import org.xnio.Options;
 import org.xnio.SslClientAuthMode;
 import org.xnio.Xnio;
 import org.xnio.XnioWorker;
+import org.xnio.channels.AcceptingChannel;
 
 /**
- * Undertow. Connections are served by two event-loop threads and hold no thread while they are
- * idle; what a silent or slow client may take is bounded by time everywhere. The worker outlives
- * the listener, so that a changed certificate or address never cuts off a running request.
+ * Undertow. Connections are served by one event-loop thread and hold no thread while they are idle;
+ * what a silent or slow client may take is bounded by time everywhere. The worker outlives the
+ * listener, so that a changed certificate or address never cuts off a running request.
  */
 final class UndertowServer implements HttpServer {
     private static final Logger LOG = LoggerFactory.getLogger(UndertowServer.class);
     private static final int MAX_HEADER_BYTES = 16 * 1024;
     private static final long MAX_BODY_BYTES = 1024 * 1024;
-    private static final int MOST_CONNECTIONS = 8192;
+    private static final int BUFFER_BYTES = 1024;
+    private static final int BUFFERS_OF_A_THREAD = 4;
 
-    private final ExchangeHandler handler;
+    private final HttpOpenListener http;
     private final Limits limits;
     private final XnioWorker worker;
-    private Undertow undertow;
+    private final List<AcceptingChannel<?>> listeners = new ArrayList<>();
 
     /**
      * @param config in force when a request is answered
@@ -42,47 +49,45 @@ final class UndertowServer implements HttpServer {
     UndertowServer(Endpoint endpoint, Supplier<RestApiConfig> config, Limits limits)
             throws IOException {
         this.limits = limits;
-        this.handler = new ExchangeHandler(endpoint, config, limits.body());
+        this.http =
+                new HttpOpenListener(
+                        new DefaultByteBufferPool(false, BUFFER_BYTES, -1, BUFFERS_OF_A_THREAD),
+                        httpOptions(limits));
+        http.setRootHandler(new ExchangeHandler(endpoint, config, limits.body()));
         this.worker =
                 Xnio.getInstance(UndertowServer.class.getClassLoader())
                         .createWorker(
                                 OptionMap.builder()
                                         .set(Options.WORKER_NAME, "rest")
-                                        .set(Options.WORKER_IO_THREADS, 2)
+                                        .set(Options.WORKER_IO_THREADS, 1)
                                         // These run TLS handshakes, and nothing else.
                                         .set(Options.WORKER_TASK_CORE_THREADS, 2)
                                         .set(Options.WORKER_TASK_MAX_THREADS, 2)
                                         .set(Options.THREAD_DAEMON, true)
-                                        .set(Options.TCP_NODELAY, true)
-                                        .set(Options.CONNECTION_HIGH_WATER, MOST_CONNECTIONS)
-                                        .set(Options.CONNECTION_LOW_WATER, MOST_CONNECTIONS - 1)
                                         .getMap());
+    }
+
+    private static OptionMap httpOptions(Limits limits) {
+        return OptionMap.builder()
+                .set(UndertowOptions.REQUEST_PARSE_TIMEOUT, millis(limits.headers()))
+                .set(UndertowOptions.NO_REQUEST_TIMEOUT, millis(limits.idle()))
+                .set(UndertowOptions.MAX_HEADER_SIZE, MAX_HEADER_BYTES)
+                .set(UndertowOptions.MAX_ENTITY_SIZE, MAX_BODY_BYTES)
+                .set(UndertowOptions.BUFFER_PIPELINED_DATA, true)
+                .set(UndertowOptions.ALWAYS_SET_DATE, true)
+                .set(UndertowOptions.DECODE_URL, false)
+                .set(UndertowOptions.ALLOW_UNESCAPED_CHARACTERS_IN_URL, true)
+                .getMap();
     }
 
     @Override
     public synchronized void listen(RestApiConfig config) throws IOException {
-        Undertow.Builder builder =
-                Undertow.builder()
-                        .setWorker(worker)
-                        .setServerOption(
-                                UndertowOptions.REQUEST_PARSE_TIMEOUT, millis(limits.headers()))
-                        .setServerOption(UndertowOptions.NO_REQUEST_TIMEOUT, millis(limits.idle()))
-                        .setServerOption(UndertowOptions.MAX_HEADER_SIZE, MAX_HEADER_BYTES)
-                        .setServerOption(UndertowOptions.MAX_ENTITY_SIZE, MAX_BODY_BYTES)
-                        .setServerOption(UndertowOptions.ENABLE_HTTP2, false)
-                        .setServerOption(UndertowOptions.ALWAYS_SET_DATE, true)
-                        .setServerOption(UndertowOptions.DECODE_URL, false)
-                        .setServerOption(UndertowOptions.ALLOW_UNESCAPED_CHARACTERS_IN_URL, true)
-                        .setSocketOption(Options.REUSE_ADDRESSES, true)
-                        .setSocketOption(Options.WRITE_TIMEOUT, millis(limits.write()))
-                        .setSocketOption(Options.BACKLOG, config.mostUnaccepted())
-                        .setHandler(handler);
-        addListeners(builder, config);
-        Undertow next = builder.build();
         try {
-            next.start();
-        } catch (RuntimeException e) {
-            next.stop();
+            for (String host : config.listen().hosts()) {
+                listeners.add(open(host, config));
+            }
+        } catch (IOException e) {
+            stopListening();
             throw new IOException(
                     "the REST API cannot listen at "
                             + config.listen()
@@ -90,32 +95,38 @@ final class UndertowServer implements HttpServer {
                             + reason(e)
                             + "; free the address or change restapi.listen",
                     e);
+        } catch (RuntimeException e) {
+            stopListening();
+            throw e;
         }
-        undertow = next;
+        listeners.forEach(AcceptingChannel::resumeAccepts);
         LOG.debug("the REST API listens at {}", config.listen());
     }
 
-    private static void addListeners(Undertow.Builder builder, RestApiConfig config) {
-        for (String configured : config.listen().hosts()) {
-            // The wildcard is the dual-stack one where the machine has IPv6.
-            String host =
-                    configured.equals("*")
-                            ? new InetSocketAddress(0).getAddress().getHostAddress()
-                            : configured;
-            if (config.certFile().isEmpty()) {
-                builder.addHttpListener(config.listen().port(), host);
-                continue;
-            }
-            SSLContext context = TlsContexts.server(config);
-            Undertow.ListenerBuilder listener =
-                    new Undertow.ListenerBuilder()
-                            .setType(Undertow.ListenerType.HTTPS)
-                            .setPort(config.listen().port())
-                            .setHost(host)
-                            .setSslContext(context)
-                            .setOverrideSocketOptions(tlsOptions(config, context));
-            builder.addListener(listener);
+    private AcceptingChannel<?> open(String host, RestApiConfig config) throws IOException {
+        int port = config.listen().port();
+        // The wildcard is the dual-stack one where the machine has IPv6.
+        InetSocketAddress address =
+                host.equals("*")
+                        ? new InetSocketAddress(port)
+                        : new InetSocketAddress(InetAddress.getByName(host), port);
+        OptionMap.Builder options =
+                OptionMap.builder()
+                        .set(Options.TCP_NODELAY, true)
+                        .set(Options.WRITE_TIMEOUT, millis(limits.write()))
+                        .set(Options.BACKLOG, config.mostUnaccepted())
+                        .set(Options.CONNECTION_HIGH_WATER, limits.connections())
+                        .set(Options.CONNECTION_LOW_WATER, limits.connections());
+        if (config.certFile().isEmpty()) {
+            return Listeners.plain(worker, address, options.getMap(), http);
         }
+        SSLContext context = TlsContexts.server(config);
+        return Listeners.tls(
+                worker,
+                address,
+                options.addAll(tlsOptions(config, context)).getMap(),
+                context,
+                http);
     }
 
     private static OptionMap tlsOptions(RestApiConfig config, SSLContext context) {
@@ -159,7 +170,7 @@ final class UndertowServer implements HttpServer {
         return Math.toIntExact(time.toMillis());
     }
 
-    private static String reason(RuntimeException e) {
+    private static String reason(IOException e) {
         Throwable cause = e;
         while (cause.getCause() != null) {
             cause = cause.getCause();
@@ -169,18 +180,16 @@ final class UndertowServer implements HttpServer {
 
     @Override
     public synchronized void stopListening() {
-        if (undertow != null) {
-            undertow.stop();
-            undertow = null;
-        }
+        listeners.forEach(IoUtils::safeClose);
+        listeners.clear();
     }
 
     @Override
     public synchronized InetSocketAddress address() {
-        if (undertow == null) {
+        if (listeners.isEmpty()) {
             throw new IllegalStateException("the REST API does not listen");
         }
-        return (InetSocketAddress) undertow.getListenerInfo().get(0).getAddress();
+        return listeners.get(0).getLocalAddress(InetSocketAddress.class);
     }
 
     @Override

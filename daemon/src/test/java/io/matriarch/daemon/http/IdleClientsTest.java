@@ -31,7 +31,8 @@ class IdleClientsTest {
                     Duration.ofMillis(400),
                     Duration.ofMillis(600),
                     Duration.ofMillis(500),
-                    Duration.ofMillis(500));
+                    Duration.ofMillis(500),
+                    Limits.DEFAULT.connections());
 
     /** Sooner than by any of the usual limits. */
     private static final double CUT_OFF_SECONDS = 4.5;
@@ -142,6 +143,34 @@ class IdleClientsTest {
                 try (Socket socket = RawHttp.connect(api.port())) {
                     assertThat(secondsUntilClosed(socket, sent)).isLessThan(CUT_OFF_SECONDS);
                 }
+            }
+        }
+    }
+
+    @Test
+    void pastTheLimitAClientWaitsUntilAnotherOneIsCutOff() throws IOException {
+        Limits one = new Limits(SHORT.headers(), SHORT.idle(), SHORT.body(), SHORT.write(), 1);
+        try (Api api = new Api(Api.plain(), one);
+                Socket idle = RawHttp.connect(api.port())) {
+            assertThat(RawHttp.send(api.port(), "GET /primary HTTP/1.0\r\n\r\n")).contains(" 200 ");
+            idle.setSoTimeout(1);
+            assertThat(idle.getInputStream().read()).isEqualTo(-1);
+        }
+    }
+
+    @Test
+    void anAnswerThatFillsEveryBufferArrivesWholeBeforeTheServerHangsUp() throws IOException {
+        String body = "x".repeat(16 << 20);
+        Endpoint large = request -> CompletableFuture.completedFuture(Response.text(200, body));
+        try (HttpServer server = new UndertowServer(large, Api::plain, Limits.DEFAULT)) {
+            server.listen(Api.plain());
+            try (Socket client = RawHttp.connect(server.address().getPort())) {
+                client.getOutputStream()
+                        .write("GET / HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+                String answer =
+                        new String(
+                                client.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
+                assertThat(answer.length() - answer.indexOf("xxx")).isEqualTo(body.length());
             }
         }
     }
