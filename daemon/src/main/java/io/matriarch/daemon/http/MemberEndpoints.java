@@ -44,10 +44,8 @@ final class MemberEndpoints {
             return now(Response.of(order.refusal().get()));
         }
         if (order.at().isPresent()) {
-            return now(
-                    Response.of(
-                            control.scheduleRestart(
-                                    order.plan(order.at().get(), startTime(report)))));
+            return control.scheduleRestart(order.plan(order.at().get(), startTime(report)))
+                    .thenApply(Response::of);
         }
         return control.restart(order.order(), order.timeout())
                 .thenApply(Response::of)
@@ -66,10 +64,12 @@ final class MemberEndpoints {
     }
 
     CompletionStage<Response> cancelRestart(Request request) {
-        return now(
-                control.cancelScheduledRestart()
-                        ? Response.text(200, "scheduled restart deleted")
-                        : Response.text(404, "no restarts are scheduled"));
+        return control.cancelScheduledRestart()
+                .thenApply(
+                        had ->
+                                had
+                                        ? Response.text(200, "scheduled restart deleted")
+                                        : Response.text(404, "no restarts are scheduled"));
     }
 
     /** A body that cannot be read is refused: it might have asked for less than everything. */

@@ -123,14 +123,14 @@ final class FakeMember implements MemberControl {
     }
 
     @Override
-    public Reply scheduleRestart(ScheduledRestart planned) {
+    public CompletionStage<Reply> scheduleRestart(ScheduledRestart planned) {
         asked.add("schedule " + planned.at() + " " + new ArrayList<>(planned.filters().keySet()));
-        return schedule;
+        return CompletableFuture.completedFuture(schedule);
     }
 
     @Override
-    public boolean cancelScheduledRestart() {
-        return restartPlanned;
+    public CompletionStage<Boolean> cancelScheduledRestart() {
+        return CompletableFuture.completedFuture(restartPlanned);
     }
 
     @Override

@@ -29,10 +29,10 @@ public interface MemberControl {
     CompletionStage<Reply> restart(RestartOrder order, Optional<Duration> timeout);
 
     /** Plans a restart; 202, or 409 if one is planned already. */
-    Reply scheduleRestart(ScheduledRestart restart);
+    CompletionStage<Reply> scheduleRestart(ScheduledRestart restart);
 
     /** Forgets the planned restart; false if there was none. */
-    boolean cancelScheduledRestart();
+    CompletionStage<Boolean> cancelScheduledRestart();
 
     /** Starts a reinitialisation; the reply comes as soon as it is accepted or refused. */
     CompletionStage<Reply> reinitialize(boolean force, boolean fromLeader);

@@ -146,12 +146,12 @@ public final class HaMember implements MemberControl, DcsListener, PostgresPort.
     }
 
     @Override
-    public Reply scheduleRestart(ScheduledRestart restart) {
+    public CompletionStage<Reply> scheduleRestart(ScheduledRestart restart) {
         return parts.requests.scheduleRestart(restart);
     }
 
     @Override
-    public boolean cancelScheduledRestart() {
+    public CompletionStage<Boolean> cancelScheduledRestart() {
         return parts.requests.cancelScheduledRestart();
     }
 

@@ -67,7 +67,7 @@ final class OperatorRequests {
         return orders.free() ? Optional.empty() : Optional.of("restart already in progress");
     }
 
-    Reply scheduleRestart(ScheduledRestart restart) {
+    CompletionStage<Reply> scheduleRestart(ScheduledRestart restart) {
         CompletableFuture<Reply> reply = new CompletableFuture<>();
         scheduler.execute(
                 () -> {
@@ -79,10 +79,10 @@ final class OperatorRequests {
                     reply.complete(new Reply(202, "Restart scheduled"));
                     look.run();
                 });
-        return reply.join();
+        return reply;
     }
 
-    boolean cancelScheduledRestart() {
+    CompletionStage<Boolean> cancelScheduledRestart() {
         CompletableFuture<Boolean> had = new CompletableFuture<>();
         scheduler.execute(
                 () -> {
@@ -90,7 +90,7 @@ final class OperatorRequests {
                     scheduledRestart = Optional.empty();
                     look.run();
                 });
-        return had.join();
+        return had;
     }
 
     CompletionStage<Reply> reinitialize(boolean force, boolean fromLeader) {

@@ -34,8 +34,10 @@ class OperatorRequestsTest {
                         lane.wall().plus(left).atOffset(ZoneOffset.UTC),
                         Map.of("role", "replica"),
                         "2026-11-23 02:24:37+00:00");
-        assertThat(requests.scheduleRestart(planned).status()).isEqualTo(202);
-        assertThat(requests.scheduleRestart(planned).status()).isEqualTo(409);
+        assertThat(requests.scheduleRestart(planned))
+                .isCompletedWithValueMatching(reply -> reply.status() == 202);
+        assertThat(requests.scheduleRestart(planned))
+                .isCompletedWithValueMatching(reply -> reply.status() == 409);
         return planned;
     }
 
@@ -58,8 +60,8 @@ class OperatorRequestsTest {
         plan(Duration.ofSeconds(10));
         requests.fireScheduledRestart(LED);
         assertThat(orders.current()).isEmpty();
-        assertThat(requests.cancelScheduledRestart()).isTrue();
-        assertThat(requests.cancelScheduledRestart()).isFalse();
+        assertThat(requests.cancelScheduledRestart()).isCompletedWithValue(true);
+        assertThat(requests.cancelScheduledRestart()).isCompletedWithValue(false);
     }
 
     @Test
