@@ -40,7 +40,7 @@ final class Servers {
         String version;
         LabMember any = lab.members().get(0);
         try (Connection connection =
-                MemberWriter.connect(any.publicPostgresPort(), lab.password())) {
+                MemberWriter.connectPatiently(any.publicPostgresPort(), lab.password())) {
             version = ask(connection, "show server_version");
         }
         OperatingSystemMXBean machine = ManagementFactory.getOperatingSystemMXBean();
