@@ -200,12 +200,13 @@ final class UnlockedRules {
                         .isPresent();
     }
 
-    /** The operator has named who is to lead, whatever became of the last leader. */
+    /**
+     * The operator has named this member to lead, whatever became of the last leader. A word for
+     * another one says nothing here: that one may have led since, and be the one who still writes.
+     */
     private static boolean forced(Situation s) {
-        return s.cluster()
-                .failover()
-                .filter(r -> r.leader().isEmpty() && r.candidate().isPresent())
-                .isPresent();
+        return LockedRules.namedCandidate(s)
+                && s.cluster().failover().flatMap(FailoverRequest::leader).isEmpty();
     }
 
     private static Optional<Move> awaitPausedLeaders(Situation s) {

@@ -276,6 +276,11 @@ class DeciderTest {
                         "an operator names me and no leader",
                         member().failsafe("b", "c").requested(Optional.empty(), Optional.of("a")),
                         Effect.Acquire.class),
+                row(
+                        706,
+                        "an operator has named another member",
+                        member().failsafe("b", "c").requested(Optional.empty(), Optional.of("b")),
+                        Void.class),
                 row(713, "the key names me", member().failsafe("a", "b"), Effect.Probe.class),
                 row(
                         713,

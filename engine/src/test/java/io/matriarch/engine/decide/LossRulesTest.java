@@ -190,6 +190,22 @@ class LossRulesTest {
                         member().standby(1000).unkept("synchronous_mode: true"),
                         Void.class),
                 row(
+                        708,
+                        "an operator's word for another member is none for this one",
+                        member().standby(1000)
+                                .unkept("synchronous_mode: true")
+                                .requested(Optional.empty(), Optional.of("b")),
+                        Void.class),
+                row(
+                        710,
+                        "nor does it say that the one it names has stopped",
+                        member().standby(1000)
+                                .publishingPause("b")
+                                .remembering(afterPause)
+                                .silentPeer("b")
+                                .requested(Optional.empty(), Optional.of("b")),
+                        Void.class),
+                row(
                         713,
                         "who led last leads on",
                         member().standby(1000)

@@ -39,7 +39,7 @@ final class StoreChecks implements Observer {
 
     @Override
     public void atStore(Node node, StoreCall.Operation operation) {
-        if (cluster.voters().contains(node.name())) {
+        if (cluster.voters().contains(node.name()) || cluster.store().isForced(node.name())) {
             namedAt.put(node.name(), world.nanos());
         }
         switch (operation.verb()) {
@@ -113,8 +113,7 @@ final class StoreChecks implements Observer {
                 && !node.isPeer()
                 && !cluster.voters().contains(node.name())
                 && operation.sentAt() - namedAt.getOrDefault(node.name(), 0L) > HEARD
-                && !cluster.store().followedWithin(Checks.PAUSE_GRACE)
-                && !cluster.store().isForced();
+                && !cluster.store().followedWithin(Checks.PAUSE_GRACE);
     }
 
     /** By the history key, if it has been there long enough; else 0. */

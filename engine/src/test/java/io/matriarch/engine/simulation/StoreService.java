@@ -296,6 +296,13 @@ final class StoreService {
         return request.contains("\"member\"") && !request.contains("\"leader\"");
     }
 
+    /** Likewise, and the candidate is this member. */
+    boolean isForced(String candidate) {
+        return isForced()
+                && candidate.equals(
+                        Json.object(text(EntryKind.FAILOVER).orElseThrow()).get("member"));
+    }
+
     /** The operator named a new leader and no old one, and so answers for what that one does. */
     boolean forcedSince(long nanos) {
         return forcedAt >= nanos;
