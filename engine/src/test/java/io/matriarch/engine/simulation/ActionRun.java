@@ -71,7 +71,8 @@ final class ActionRun {
         } else if (action instanceof PostgresAction.Restart restart) {
             restart(restart.timeout());
         } else if (action instanceof PostgresAction.Promote) {
-            later(world.chance(0.1) ? 3_000 : 250, this::promote);
+            long usual = world.chance(0.1) ? 3_000 : 250;
+            later(server.tempo().slowPrePromote ? 600_000 : usual, this::promote);
         } else if (action instanceof PostgresAction.Follow follow) {
             later(150, () -> follow(follow.upstream()));
         } else if (action instanceof PostgresAction.CheckDivergence check) {

@@ -2,10 +2,14 @@ package io.matriarch.engine.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.engine.model.ScheduledRestart;
+import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.MemberControl;
 import io.matriarch.engine.port.MemberControl.Reply;
 import io.matriarch.spi.EntryKind;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -133,6 +137,114 @@ class RareRulesTest {
         stage.cluster().store().replaceLeader("elsewhere");
         stage.awaitRules(831);
         assertThat(old.server().takesWrites()).isTrue();
+    }
+
+    @Test
+    void alsoWhileItHasNotReadWhoLeads() {
+        pause(true);
+        old.storeLink().hangReads();
+        stage.cluster().store().replaceLeader("elsewhere");
+        stage.awaitRules(821);
+        assertThat(old.server().takesWrites()).isTrue();
+    }
+
+    @Test
+    void andWhileItCanReadNothing() {
+        pause(true);
+        old.storeLink().hangReads();
+        stage.awaitRules(353);
+        stage.cluster().store().replaceLeader("elsewhere");
+        stage.awaitRules(104);
+        assertThat(old.server().takesWrites()).isTrue();
+    }
+
+    /** Until it holds the lease that the leader has given away in maintenance mode. */
+    private Node candidateInPause() {
+        Node candidate = stage.standby();
+        pause(true);
+        new Faults(stage.cluster(), TIMING).request(old, candidate);
+        stage.await(
+                Duration.ofSeconds(20),
+                "its lease",
+                () -> stage.cluster().store().holder().equals(Optional.of(candidate.name())));
+        return candidate;
+    }
+
+    @Test
+    void aPromotionInMaintenanceModeIsCancelledWhenItsLeaseIsLost() {
+        stage.standby().server().tempo().slowPrePromote = true;
+        Node candidate = candidateInPause();
+        stage.pass(2);
+        stage.cluster().store().replaceLeader("elsewhere");
+        stage.awaitRules(201);
+        stage.pass(600);
+        assertThat(candidate.server().takesWrites()).isFalse();
+    }
+
+    /** The request that named it still stands, and is no word for the others. */
+    @Test
+    void nobodyLeadsBesideACandidateThatWasCutOffInMaintenanceMode() {
+        Node candidate = candidateInPause();
+        stage.await(
+                Duration.ofSeconds(5),
+                "the request without its leader",
+                () -> stage.cluster().store().isForced(candidate.name()));
+        new Faults(stage.cluster(), TIMING).cutOff(candidate);
+        stage.pass(40);
+        pause(false);
+        stage.pass(60);
+
+        assertThat(stage.cluster().nodes())
+                .filteredOn(n -> n.server().takesWrites())
+                .containsExactly(candidate);
+    }
+
+    /**
+     * Plans a restart of the leader for so many seconds from now; answers when its server was
+     * started.
+     */
+    private long planRestart(int seconds) {
+        MemberControl control = old.control().orElseThrow();
+        Instant at = old.lane().orElseThrow().wall().plusSeconds(seconds);
+        String started =
+                control.report()
+                        .local()
+                        .flatMap(LocalState::status)
+                        .orElseThrow()
+                        .postmasterStartTime();
+        control.scheduleRestart(
+                new ScheduledRestart(at.atOffset(ZoneOffset.UTC), Map.of(), started));
+        stage.pass(1);
+        return old.server().startedAt();
+    }
+
+    @Test
+    void aPlannedRestartHappensAtItsTime() {
+        long started = planRestart(20);
+        stage.pass(15);
+        assertThat(old.server().startedAt()).isEqualTo(started);
+        stage.pass(20);
+        assertThat(stage.leader().server().startedAt()).isGreaterThan(started);
+    }
+
+    @Test
+    void butNotAfterAnotherRestart() {
+        planRestart(60);
+        old.server().crash();
+        stage.awaitRules(331);
+        long started = old.server().startedAt();
+        stage.pass(90);
+        assertThat(old.server().startedAt()).isEqualTo(started);
+    }
+
+    @Test
+    void norWhenItsTimeHasPassedInMaintenanceMode() {
+        long started = planRestart(20);
+        pause(true);
+        stage.pass(60);
+        pause(false);
+        assertDecided(stage, 333);
+        assertThat(old.server().startedAt()).isEqualTo(started);
     }
 
     @Test

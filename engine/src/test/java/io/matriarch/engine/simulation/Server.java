@@ -100,6 +100,9 @@ final class Server {
         /** Nothing gentle comes to an end: neither a promotion nor a fast shutdown. */
         boolean stuck;
 
+        /** The script before a promotion takes up to ten minutes, and one at least. */
+        boolean slowPrePromote;
+
         /** Its timeline history files cannot be read. */
         boolean illegibleHistory;
 

@@ -224,7 +224,8 @@ final class Simulation {
         faults.end();
         Duration bound = RECOVERY.plusSeconds(timing.ttl()).plusSeconds(timing.loopWait());
         BooleanSupplier serves = () -> cluster.servingPrimary().isPresent();
-        if (!world.runUntil(serves, bound) && !(helpPeer() && world.runUntil(serves, bound))) {
+        if (!world.runUntil(serves, bound)
+                && !((helpPeer() || removeOlderKeys()) && world.runUntil(serves, bound))) {
             world.violated(
                     "P1",
                     "no primary within "
@@ -267,6 +268,21 @@ final class Simulation {
                     .put(EntryKind.FAILOVER, "{\"member\":\"" + ranked.get(0).name() + "\"}");
         }
         return waits;
+    }
+
+    /**
+     * The sync key of a backup may name nobody who can lead. The manual tells an operator to remove
+     * it, and the leader key with it; this one does so only when nothing else has helped.
+     */
+    private boolean removeOlderKeys() {
+        StoreService store = cluster.store();
+        if (!store.isSyncOutdated()) {
+            return false;
+        }
+        faults.trace("operator removes the leader and sync keys of the backup");
+        store.endLeaseEarly();
+        store.delete(EntryKind.SYNC);
+        return true;
     }
 
     /** A switchover may be under way, or a rewind; but not for long. */

@@ -87,7 +87,7 @@ final class StoreClient implements StorePort {
         node.observer()
                 .effect(node, new Observer.Effect(Observer.Effect.Kind.STORE, on.toString()));
         Deque<Call<?>> queue = waiting.get(on);
-        queue.addLast(new Call<>(queue, lane.nanos() + budget.toNanos(), call, to));
+        queue.addLast(new Call<>(on, lane.nanos() + budget.toNanos(), call, to));
         if (queue.size() == 1) {
             queue.peekFirst().send();
         }
@@ -111,6 +111,7 @@ final class StoreClient implements StorePort {
 
     /** One call on its way there and back. */
     private final class Call<T> {
+        private final Lane on;
         private final Deque<Call<?>> queue;
         private final long deadlineAt;
         private final BiFunction<Dcs, Deadline, T> call;
@@ -122,11 +123,12 @@ final class StoreClient implements StorePort {
         private boolean withdrawn;
 
         private Call(
-                Deque<Call<?>> queue,
+                Lane on,
                 long deadlineAt,
                 BiFunction<Dcs, Deadline, T> call,
                 Consumer<StoreAnswer<T>> to) {
-            this.queue = queue;
+            this.on = on;
+            this.queue = waiting.get(on);
             this.deadlineAt = deadlineAt;
             this.call = call;
             this.to = to;
@@ -144,6 +146,9 @@ final class StoreClient implements StorePort {
                     Duration.ofNanos(left + (world.chance(0.1) ? world.millis(1, 249) : 0)),
                     () -> giveUp(world.chance(0.2) && operations.isEmpty()));
             StoreLink link = node.storeLink();
+            if (link.holdsUp(on)) {
+                return;
+            }
             if (link.refuses() || service.state() == StoreService.State.STOPPED) {
                 lane.timer(world.millis(1, 30), () -> giveUp(true));
             } else if (link.requestsPass() && service.serves()) {

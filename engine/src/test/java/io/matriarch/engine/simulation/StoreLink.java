@@ -1,11 +1,14 @@
 package io.matriarch.engine.simulation;
 
+import io.matriarch.engine.port.StorePort;
+
 /** What lies between one machine and the store. */
 final class StoreLink {
     private boolean requestsPass = true;
     private boolean repliesPass = true;
     private boolean refuses;
     private boolean slow;
+    private boolean readsHang;
     private double lossRate;
 
     /** Requests, and with them everything, vanish. */
@@ -16,6 +19,15 @@ final class StoreLink {
     /** Requests arrive and take effect; their replies vanish. */
     void cutReplies() {
         repliesPass = false;
+    }
+
+    /** The lane that reads is stuck, and that of the lease is not. */
+    void hangReads() {
+        readsHang = true;
+    }
+
+    boolean holdsUp(StorePort.Lane lane) {
+        return readsHang && lane == StorePort.Lane.VIEW;
     }
 
     /** Connections are refused at once. */
@@ -37,6 +49,7 @@ final class StoreLink {
         repliesPass = true;
         refuses = false;
         slow = false;
+        readsHang = false;
         lossRate = 0;
     }
 
