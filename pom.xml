@@ -231,6 +231,8 @@
               <style>AOSP</style>
             </googleJavaFormat>
             <removeUnusedImports/>
+            <!-- For the tables of rules, whose rows it would spread over five lines and more. -->
+            <toggleOffOn/>
           </java>
         </configuration>
       </plugin>

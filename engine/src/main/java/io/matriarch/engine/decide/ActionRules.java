@@ -19,44 +19,24 @@ final class ActionRules {
 
     private static final Duration SOON = Duration.ofMillis(50);
 
-    static final List<Rule> TABLE =
-            List.of(
-                    rule(
-                            201,
-                            "the lease was lost before the promotion",
-                            s -> promotionCanBeStopped(s) && !s.leading(),
-                            ActionRules::cancelForLostLease),
-                    rule(
-                            202,
-                            "the cluster has come to follow another site before the promotion",
-                            s -> promotionCanBeStopped(s) && s.followsOtherSite(),
-                            ActionRules::cancelForOtherSite),
-                    rule(
-                            203,
-                            "the operator's word is stronger than the action in flight",
-                            ActionRules::mustYield,
-                            ActionRules::cancelForOrder),
-                    rule(
-                            204,
-                            "the cluster has come to follow another site while PostgreSQL still promotes itself",
-                            s -> promotes(s) && s.followsOtherSite() && !s.paused(),
-                            ActionRules::fencePromotion),
-                    rule(
-                            205,
-                            "PostgreSQL has shut down cleanly and still archives: hand over as soon as somebody has"
-                                    + " everything",
-                            ActionRules::cleanButAlive,
-                            ActionRules::handOverEarly),
-                    rule(
-                            207,
-                            "the lease is kept while the action runs",
-                            s -> s.action().isPresent() && s.leading(),
-                            s -> Move.say(s, "updated leader lock during " + title(s))),
-                    rule(
-                            209,
-                            "an action is in flight",
-                            s -> s.action().isPresent(),
-                            s -> Move.say(s, title(s) + " in progress")));
+    // spotless:off
+    static final List<Rule> TABLE = List.of(
+        rule(201, "the lease was lost before the promotion",
+            s -> promotionCanBeStopped(s) && !s.leading(), ActionRules::cancelForLostLease),
+        rule(202, "the cluster has come to follow another site before the promotion",
+            s -> promotionCanBeStopped(s) && s.followsOtherSite(), ActionRules::cancelForOtherSite),
+        rule(203, "the operator's word is stronger than the action in flight",
+            ActionRules::mustYield, ActionRules::cancelForOrder),
+        rule(204, "the cluster has come to follow another site while PostgreSQL still promotes itself",
+            s -> promotes(s) && s.followsOtherSite() && !s.paused(), ActionRules::fencePromotion),
+        rule(205, "PostgreSQL has shut down cleanly and still archives: hand over as soon as somebody has everything",
+            ActionRules::cleanButAlive, ActionRules::handOverEarly),
+        rule(207, "the lease is kept while the action runs",
+            s -> s.action().isPresent() && s.leading(),
+            s -> Move.say(s, "updated leader lock during " + title(s))),
+        rule(209, "an action is in flight",
+            s -> s.action().isPresent(), s -> Move.say(s, title(s) + " in progress")));
+    // spotless:on
 
     private static Move cancelForLostLease(Situation s) {
         return Move.say(s, "lost leader before promote").then(new Effect.CancelAction());

@@ -39,38 +39,21 @@ final class BootstrapRules {
                     MemberState.INITDB_FAILED,
                     MemberState.CUSTOM_BOOTSTRAP_FAILED);
 
-    static final List<Rule> TABLE =
-            List.of(
-                    rule(
-                            403,
-                            "an own bootstrap failed: let others try",
-                            s -> s.memory().initializing() == Initializing.FAILED,
-                            BootstrapRules::giveUp),
-                    rule(
-                            404,
-                            "the right to bootstrap has passed on: two clusters must not become one",
-                            s -> bootstraps(s) && claimIsLost(s),
-                            BootstrapRules::yield),
-                    rule(
-                            405,
-                            "the new cluster is up: make it known",
-                            s -> up(s) && s.cluster().systemId().isEmpty(),
-                            BootstrapRules::publishSystemId),
-                    rule(
-                            406,
-                            "the new cluster is known: lead it",
-                            s -> up(s) && !s.leading(),
-                            BootstrapRules::leadNewCluster),
-                    rule(
-                            407,
-                            "the right to bootstrap is ours",
-                            s -> s.memory().initializing() == Initializing.CLAIMED,
-                            BootstrapRules::found),
-                    rule(
-                            408,
-                            "whoever bootstraps is gone: let others try",
-                            s -> !s.paused() && abandoned(s),
-                            BootstrapRules::takeOver));
+    // spotless:off
+    static final List<Rule> TABLE = List.of(
+        rule(403, "an own bootstrap failed: let others try",
+            s -> s.memory().initializing() == Initializing.FAILED, BootstrapRules::giveUp),
+        rule(404, "the right to bootstrap has passed on: two clusters must not become one",
+            s -> bootstraps(s) && claimIsLost(s), BootstrapRules::yield),
+        rule(405, "the new cluster is up: make it known",
+            s -> up(s) && s.cluster().systemId().isEmpty(), BootstrapRules::publishSystemId),
+        rule(406, "the new cluster is known: lead it",
+            s -> up(s) && !s.leading(), BootstrapRules::leadNewCluster),
+        rule(407, "the right to bootstrap is ours",
+            s -> s.memory().initializing() == Initializing.CLAIMED, BootstrapRules::found),
+        rule(408, "whoever bootstraps is gone: let others try",
+            s -> !s.paused() && abandoned(s), BootstrapRules::takeOver));
+    // spotless:on
 
     private static Move publishSystemId(Situation s) {
         return Move.say(s, "writing the system identifier of the new cluster")

@@ -17,14 +17,11 @@ final class BudgetRules {
 
     private static final Duration RETRY = Duration.ofSeconds(1);
 
-    static final List<Rule> TABLE =
-            List.of(
-                    maybe(
-                            151,
-                            "a leader that has taken no writes for longer than the operator allows lets"
-                                    + " somebody lead who can",
-                            BudgetRules::overdue,
-                            BudgetRules::letGo));
+    // spotless:off
+    static final List<Rule> TABLE = List.of(
+        maybe(151, "a leader that has taken no writes for longer than the operator allows lets somebody lead who can",
+            BudgetRules::overdue, BudgetRules::letGo));
+    // spotless:on
 
     private static boolean overdue(Situation s) {
         return s.memory().uselessSince().isPresent()

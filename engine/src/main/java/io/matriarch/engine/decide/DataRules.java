@@ -24,132 +24,65 @@ final class DataRules {
     private static final String NO_INITIALIZE =
             "No initialize key in DCS and PostgreSQL is running as replica, aborting start";
 
+    // spotless:off
     /** What comes before everything else. */
-    static final List<Rule> LOST =
-            List.of(
-                    rule(
-                            400,
-                            "a server that lost its data directory must not go on writing",
-                            DataRules::writesWithoutData,
-                            DataRules::fenceWithoutData),
-                    rule(
-                            401,
-                            "a leader without its data cannot lead",
-                            s -> directory(s, DataDirectory.UNREADABLE) && s.named(),
-                            DataRules::releaseWithoutDirectory),
-                    rule(
-                            402,
-                            "nothing can be done without the data directory",
-                            s -> directory(s, DataDirectory.UNREADABLE),
-                            DataRules::tellOfDirectory));
+    static final List<Rule> LOST = List.of(
+        rule(400, "a server that lost its data directory must not go on writing",
+            DataRules::writesWithoutData, DataRules::fenceWithoutData),
+        rule(401, "a leader without its data cannot lead",
+            s -> directory(s, DataDirectory.UNREADABLE) && s.named(),
+            DataRules::releaseWithoutDirectory),
+        rule(402, "nothing can be done without the data directory",
+            s -> directory(s, DataDirectory.UNREADABLE), DataRules::tellOfDirectory));
 
-    static final List<Rule> TABLE =
-            List.of(
-                    rule(
-                            409,
-                            "a leader without data cannot lead",
-                            s -> directory(s, DataDirectory.EMPTY) && s.named(),
-                            DataRules::releaseWithoutData),
-                    rule(
-                            411,
-                            "maintenance mode starts nothing",
-                            s -> directory(s, DataDirectory.EMPTY) && s.paused(),
-                            s -> Move.say(s, "running with empty data directory")),
-                    maybe(
-                            412,
-                            "the store knows no cluster, but another member has the data of one",
-                            DataRules::mayFound,
-                            DataRules::othersHaveData),
-                    rule(
-                            413,
-                            "nobody has initialised this cluster",
-                            s -> mayFound(s) && s.me().unkept().isEmpty(),
-                            DataRules::claimInitialize),
-                    rule(
-                            414,
-                            "a cluster is not founded by who cannot keep a setting that protects data",
-                            DataRules::mayFound,
-                            DataRules::refuseToFound),
-                    maybe(
-                            415,
-                            "there is a leader to clone from",
-                            s -> directory(s, DataDirectory.EMPTY) && !s.unlocked() && s.due(),
-                            DataRules::cloneFromSomebody),
-                    rule(
-                            416,
-                            "nobody leads, but a backup of this cluster needs no leader",
-                            DataRules::canCopyWithoutLeader,
-                            DataRules::startCopyWithoutLeader),
-                    rule(
-                            417,
-                            "nobody to clone from yet",
-                            s -> directory(s, DataDirectory.EMPTY),
-                            DataRules::awaitLeader),
-                    rule(
-                            421,
-                            "a data directory that cannot tell whose it is must not be used",
-                            s -> s.local().systemId().isEmpty(),
-                            DataRules::tellOfInvalidSystemId),
-                    rule(
-                            423,
-                            "a foreign data directory does not lead, also in maintenance mode",
-                            s -> foreign(s) && s.paused() && s.leading(),
-                            DataRules::releaseAsForeign),
-                    rule(
-                            424,
-                            "a foreign data directory is left alone in maintenance mode",
-                            s -> foreign(s) && s.paused(),
-                            DataRules::tellOfChangedSystemId),
-                    rule(
-                            425,
-                            "a foreign data directory never joins, and takes no writes of this cluster's clients",
-                            DataRules::foreign,
-                            DataRules::stayOut),
-                    rule(
-                            426,
-                            "a store that was emptied gets the lease back before anything that lets others race",
-                            DataRules::leadsInEmptiedStore,
-                            DataRules::proveToEmptiedStore),
-                    rule(
-                            427,
-                            "a running standby of an unknown cluster must not be promoted",
-                            DataRules::isStandbyOfUnknownCluster,
-                            DataRules::exitAsUnknownStandby),
-                    rule(
-                            429,
-                            "existing data makes the cluster known",
-                            DataRules::unknownCluster,
-                            DataRules::publishExistingData),
-                    rule(
-                            430,
-                            "somebody bootstraps",
-                            DataRules::somebodyBootstraps,
-                            s -> Move.say(s, "waiting for leader to bootstrap")),
-                    rule(
-                            431,
-                            "the leader sees to it that the cluster is known",
-                            s -> s.leading() && s.cluster().systemId().isEmpty(),
-                            DataRules::publishSystemId),
-                    rule(
-                            433,
-                            "the leader sees to it that the configuration is known",
-                            DataRules::leadsWithoutConfigKey,
-                            DataRules::publishConfiguration),
-                    rule(
-                            434,
-                            "the record carries my name, but I have agreed that another member leads",
-                            s -> s.named() && !s.leading() && Failsafe.agreement(s).isPresent(),
-                            UnlockedRules::keepWord),
-                    rule(
-                            435,
-                            "the record carries my name: prove it",
-                            DataRules::isNamedWithoutProof,
-                            DataRules::proveLease),
-                    rule(
-                            437,
-                            "a lease that was given up must not be proven again: the release may still arrive",
-                            s -> s.named() && s.lease().state() == LeaseBelief.State.RELEASING,
-                            DataRules::awaitRelease));
+    static final List<Rule> TABLE = List.of(
+        rule(409, "a leader without data cannot lead",
+            s -> directory(s, DataDirectory.EMPTY) && s.named(), DataRules::releaseWithoutData),
+        rule(411, "maintenance mode starts nothing",
+            s -> directory(s, DataDirectory.EMPTY) && s.paused(),
+            s -> Move.say(s, "running with empty data directory")),
+        maybe(412, "the store knows no cluster, but another member has the data of one",
+            DataRules::mayFound, DataRules::othersHaveData),
+        rule(413, "nobody has initialised this cluster",
+            s -> mayFound(s) && s.me().unkept().isEmpty(), DataRules::claimInitialize),
+        rule(414, "a cluster is not founded by who cannot keep a setting that protects data",
+            DataRules::mayFound, DataRules::refuseToFound),
+        maybe(415, "there is a leader to clone from",
+            s -> directory(s, DataDirectory.EMPTY) && !s.unlocked() && s.due(),
+            DataRules::cloneFromSomebody),
+        rule(416, "nobody leads, but a backup of this cluster needs no leader",
+            DataRules::canCopyWithoutLeader, DataRules::startCopyWithoutLeader),
+        rule(417, "nobody to clone from yet",
+            s -> directory(s, DataDirectory.EMPTY), DataRules::awaitLeader),
+        rule(421, "a data directory that cannot tell whose it is must not be used",
+            s -> s.local().systemId().isEmpty(), DataRules::tellOfInvalidSystemId),
+        rule(423, "a foreign data directory does not lead, also in maintenance mode",
+            s -> foreign(s) && s.paused() && s.leading(), DataRules::releaseAsForeign),
+        rule(424, "a foreign data directory is left alone in maintenance mode",
+            s -> foreign(s) && s.paused(), DataRules::tellOfChangedSystemId),
+        rule(425, "a foreign data directory never joins, and takes no writes of this cluster's clients",
+            DataRules::foreign, DataRules::stayOut),
+        rule(426, "a store that was emptied gets the lease back before anything that lets others race",
+            DataRules::leadsInEmptiedStore, DataRules::proveToEmptiedStore),
+        rule(427, "a running standby of an unknown cluster must not be promoted",
+            DataRules::isStandbyOfUnknownCluster, DataRules::exitAsUnknownStandby),
+        rule(429, "existing data makes the cluster known",
+            DataRules::unknownCluster, DataRules::publishExistingData),
+        rule(430, "somebody bootstraps",
+            DataRules::somebodyBootstraps, s -> Move.say(s, "waiting for leader to bootstrap")),
+        rule(431, "the leader sees to it that the cluster is known",
+            s -> s.leading() && s.cluster().systemId().isEmpty(), DataRules::publishSystemId),
+        rule(433, "the leader sees to it that the configuration is known",
+            DataRules::leadsWithoutConfigKey, DataRules::publishConfiguration),
+        rule(434, "the record carries my name, but I have agreed that another member leads",
+            s -> s.named() && !s.leading() && Failsafe.agreement(s).isPresent(),
+            UnlockedRules::keepWord),
+        rule(435, "the record carries my name: prove it",
+            DataRules::isNamedWithoutProof, DataRules::proveLease),
+        rule(437, "a lease that was given up must not be proven again: the release may still arrive",
+            s -> s.named() && s.lease().state() == LeaseBelief.State.RELEASING,
+            DataRules::awaitRelease));
+    // spotless:on
 
     private static boolean writesWithoutData(Situation s) {
         return !s.paused() && !directory(s, DataDirectory.PRESENT) && s.mayTakeWrites();

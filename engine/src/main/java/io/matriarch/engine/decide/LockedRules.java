@@ -23,80 +23,47 @@ final class LockedRules {
 
     private static final Duration SOON = Duration.ofSeconds(1);
 
-    static final List<Rule> TABLE =
-            List.of(
-                    rule(
-                            801,
-                            "an own promotion came to nothing: let another member lead",
-                            LockedRules::holdsAfterFailedPromotion,
-                            LockedRules::giveUp),
-                    rule(
-                            802,
-                            "in maintenance mode only the candidate of a failover is promoted",
-                            s -> s.leading() && standby(s) && s.paused() && !namedCandidate(s),
-                            LockedRules::letGoInPause),
-                    rule(
-                            803,
-                            "this standby holds the lease",
-                            s -> s.leading() && standby(s),
-                            LockedRules::promote),
-                    SynchronousRules.MANAGE,
-                    maybe(
-                            805,
-                            "the operator asked for a switchover or failover",
-                            s -> s.leading() && s.primary() && s.cluster().failover().isPresent(),
-                            s -> new SwitchoverRule(s).move()),
-                    rule(
-                            817,
-                            "the standbys have fallen silent: does the store still answer?",
-                            s -> s.leading() && s.primary() && !s.paused() && CutOff.isPossible(s),
-                            LockedRules::askWhetherLeading),
-                    rule(
-                            819,
-                            "the leader leads",
-                            s -> s.leading() && s.primary(),
-                            LockedRules::leads),
-                    rule(
-                            821,
-                            "the lease carries my name but is not proven",
-                            Situation::named,
-                            LockedRules::proveLease),
-                    rule(
-                            831,
-                            "maintenance mode leaves a primary alone",
-                            s -> s.primary() && s.paused(),
-                            s -> Move.say(s, "continue to run as primary without lock")),
-                    rule(
-                            833,
-                            "a standby that does not stream may have left the leader's timeline",
-                            s -> !s.paused() && suspicious(s) && s.due() && uncertain(s),
-                            LockedRules::checkDivergence),
-                    rule(
-                            834,
-                            "the standby has left the leader's timeline, and nothing that would mend it is allowed",
-                            LockedRules::cannotBeMended,
-                            s -> settled(s, "this standby receives nothing: " + wayOut(s))),
-                    rule(
-                            835,
-                            "a diverged standby is stopped, to be rewound",
-                            LockedRules::isDueForRewind,
-                            LockedRules::stopToRewind),
-                    rule(
-                            836,
-                            "a diverged standby is copied again, as the operator allows",
-                            LockedRules::isDueForNewCopy,
-                            LockedRules::copyAnew),
-                    rule(
-                            837,
-                            "the standby streams from somebody else than it should",
-                            s -> strays(s) && !Retries.waits(s, follow(s)),
-                            s -> secondary(s).then(new Effect.Start(follow(s)))),
-                    rule(
-                            838,
-                            "the standby streams from somebody else than it should, which could not be changed",
-                            LockedRules::strays,
-                            s -> settled(s, Retries.story(s)).lookAgainAfter(SOON)),
-                    rule(839, "the standby follows", s -> true, LockedRules::secondary));
+    // spotless:off
+    static final List<Rule> TABLE = List.of(
+        rule(801, "an own promotion came to nothing: let another member lead",
+            LockedRules::holdsAfterFailedPromotion, LockedRules::giveUp),
+        rule(802, "in maintenance mode only the candidate of a failover is promoted",
+            s -> s.leading() && standby(s) && s.paused() && !namedCandidate(s),
+            LockedRules::letGoInPause),
+        rule(803, "this standby holds the lease",
+            s -> s.leading() && standby(s), LockedRules::promote),
+        SynchronousRules.MANAGE,
+        maybe(805, "the operator asked for a switchover or failover",
+            s -> s.leading() && s.primary() && s.cluster().failover().isPresent(),
+            s -> new SwitchoverRule(s).move()),
+        rule(817, "the standbys have fallen silent: does the store still answer?",
+            s -> s.leading() && s.primary() && !s.paused() && CutOff.isPossible(s),
+            LockedRules::askWhetherLeading),
+        rule(819, "the leader leads",
+            s -> s.leading() && s.primary(), LockedRules::leads),
+        rule(821, "the lease carries my name but is not proven",
+            Situation::named, LockedRules::proveLease),
+        rule(831, "maintenance mode leaves a primary alone",
+            s -> s.primary() && s.paused(),
+            s -> Move.say(s, "continue to run as primary without lock")),
+        rule(833, "a standby that does not stream may have left the leader's timeline",
+            s -> !s.paused() && suspicious(s) && s.due() && uncertain(s),
+            LockedRules::checkDivergence),
+        rule(834, "the standby has left the leader's timeline, and nothing that would mend it is allowed",
+            LockedRules::cannotBeMended,
+            s -> settled(s, "this standby receives nothing: " + wayOut(s))),
+        rule(835, "a diverged standby is stopped, to be rewound",
+            LockedRules::isDueForRewind, LockedRules::stopToRewind),
+        rule(836, "a diverged standby is copied again, as the operator allows",
+            LockedRules::isDueForNewCopy, LockedRules::copyAnew),
+        rule(837, "the standby streams from somebody else than it should",
+            s -> strays(s) && !Retries.waits(s, follow(s)),
+            s -> secondary(s).then(new Effect.Start(follow(s)))),
+        rule(838, "the standby streams from somebody else than it should, which could not be changed",
+            LockedRules::strays, s -> settled(s, Retries.story(s)).lookAgainAfter(SOON)),
+        rule(839, "the standby follows",
+            s -> true, LockedRules::secondary));
+    // spotless:on
 
     private static boolean holdsAfterFailedPromotion(Situation s) {
         return s.leading() && standby(s) && UnlockedRules.failedPromotion(s).isPresent();

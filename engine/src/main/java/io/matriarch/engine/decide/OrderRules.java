@@ -13,74 +13,42 @@ import java.util.Optional;
 final class OrderRules {
     private OrderRules() {}
 
-    static final List<Rule> REINITIALIZE =
-            List.of(
-                    rule(
-                            381,
-                            "there is nobody to copy from",
-                            OrderRules::copyLacksSource,
-                            s -> refuse(s, "Cluster has no leader, can not reinitialize")),
-                    rule(
-                            383,
-                            "the leader's data is the cluster's data",
-                            s -> s.ordered(Order.Reinitialize.class) && s.named(),
-                            s -> refuse(s, "I am the leader, can not reinitialize")),
-                    rule(
-                            385,
-                            "the operator wants this member copied again",
-                            s -> s.ordered(Order.Reinitialize.class),
-                            OrderRules::reinitialize));
+    // spotless:off
+    static final List<Rule> REINITIALIZE = List.of(
+        rule(381, "there is nobody to copy from",
+            OrderRules::copyLacksSource,
+            s -> refuse(s, "Cluster has no leader, can not reinitialize")),
+        rule(383, "the leader's data is the cluster's data",
+            s -> s.ordered(Order.Reinitialize.class) && s.named(),
+            s -> refuse(s, "I am the leader, can not reinitialize")),
+        rule(385, "the operator wants this member copied again",
+            s -> s.ordered(Order.Reinitialize.class), OrderRules::reinitialize));
 
-    static final List<Rule> RESTART =
-            List.of(
-                    maybe(
-                            500,
-                            "the same before a restart",
-                            s -> s.ordered(Order.Restart.class),
-                            SynchronousRules::leave),
-                    rule(
-                            501,
-                            "the operator wants PostgreSQL restarted",
-                            s -> s.ordered(Order.Restart.class) && mayRestart(s),
-                            OrderRules::begin),
-                    rule(
-                            503,
-                            "a restart must not bring up a primary without a lease",
-                            s -> s.ordered(Order.Restart.class),
-                            OrderRules::refuseWithoutLease));
+    static final List<Rule> RESTART = List.of(
+        maybe(500, "the same before a restart",
+            s -> s.ordered(Order.Restart.class), SynchronousRules::leave),
+        rule(501, "the operator wants PostgreSQL restarted",
+            s -> s.ordered(Order.Restart.class) && mayRestart(s), OrderRules::begin),
+        rule(503, "a restart must not bring up a primary without a lease",
+            s -> s.ordered(Order.Restart.class), OrderRules::refuseWithoutLease));
 
     /** A restart that should not happen after all. */
-    static final List<Rule> NO_RESTART =
-            List.of(
-                    rule(
-                            331,
-                            "PostgreSQL was restarted since this restart was planned",
-                            OrderRules::restartHasHappened,
-                            OrderRules::dropDoneRestart),
-                    rule(
-                            333,
-                            "a restart whose time has long passed is not made up for",
-                            s -> restart(s).filter(o -> Restarts.isStale(o, s)).isPresent(),
-                            OrderRules::dropStaleRestart),
-                    rule(
-                            335,
-                            "the operator wants a restart only under conditions, and they do not hold",
-                            OrderRules::restartIsUnwanted,
-                            s -> refuse(s, "restart conditions are not satisfied")));
+    static final List<Rule> NO_RESTART = List.of(
+        rule(331, "PostgreSQL was restarted since this restart was planned",
+            OrderRules::restartHasHappened, OrderRules::dropDoneRestart),
+        rule(333, "a restart whose time has long passed is not made up for",
+            s -> restart(s).filter(o -> Restarts.isStale(o, s)).isPresent(),
+            OrderRules::dropStaleRestart),
+        rule(335, "the operator wants a restart only under conditions, and they do not hold",
+            OrderRules::restartIsUnwanted, s -> refuse(s, "restart conditions are not satisfied")));
 
     /** What needs no store does not wait for it; what needs one is refused, not forgotten. */
-    static final List<Rule> WITHOUT_STORE =
-            List.of(
-                    rule(
-                            341,
-                            "an operator's restart does not wait for the store",
-                            OrderRules::mayRestartWithoutStore,
-                            OrderRules::begin),
-                    rule(
-                            343,
-                            "an operator's order that needs the store is refused while it is silent",
-                            OrderRules::orderNeedsSilentStore,
-                            s -> refuse(s, "DCS is not accessible")));
+    static final List<Rule> WITHOUT_STORE = List.of(
+        rule(341, "an operator's restart does not wait for the store",
+            OrderRules::mayRestartWithoutStore, OrderRules::begin),
+        rule(343, "an operator's order that needs the store is refused while it is silent",
+            OrderRules::orderNeedsSilentStore, s -> refuse(s, "DCS is not accessible")));
+    // spotless:on
 
     private static boolean copyLacksSource(Situation s) {
         return s.ordered(Order.Reinitialize.class) && (s.unlocked() || noSource(s));

@@ -20,53 +20,30 @@ final class SafetyRules {
     /** A view that was read before the proof is soon read anew. */
     private static final Duration DOUBTED = Duration.ofMillis(500);
 
-    static final List<Rule> TABLE =
-            List.of(
-                    rule(
-                            101,
-                            "the last proof of the lease is about to run out",
-                            SafetyRules::proofRunsOut,
-                            SafetyRules::fenceInTime),
-                    rule(
-                            102,
-                            "PostgreSQL is being fenced",
-                            Situation::fencing,
-                            SafetyRules::awaitFence),
-                    rule(
-                            103,
-                            "the store says that the lease is not ours",
-                            s -> !s.paused() && s.mayTakeWrites() && refused(s),
-                            s -> Move.say(s, refusedMessage(s)).then(immediate())),
-                    rule(
-                            104,
-                            "the lease was lost, but maintenance mode leaves PostgreSQL alone",
-                            s -> s.paused() && s.primary() && refused(s) && s.view().isEmpty(),
-                            SafetyRules::goOnInPause),
-                    rule(
-                            105,
-                            "another member leads",
-                            s -> !s.paused() && s.mayTakeWrites() && anotherLeads(s),
-                            SafetyRules::yieldToLeader),
-                    rule(
-                            106,
-                            "the store names another leader: is the lease still ours?",
-                            s -> !s.paused() && s.leading() && s.mayTakeWrites() && anotherNamed(s),
-                            SafetyRules::proveLease),
-                    rule(
-                            107,
-                            "a primary found without any lease could not prove one in time",
-                            SafetyRules::isUnprovenTooLong,
-                            SafetyRules::fenceUnproven),
-                    rule(
-                            108,
-                            "nobody will ever see what is written: neither the store nor a standby answers",
-                            s -> isCutOff(s) && !Failsafe.mayAsk(s),
-                            SafetyRules::fenceCutOff),
-                    rule(
-                            109,
-                            "neither the store nor a standby answers: do all members agree that it goes on?",
-                            SafetyRules::isCutOff,
-                            SafetyRules::askMembers));
+    // spotless:off
+    static final List<Rule> TABLE = List.of(
+        rule(101, "the last proof of the lease is about to run out",
+            SafetyRules::proofRunsOut, SafetyRules::fenceInTime),
+        rule(102, "PostgreSQL is being fenced",
+            Situation::fencing, SafetyRules::awaitFence),
+        rule(103, "the store says that the lease is not ours",
+            s -> !s.paused() && s.mayTakeWrites() && refused(s),
+            s -> Move.say(s, refusedMessage(s)).then(immediate())),
+        rule(104, "the lease was lost, but maintenance mode leaves PostgreSQL alone",
+            s -> s.paused() && s.primary() && refused(s) && s.view().isEmpty(),
+            SafetyRules::goOnInPause),
+        rule(105, "another member leads",
+            s -> !s.paused() && s.mayTakeWrites() && anotherLeads(s), SafetyRules::yieldToLeader),
+        rule(106, "the store names another leader: is the lease still ours?",
+            s -> !s.paused() && s.leading() && s.mayTakeWrites() && anotherNamed(s),
+            SafetyRules::proveLease),
+        rule(107, "a primary found without any lease could not prove one in time",
+            SafetyRules::isUnprovenTooLong, SafetyRules::fenceUnproven),
+        rule(108, "nobody will ever see what is written: neither the store nor a standby answers",
+            s -> isCutOff(s) && !Failsafe.mayAsk(s), SafetyRules::fenceCutOff),
+        rule(109, "neither the store nor a standby answers: do all members agree that it goes on?",
+            SafetyRules::isCutOff, SafetyRules::askMembers));
+    // spotless:on
 
     private static boolean proofRunsOut(Situation s) {
         return !s.paused()

@@ -22,33 +22,22 @@ final class ShutdownRules {
     /** The last of the WAL is on its way to those who streamed. */
     private static final Duration ARRIVING = Duration.ofMillis(500);
 
-    static final List<Rule> TABLE =
-            List.of(
-                    rule(
-                            301,
-                            "maintenance mode leaves PostgreSQL alone",
-                            s -> s.ordered(Order.Shutdown.class) && s.paused(),
-                            ShutdownRules::exitInPause),
-                    maybe(
-                            302,
-                            "a standby that commits wait for says that it leaves before it stops",
-                            s -> s.ordered(Order.Shutdown.class),
-                            SynchronousRules::leave),
-                    rule(
-                            303,
-                            "the daemon ends, and PostgreSQL with it",
-                            s -> s.ordered(Order.Shutdown.class) && s.local().postmasterAlive(),
-                            ShutdownRules::stopServer),
-                    rule(
-                            305,
-                            "PostgreSQL is stopped: hand the lease over to somebody who has everything",
-                            s -> s.ordered(Order.Shutdown.class) && s.leading() && !released(s),
-                            ShutdownRules::handOver),
-                    rule(
-                            307,
-                            "nothing is left to do",
-                            s -> s.ordered(Order.Shutdown.class),
-                            s -> Move.say(s, "the daemon ends").then(new Effect.Exit(0, ""))));
+    // spotless:off
+    static final List<Rule> TABLE = List.of(
+        rule(301, "maintenance mode leaves PostgreSQL alone",
+            s -> s.ordered(Order.Shutdown.class) && s.paused(), ShutdownRules::exitInPause),
+        maybe(302, "a standby that commits wait for says that it leaves before it stops",
+            s -> s.ordered(Order.Shutdown.class), SynchronousRules::leave),
+        rule(303, "the daemon ends, and PostgreSQL with it",
+            s -> s.ordered(Order.Shutdown.class) && s.local().postmasterAlive(),
+            ShutdownRules::stopServer),
+        rule(305, "PostgreSQL is stopped: hand the lease over to somebody who has everything",
+            s -> s.ordered(Order.Shutdown.class) && s.leading() && !released(s),
+            ShutdownRules::handOver),
+        rule(307, "nothing is left to do",
+            s -> s.ordered(Order.Shutdown.class),
+            s -> Move.say(s, "the daemon ends").then(new Effect.Exit(0, ""))));
+    // spotless:on
 
     private static Move exitInPause(Situation s) {
         return Move.say(

@@ -27,66 +27,34 @@ final class SiteRules {
     /** So often the rest of the other site is asked for before somebody else is thought of. */
     private static final int VAIN_TRIES = 5;
 
+    // spotless:off
     /** Of a server that is stopped; what went wrong with its last start is left to other rules. */
     static final Rule START =
-            maybe(
-                    604,
-                    "a stopped server of a standby cluster comes up as a standby, whatever it was",
-                    SiteRules::mayComeUp,
-                    s -> Optional.of(comeUp(s)));
+        maybe(604, "a stopped server of a standby cluster comes up as a standby, whatever it was",
+            SiteRules::mayComeUp, s -> Optional.of(comeUp(s)));
 
-    static final List<Rule> TABLE =
-            List.of(
-                    rule(
-                            681,
-                            "a cluster that follows another site takes no writes",
-                            SiteRules::mustStop,
-                            SiteRules::stop),
-                    maybe(
-                            683,
-                            "nobody's commits wait in a standby cluster",
-                            SiteRules::leads,
-                            SynchronousRules::disable),
-                    rule(
-                            685,
-                            "the standby leader streams from somebody else than the other site",
-                            s -> leads(s) && strays(s) && !Retries.waits(s, follow(s)),
-                            SiteRules::turnToOtherSite),
-                    rule(
-                            687,
-                            "a standby leader that does not stream may have left the other site's timeline",
-                            SiteRules::isDueForComparison,
-                            SiteRules::checkDivergence),
-                    rule(
-                            688,
-                            "a standby leader that has left the other site's timeline is stopped, to be rewound",
-                            SiteRules::isDueForRewind,
-                            LockedRules::stopToRewind),
-                    maybe(
-                            689,
-                            "the operator asked for a switchover or failover within a standby cluster",
-                            s -> leads(s) && s.cluster().failover().isPresent(),
-                            s -> new SwitchoverRule(s).move()),
-                    rule(
-                            690,
-                            "the standby leader streams from somebody else, which could not be changed",
-                            s -> leads(s) && strays(s),
-                            s -> Move.say(s, Retries.story(s)).lookAgainAfter(SOON)),
-                    rule(
-                            691,
-                            "the standby leader follows the other site",
-                            SiteRules::leads,
-                            SiteRules::leading),
-                    rule(
-                            695,
-                            "a cluster that stops following another site first fetches what that has more",
-                            s -> s.leavesOtherSite() && holds(s) && !s.paused(),
-                            SiteRules::catchUp),
-                    maybe(
-                            697,
-                            "a cluster that stops following another site promotes the member that has most of it",
-                            SiteRules::hasFetchedAll,
-                            SiteRules::letBetterOneLead));
+    static final List<Rule> TABLE = List.of(
+        rule(681, "a cluster that follows another site takes no writes",
+            SiteRules::mustStop, SiteRules::stop),
+        maybe(683, "nobody's commits wait in a standby cluster",
+            SiteRules::leads, SynchronousRules::disable),
+        rule(685, "the standby leader streams from somebody else than the other site",
+            s -> leads(s) && strays(s) && !Retries.waits(s, follow(s)), SiteRules::turnToOtherSite),
+        rule(687, "a standby leader that does not stream may have left the other site's timeline",
+            SiteRules::isDueForComparison, SiteRules::checkDivergence),
+        rule(688, "a standby leader that has left the other site's timeline is stopped, to be rewound",
+            SiteRules::isDueForRewind, LockedRules::stopToRewind),
+        maybe(689, "the operator asked for a switchover or failover within a standby cluster",
+            s -> leads(s) && s.cluster().failover().isPresent(), s -> new SwitchoverRule(s).move()),
+        rule(690, "the standby leader streams from somebody else, which could not be changed",
+            s -> leads(s) && strays(s), s -> Move.say(s, Retries.story(s)).lookAgainAfter(SOON)),
+        rule(691, "the standby leader follows the other site",
+            SiteRules::leads, SiteRules::leading),
+        rule(695, "a cluster that stops following another site first fetches what that has more",
+            s -> s.leavesOtherSite() && holds(s) && !s.paused(), SiteRules::catchUp),
+        maybe(697, "a cluster that stops following another site promotes the member that has most of it",
+            SiteRules::hasFetchedAll, SiteRules::letBetterOneLead));
+    // spotless:on
 
     private static boolean mayComeUp(Situation s) {
         return s.followsOtherSite()

@@ -30,120 +30,62 @@ final class StoppedRules {
     private static final Set<String> UNCLEAN =
             Set.of("in production", "shutting down", "in crash recovery");
 
-    static final List<Rule> TABLE =
-            List.of(
-                    rule(
-                            600,
-                            "the server was stopped to hand the lease over to somebody who has everything",
-                            StoppedRules::isStoppedToHandOver,
-                            StoppedRules::handOver),
-                    rule(
-                            601,
-                            "maintenance mode does not start PostgreSQL, and a stopped one does not lead",
-                            s -> stopped(s) && s.paused() && s.leading(),
-                            StoppedRules::releaseInPause),
-                    rule(
-                            603,
-                            "maintenance mode does not start PostgreSQL, but for one that was stopped to hand over",
-                            s -> stopped(s) && s.paused() && !stoppedToHandOver(s),
-                            s -> Move.say(s, "postgres is not running")),
-                    SiteRules.START,
-                    maybe(
-                            605,
-                            "a crashed primary hands over if somebody else can lead at once",
-                            StoppedRules::failsOverAtOnce,
-                            StoppedRules::failOverAfterCrash),
-                    rule(
-                            607,
-                            "a crashed primary comes back where it was",
-                            StoppedRules::mayComeBack,
-                            StoppedRules::comeBack),
-                    rule(
-                            609,
-                            "a primary that does not start cannot lead",
-                            s -> stopped(s) && s.leading() && s.memory().startFailed(),
-                            StoppedRules::releaseAfterFailedStart),
-                    rule(
-                            610,
-                            "an own promotion came to nothing and ended the server: let another member lead",
-                            StoppedRules::diedInPromotion,
-                            StoppedRules::releaseAfterFailedPromotion),
-                    rule(
-                            611,
-                            "the lease was handed over: wait for who takes it",
-                            s -> stopped(s) && s.unlocked() && handingOver(s),
-                            s -> Move.say(s, "waiting for the new leader").lookAgainAfter(RETRY)),
-                    rule(
-                            612,
-                            "the last start failed a moment ago",
-                            s -> stopped(s) && s.memory().startFailed() && !s.due(),
-                            s -> Move.say(s, startFailed(s)).lookAgainAfter(RETRY)),
-                    rule(
-                            613,
-                            "a crashed primary has to end its recovery alone before it can lead or be rewound",
-                            s -> stopped(s) && !s.leading() && needsCrashRecovery(s),
-                            StoppedRules::recoverAlone),
-                    rule(
-                            614,
-                            "the new leader has not finished its promotion",
-                            StoppedRules::leaderIsBeingPromoted,
-                            StoppedRules::awaitPromotion),
-                    rule(
-                            615,
-                            "a former primary may have left the leader's timeline",
-                            StoppedRules::isDueForComparison,
-                            StoppedRules::checkDivergence),
-                    rule(
-                            617,
-                            "the local WAL has left the leader's timeline",
-                            StoppedRules::isDueForRewind,
-                            StoppedRules::rewind),
-                    rule(
-                            619,
-                            "a rewind is not to be had, and the operator allows a new copy",
-                            s -> stopped(s) && followsSomebody(s) && mayWipe(s) && s.due(),
-                            StoppedRules::copyAnew),
-                    rule(
-                            620,
-                            "a check or a rewind is tried again in a while; until then a server that may"
-                                    + " have diverged is not started",
-                            s -> stopped(s) && followsSomebody(s) && mayHaveLeft(s) && waits(s),
-                            s -> Move.say(s, waiting(s)).lookAgainAfter(RETRY)),
-                    rule(
-                            621,
-                            "the lease is ours: come up, then be promoted",
-                            s -> stopped(s) && s.leading(),
-                            StoppedRules::startToBePromoted),
-                    rule(
-                            622,
-                            "the local WAL has left the leader's timeline, and nothing that would mend it is allowed",
-                            StoppedRules::cannotBeMended,
-                            s -> Move.say(s, "PostgreSQL stays stopped: " + LockedRules.wayOut(s))),
-                    rule(
-                            625,
-                            "a stopped server starts as a standby",
-                            StoppedRules::stopped,
-                            s -> start(s, LockedRules.upstream(s), "starting as a secondary")),
-                    maybe(
-                            651,
-                            "the start takes longer than the operator allows",
-                            s -> isStartingLeader(s) && !s.paused() && startLeft(s) <= 0,
-                            s -> Optional.of(giveUpStarting(s))),
-                    rule(
-                            653,
-                            "the leader is starting",
-                            StoppedRules::isStartingLeader,
-                            StoppedRules::awaitStart),
-                    rule(
-                            654,
-                            "a leader that does not answer one question is no dead leader",
-                            s -> silent(s) && s.leading(),
-                            StoppedRules::askServerAgain),
-                    rule(
-                            655,
-                            "the server does not answer yet",
-                            StoppedRules::silent,
-                            StoppedRules::awaitStandby));
+    // spotless:off
+    static final List<Rule> TABLE = List.of(
+        rule(600, "the server was stopped to hand the lease over to somebody who has everything",
+            StoppedRules::isStoppedToHandOver, StoppedRules::handOver),
+        rule(601, "maintenance mode does not start PostgreSQL, and a stopped one does not lead",
+            s -> stopped(s) && s.paused() && s.leading(), StoppedRules::releaseInPause),
+        rule(603, "maintenance mode does not start PostgreSQL, but for one that was stopped to hand over",
+            s -> stopped(s) && s.paused() && !stoppedToHandOver(s),
+            s -> Move.say(s, "postgres is not running")),
+        SiteRules.START,
+        maybe(605, "a crashed primary hands over if somebody else can lead at once",
+            StoppedRules::failsOverAtOnce, StoppedRules::failOverAfterCrash),
+        rule(607, "a crashed primary comes back where it was",
+            StoppedRules::mayComeBack, StoppedRules::comeBack),
+        rule(609, "a primary that does not start cannot lead",
+            s -> stopped(s) && s.leading() && s.memory().startFailed(),
+            StoppedRules::releaseAfterFailedStart),
+        rule(610, "an own promotion came to nothing and ended the server: let another member lead",
+            StoppedRules::diedInPromotion, StoppedRules::releaseAfterFailedPromotion),
+        rule(611, "the lease was handed over: wait for who takes it",
+            s -> stopped(s) && s.unlocked() && handingOver(s),
+            s -> Move.say(s, "waiting for the new leader").lookAgainAfter(RETRY)),
+        rule(612, "the last start failed a moment ago",
+            s -> stopped(s) && s.memory().startFailed() && !s.due(),
+            s -> Move.say(s, startFailed(s)).lookAgainAfter(RETRY)),
+        rule(613, "a crashed primary has to end its recovery alone before it can lead or be rewound",
+            s -> stopped(s) && !s.leading() && needsCrashRecovery(s), StoppedRules::recoverAlone),
+        rule(614, "the new leader has not finished its promotion",
+            StoppedRules::leaderIsBeingPromoted, StoppedRules::awaitPromotion),
+        rule(615, "a former primary may have left the leader's timeline",
+            StoppedRules::isDueForComparison, StoppedRules::checkDivergence),
+        rule(617, "the local WAL has left the leader's timeline",
+            StoppedRules::isDueForRewind, StoppedRules::rewind),
+        rule(619, "a rewind is not to be had, and the operator allows a new copy",
+            s -> stopped(s) && followsSomebody(s) && mayWipe(s) && s.due(), StoppedRules::copyAnew),
+        rule(620, "a check or a rewind is tried again later; until then a server that may have diverged is not started",
+            s -> stopped(s) && followsSomebody(s) && mayHaveLeft(s) && waits(s),
+            s -> Move.say(s, waiting(s)).lookAgainAfter(RETRY)),
+        rule(621, "the lease is ours: come up, then be promoted",
+            s -> stopped(s) && s.leading(), StoppedRules::startToBePromoted),
+        rule(622, "the local WAL has left the leader's timeline, and nothing that would mend it is allowed",
+            StoppedRules::cannotBeMended,
+            s -> Move.say(s, "PostgreSQL stays stopped: " + LockedRules.wayOut(s))),
+        rule(625, "a stopped server starts as a standby",
+            StoppedRules::stopped,
+            s -> start(s, LockedRules.upstream(s), "starting as a secondary")),
+        maybe(651, "the start takes longer than the operator allows",
+            s -> isStartingLeader(s) && !s.paused() && startLeft(s) <= 0,
+            s -> Optional.of(giveUpStarting(s))),
+        rule(653, "the leader is starting",
+            StoppedRules::isStartingLeader, StoppedRules::awaitStart),
+        rule(654, "a leader that does not answer one question is no dead leader",
+            s -> silent(s) && s.leading(), StoppedRules::askServerAgain),
+        rule(655, "the server does not answer yet",
+            StoppedRules::silent, StoppedRules::awaitStandby));
+    // spotless:on
 
     private static boolean isStoppedToHandOver(Situation s) {
         return stopped(s)

@@ -21,48 +21,27 @@ final class StoreRules {
     /** Writes are back soon after the store is; asking costs nobody anything meanwhile. */
     private static final Duration AGAIN = Duration.ofMillis(250);
 
-    static final List<Rule> TABLE =
-            List.of(
-                    rule(
-                            344,
-                            "a cluster that follows another site takes no writes, also while the store is silent",
-                            s -> s.view().isEmpty() && SiteRules.mustStop(s),
-                            SiteRules::stop),
-                    maybe(
-                            345,
-                            "writes ended because a member was silent: do all let the former leader lead again?",
-                            Failsafe::mayReturn,
-                            StoreRules::returnByAll),
-                    rule(
-                            347,
-                            "all members have agreed that the former leader leads again",
-                            Failsafe::leadsAgain,
-                            StoreRules::promoteByConsent),
-                    rule(
-                            349,
-                            "a crashed primary comes back where it was while all members agree that it leads",
-                            s -> Failsafe.holds(s) && StoppedRules.mayComeBack(s) && s.due(),
-                            StoppedRules::comeBack),
-                    rule(
-                            350,
-                            "all members agree that the leader goes on without the store",
-                            s -> Failsafe.holds(s) && s.primary() && !s.paused(),
-                            StoreRules::goOnByConsent),
-                    rule(
-                            351,
-                            "the store does not answer, but the lease holds",
-                            s -> s.view().isEmpty() && s.primary() && s.leading() && !s.paused(),
-                            StoreRules::goOnUnderLease),
-                    rule(
-                            352,
-                            "reads go on while the store is silent",
-                            StoreRules::mayRead,
-                            StoreRules::startForReads),
-                    rule(
-                            353,
-                            "the store does not answer",
-                            s -> s.view().isEmpty(),
-                            StoreRules::awaitStore));
+    // spotless:off
+    static final List<Rule> TABLE = List.of(
+        rule(344, "a cluster that follows another site takes no writes, also while the store is silent",
+            s -> s.view().isEmpty() && SiteRules.mustStop(s), SiteRules::stop),
+        maybe(345, "writes ended because a member was silent: do all let the former leader lead again?",
+            Failsafe::mayReturn, StoreRules::returnByAll),
+        rule(347, "all members have agreed that the former leader leads again",
+            Failsafe::leadsAgain, StoreRules::promoteByConsent),
+        rule(349, "a crashed primary comes back where it was while all members agree that it leads",
+            s -> Failsafe.holds(s) && StoppedRules.mayComeBack(s) && s.due(),
+            StoppedRules::comeBack),
+        rule(350, "all members agree that the leader goes on without the store",
+            s -> Failsafe.holds(s) && s.primary() && !s.paused(), StoreRules::goOnByConsent),
+        rule(351, "the store does not answer, but the lease holds",
+            s -> s.view().isEmpty() && s.primary() && s.leading() && !s.paused(),
+            StoreRules::goOnUnderLease),
+        rule(352, "reads go on while the store is silent",
+            StoreRules::mayRead, StoreRules::startForReads),
+        rule(353, "the store does not answer",
+            s -> s.view().isEmpty(), StoreRules::awaitStore));
+    // spotless:on
 
     private static Move promoteByConsent(Situation s) {
         return Move.say(s, "promoted self to leader because all members agree")

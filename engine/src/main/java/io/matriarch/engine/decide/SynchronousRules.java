@@ -26,13 +26,11 @@ final class SynchronousRules {
 
     private static final Duration LEAVING = Duration.ofMillis(250);
 
+    // spotless:off
     static final Rule MANAGE =
-            maybe(
-                    804,
-                    "commits wait for other standbys than they should, or the sync key does not say"
-                            + " who has them",
-                    s -> s.leading() && s.primary(),
-                    SynchronousRules::manage);
+        maybe(804, "commits wait for other standbys than they should, or the sync key does not say who has them",
+            s -> s.leading() && s.primary(), SynchronousRules::manage);
+    // spotless:on
 
     private SynchronousRules() {}
 

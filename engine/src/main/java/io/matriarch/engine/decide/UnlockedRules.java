@@ -23,64 +23,37 @@ final class UnlockedRules {
     /** While nobody leads, a member that stood back looks again soon. */
     private static final Duration LEADERLESS = Duration.ofMillis(500);
 
-    static final List<Rule> TABLE =
-            List.of(
-                    rule(
-                            701,
-                            "the record vanished under a proven lease: renewing puts it back",
-                            s -> s.unlocked() && s.leading(),
-                            UnlockedRules::restoreRecord),
-                    rule(
-                            703,
-                            "a primary on an old timeline must not lead again",
-                            s -> s.unlocked() && s.primary() && !s.paused() && stale(s),
-                            UnlockedRules::fenceStalePrimary),
-                    rule(
-                            704,
-                            "the last leader still writes, and the operator wants it waited for",
-                            UnlockedRules::isLastLeaderAwaited,
-                            UnlockedRules::awaitLastLeader),
-                    rule(
-                            705,
-                            "a running primary takes its lease",
-                            s -> s.unlocked() && s.primary() && !stale(s),
-                            UnlockedRules::acquireAsPrimary),
-                    rule(
-                            706,
-                            "whoever led last may go on without the store, and would not ask this member",
-                            s -> s.unlocked() && Failsafe.isUnnamed(s, s.me().name()) && !forced(s),
-                            UnlockedRules::standBackUnnamed),
-                    rule(
-                            707,
-                            "an own promotion came to nothing a moment ago",
-                            s -> s.unlocked() && failedPromotion(s).isPresent(),
-                            UnlockedRules::standBackAfterFailure),
-                    rule(
-                            708,
-                            "a cluster is not taken over by who cannot keep a setting that protects data",
-                            UnlockedRules::cannotKeepSettings,
-                            UnlockedRules::standBackForSettings),
-                    rule(
-                            709,
-                            "maintenance mode: nobody races but the candidate of a failover",
-                            s -> s.unlocked() && s.paused() && !LockedRules.namedCandidate(s),
-                            UnlockedRules::standBackInPause),
-                    maybe(
-                            710,
-                            "who led in maintenance mode may not have heard of its end",
-                            UnlockedRules::pausedLeaderMayWrite,
-                            UnlockedRules::awaitPausedLeaders),
-                    rule(
-                            711,
-                            "the operator keeps this member out of the race",
-                            s -> s.unlocked() && s.me().tags().nofailover(),
-                            UnlockedRules::standBackByTag),
-                    rule(
-                            712,
-                            "a leader that lost the store was told that it may go on",
-                            s -> s.unlocked() && Failsafe.agreement(s).isPresent(),
-                            UnlockedRules::keepWord),
-                    rule(713, "the lease is free", Situation::unlocked, UnlockedRules::race));
+    // spotless:off
+    static final List<Rule> TABLE = List.of(
+        rule(701, "the record vanished under a proven lease: renewing puts it back",
+            s -> s.unlocked() && s.leading(), UnlockedRules::restoreRecord),
+        rule(703, "a primary on an old timeline must not lead again",
+            s -> s.unlocked() && s.primary() && !s.paused() && stale(s),
+            UnlockedRules::fenceStalePrimary),
+        rule(704, "the last leader still writes, and the operator wants it waited for",
+            UnlockedRules::isLastLeaderAwaited, UnlockedRules::awaitLastLeader),
+        rule(705, "a running primary takes its lease",
+            s -> s.unlocked() && s.primary() && !stale(s), UnlockedRules::acquireAsPrimary),
+        rule(706, "whoever led last may go on without the store, and would not ask this member",
+            s -> s.unlocked() && Failsafe.isUnnamed(s, s.me().name()) && !forced(s),
+            UnlockedRules::standBackUnnamed),
+        rule(707, "an own promotion came to nothing a moment ago",
+            s -> s.unlocked() && failedPromotion(s).isPresent(),
+            UnlockedRules::standBackAfterFailure),
+        rule(708, "a cluster is not taken over by who cannot keep a setting that protects data",
+            UnlockedRules::cannotKeepSettings, UnlockedRules::standBackForSettings),
+        rule(709, "maintenance mode: nobody races but the candidate of a failover",
+            s -> s.unlocked() && s.paused() && !LockedRules.namedCandidate(s),
+            UnlockedRules::standBackInPause),
+        maybe(710, "who led in maintenance mode may not have heard of its end",
+            UnlockedRules::pausedLeaderMayWrite, UnlockedRules::awaitPausedLeaders),
+        rule(711, "the operator keeps this member out of the race",
+            s -> s.unlocked() && s.me().tags().nofailover(), UnlockedRules::standBackByTag),
+        rule(712, "a leader that lost the store was told that it may go on",
+            s -> s.unlocked() && Failsafe.agreement(s).isPresent(), UnlockedRules::keepWord),
+        rule(713, "the lease is free",
+            Situation::unlocked, UnlockedRules::race));
+    // spotless:on
 
     private static Move restoreRecord(Situation s) {
         return Move.say(s, "proving the lease after its record vanished").then(new Effect.Renew());
