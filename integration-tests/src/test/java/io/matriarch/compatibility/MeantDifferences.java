@@ -184,6 +184,13 @@ final class MeantDifferences {
                                             + " no `checkpoint_after_promote`")
                             .in("standby cluster"),
                     better(
+                                    Section.STORE,
+                                    "status",
+                                    "\\+ status matriarch_followed_site = .*",
+                                    "in a standby cluster it names the other site, whose last rows"
+                                            + " the next primary fetches")
+                            .in("standby cluster"),
+                    better(
                             Section.STORE,
                             "members/NAME",
                             "\\+ .* matriarch_version = .*",
