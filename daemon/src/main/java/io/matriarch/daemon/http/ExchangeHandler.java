@@ -168,7 +168,7 @@ final class ExchangeHandler implements HttpHandler {
                             (name, value) ->
                                     exchange.getResponseHeaders().put(new HttpString(name), value));
         }
-        // A text would be cut into Undertow's own buffers, which have 512 bytes in a small heap.
+        // A text would be cut into Undertow's own buffers, which are small.
         byte[] body = response.body().getBytes(StandardCharsets.UTF_8);
         exchange.getResponseSender().send(ByteBuffer.wrap(body));
     }

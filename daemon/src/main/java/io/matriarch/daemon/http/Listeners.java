@@ -70,7 +70,7 @@ final class Listeners {
         }
     }
 
-    /** Beside a handshake it does not count who accepts. */
+    /** XNIO's usual server: to hand a connection over is nothing beside a TLS handshake. */
     static AcceptingChannel<?> tls(
             XnioWorker worker,
             InetSocketAddress address,

@@ -73,7 +73,6 @@ final class UndertowServer implements HttpServer {
                 .set(UndertowOptions.NO_REQUEST_TIMEOUT, millis(limits.idle()))
                 .set(UndertowOptions.MAX_HEADER_SIZE, MAX_HEADER_BYTES)
                 .set(UndertowOptions.MAX_ENTITY_SIZE, MAX_BODY_BYTES)
-                .set(UndertowOptions.BUFFER_PIPELINED_DATA, true)
                 .set(UndertowOptions.ALWAYS_SET_DATE, true)
                 .set(UndertowOptions.DECODE_URL, false)
                 .set(UndertowOptions.ALLOW_UNESCAPED_CHARACTERS_IN_URL, true)
