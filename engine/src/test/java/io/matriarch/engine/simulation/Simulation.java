@@ -135,7 +135,7 @@ final class Simulation {
         elsewhere.ifPresent(this::moveWrites);
         trouble();
         elsewhere.ifPresent(SecondSite::end);
-        recover();
+        recover(elsewhere.isPresent());
         checks.finish();
         return new Result(
                 seed,
@@ -217,7 +217,10 @@ final class Simulation {
         }
     }
 
-    private void recover() {
+    /**
+     * @param moved writes were moved between two sites
+     */
+    private void recover(boolean moved) {
         if (world.violation().isPresent()) {
             return;
         }
@@ -225,7 +228,7 @@ final class Simulation {
         Duration bound = RECOVERY.plusSeconds(timing.ttl()).plusSeconds(timing.loopWait());
         BooleanSupplier serves = () -> cluster.servingPrimary().isPresent();
         if (!world.runUntil(serves, bound)
-                && !((helpPeer() || removeOlderKeys()) && world.runUntil(serves, bound))) {
+                && !((helpPeer() || moved && removeOlderKeys()) && world.runUntil(serves, bound))) {
             world.violated(
                     "P1",
                     "no primary within "
@@ -271,8 +274,8 @@ final class Simulation {
     }
 
     /**
-     * The sync key of a backup may name nobody who can lead. The manual tells an operator to remove
-     * it, and the leader key with it; this one does so only when nothing else has helped.
+     * After a move the sync key of a backup may name only members that have left the other site's
+     * timeline. The manual tells an operator to remove it then, and the leader key with it.
      */
     private boolean removeOlderKeys() {
         StoreService store = cluster.store();
