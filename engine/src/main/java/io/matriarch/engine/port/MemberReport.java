@@ -48,11 +48,13 @@ public record MemberReport(
         FailsafeReport failsafe,
         long nextRun) {
     /**
-     * A promotion that was begun with the lease and outlived it, as it may in maintenance mode: the
-     * server opens for writes at any moment.
+     * A promotion that was begun with the lease and has outlived it: the server opens for writes at
+     * any moment. In maintenance mode, where nothing ends it, also one that believes in its lease:
+     * the store may have ended that early.
      */
     public boolean opensWithoutLease() {
-        return !holdsLease && local.filter(l -> l.role() == Role.PROMOTED).isPresent();
+        return (!holdsLease || settings.pause())
+                && local.filter(l -> l.role() == Role.PROMOTED).isPresent();
     }
 
     /** The same with another observation. */

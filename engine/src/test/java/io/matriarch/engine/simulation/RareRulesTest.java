@@ -14,6 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Scenarios for rules to which random faults seldom or never lead. All checks watch each of them.
@@ -194,9 +196,34 @@ class RareRulesTest {
         pause(false);
         stage.pass(60);
 
-        assertThat(stage.cluster().nodes())
-                .filteredOn(n -> n.server().takesWrites())
-                .containsExactly(candidate);
+        assertOnlyWriter(candidate);
+    }
+
+    /** It answers the others all the while, and its server still says that it is a standby. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void norBesideOneWhosePromotionHangsWithoutTheStore(boolean leaseEndsEarly) {
+        stage.standby().server().tempo().stuck = true;
+        Node candidate = candidateInPause();
+        stage.pass(4);
+        candidate.storeLink().cutRequests();
+        if (leaseEndsEarly) {
+            stage.cluster().store().endLeaseEarly();
+        }
+        pause(false);
+        stage.pass(60);
+        candidate.server().tempo().stuck = false;
+        stage.pass(10);
+
+        assertOnlyWriter(candidate);
+    }
+
+    private void assertOnlyWriter(Node node) {
+        assertThat(
+                        stage.cluster().nodes().stream()
+                                .filter(n -> n.server().takesWrites())
+                                .map(Node::name))
+                .containsExactly(node.name());
     }
 
     /**
