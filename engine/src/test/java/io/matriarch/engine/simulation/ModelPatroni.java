@@ -74,6 +74,7 @@ final class ModelPatroni implements ManagedMember {
     private boolean cycling;
     private boolean woken;
     private boolean handingOver;
+    private int checkpointedOn;
     private boolean promoting;
     private long begunAt;
     private long agreedUntil;
@@ -250,6 +251,10 @@ final class ModelPatroni implements ManagedMember {
 
     private void serve() {
         int timeline = local.status().orElseThrow().timeline();
+        // After each promotion, also where the history has a timeline of this number already.
+        if (timeline != checkpointedOn) {
+            postgres.checkpoint(done -> checkpointedOn = done ? timeline : 0);
+        }
         if (view.initialize().isEmpty()) {
             write(EntryKind.INITIALIZE, Value.of(local.systemId().orElseThrow()), Guard.absent());
         } else if (view.config().isEmpty()) {
@@ -257,7 +262,6 @@ final class ModelPatroni implements ManagedMember {
         } else if (view.failover().isPresent()) {
             compare(this::handOver);
         } else if (view.timeline() != timeline) {
-            postgres.checkpoint(done -> {});
             postgres.history(
                     timeline,
                     lines -> write(EntryKind.HISTORY, ClusterCodec.history(lines), Guard.any()));
