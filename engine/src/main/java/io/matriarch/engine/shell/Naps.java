@@ -21,6 +21,7 @@ final class Naps {
     private final Runnable glance;
 
     private long lookedAt;
+    private long glancedAt;
     private long nextRun;
     private Scheduler.Cancellable nap = () -> {};
     private Scheduler.Cancellable nextGlance = () -> {};
@@ -40,6 +41,7 @@ final class Naps {
     /** Everything is being looked at. */
     void looked() {
         lookedAt = scheduler.nanos();
+        glancedAt = lookedAt;
     }
 
     /** Monotonic nanoseconds by which everything will be looked at again. */
@@ -48,7 +50,8 @@ final class Naps {
     }
 
     /**
-     * Decisions that events lead to do not put off the regular look at everything.
+     * Decisions that events lead to put off neither the regular look at everything nor the next
+     * glance: on an old one a leader would take standbys that receive for lost.
      *
      * @param leads whether this member takes writes under its lease
      */
@@ -62,9 +65,15 @@ final class Naps {
         nap = scheduler.after(Duration.ofNanos(left), look);
         boolean awaited = settings.get().synchronousMode() != SynchronousMode.OFF;
         Duration pause = awaited ? SYNCHRONOUS_GLANCE : GLANCE;
-        if (leads && left > pause.toNanos()) {
-            nextGlance = scheduler.after(pause, glance);
+        long due = Math.max(0, glancedAt + pause.toNanos() - now);
+        if (leads && left > due) {
+            nextGlance = scheduler.after(Duration.ofNanos(due), this::glance);
         }
+    }
+
+    private void glance() {
+        glancedAt = scheduler.nanos();
+        glance.run();
     }
 
     /**

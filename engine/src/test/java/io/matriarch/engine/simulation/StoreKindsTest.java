@@ -30,6 +30,15 @@ class StoreKindsTest {
         assertThat(stage.leader().server().enteredAt()).isEqualTo(since);
     }
 
+    /** Each refused renewal leads to a decision, twice a second. */
+    @Test
+    void aStoreThatRefusesConnectionsDoesNotHideThatStandbysReceive() {
+        Stage stage = new Stage(2, new Timing(60, 20, 5, 300));
+        stage.cluster().store().set(StoreService.State.STOPPED);
+        stage.awaitRules(101);
+        assertThat(stage.cluster().rules().get(108)).as("taken for cut off").isFalse();
+    }
+
     @Test
     void aShortLeasePassesOnWithinSeconds() {
         Stage stage = new Stage(2, TIMING.with(Map.of("short_ttl", 3)));
