@@ -19,9 +19,14 @@ final class CutOff {
     static boolean isOver(Situation s) {
         OptionalLong since = since(s);
         return since.isPresent()
-                && s.othersMayLead()
+                && (s.othersMayLead() || knowsOthersOnlyByAsking(s))
                 && s.now() - since.getAsLong() >= patience(s).toNanos()
                 && s.now() - s.silentSince().getAsLong() >= patience(s).dividedBy(2).toNanos();
+    }
+
+    /** A daemon that began while the store was silent has seen no member's record. */
+    private static boolean knowsOthersOnlyByAsking(Situation s) {
+        return s.lastView().isEmpty() && !s.lease().consent().objection().isEmpty();
     }
 
     /** The end of a short lease comes sooner than one can be sure. */

@@ -85,6 +85,19 @@ class FailsafeScenarioTest {
         assertThat(stage.leader()).isSameAs(leader);
     }
 
+    /** It has seen no member's record, and knows of the others only by whom it asks. */
+    @Test
+    void aDaemonThatHasReadNothingStopsAsSoonWhenNobodyHearsOfItsRows() {
+        store(StoreService.State.STOPPED);
+        assertWritesFor(30);
+        leader.killDaemon();
+        stage.pass(1);
+        leader.startDaemon();
+        assertWritesFor(60);
+        others.forEach(other -> stage.cluster().network().cutBoth(leader.name(), other.name()));
+        stage.awaitRules(108);
+    }
+
     /** It hears nothing of the store, which hears it. */
     @Test
     void aDaemonThatHasReadNothingLeavesTheKeyAsItIs() {
