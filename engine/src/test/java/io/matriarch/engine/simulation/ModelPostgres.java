@@ -73,7 +73,8 @@ final class ModelPostgres implements PostgresPort {
         node.observer().feeds(node, lane.trueTime(writesEndAt));
         server.noteLease(OptionalLong.of(lane.trueTime(writesEndAt)));
         proof = Optional.of(new Proof(at + (writesEndAt - at) / 8, writesEndAt));
-        if (engaged || server.phase() == Server.Phase.PRIMARY) {
+        boolean promoted = running.filter(ActionRun::promoting).isPresent();
+        if (engaged || promoted || server.phase() == Server.Phase.PRIMARY) {
             engage();
         }
     }
