@@ -82,6 +82,9 @@ final class WriterChecks implements Observer, World.Watcher {
             writers.stream().filter(n -> !holdsLease(n)).forEach(leftBehind::add);
             return;
         }
+        if (writers.stream().anyMatch(this::isLatePeer)) {
+            return;
+        }
         if (writers.stream().anyMatch(leftBehind::contains)) {
             return; // others lead after whoever led first beside it
         }
@@ -99,6 +102,17 @@ final class WriterChecks implements Observer, World.Watcher {
     /** Neither a daemon nor a guardian could end its server. */
     private static boolean isAbandoned(Node node) {
         return Checks.helpless(node) && node.guardian().isOff();
+    }
+
+    /**
+     * The peer lets a promotion that hangs go on while the store is silent, and finds the primary
+     * that comes of it in its next cycle.
+     */
+    private boolean isLatePeer(Node node) {
+        long opened = node.server().enteredAt();
+        return node.isPeer()
+                && opened > leases.toldUntil(node)
+                && world.nanos() - opened < node.setting("ttl");
     }
 
     private boolean holdsLease(Node node) {
@@ -131,6 +145,7 @@ final class WriterChecks implements Observer, World.Watcher {
                         || cluster.store().pausedWithin(Checks.PAUSE_GRACE)
                         || cluster.store().wipedWithin(Checks.PAUSE_GRACE)
                         || node.sawPauseWithin(Checks.RESUME_GRACE)
+                        || isLatePeer(node)
                         || isAbandoned(node);
         if (!excused) {
             world.violated(
