@@ -30,7 +30,7 @@ final class StoreRules {
         rule(347, "all members have agreed that the former leader leads again",
             Failsafe::leadsAgain, StoreRules::promoteByConsent),
         rule(349, "a crashed primary comes back where it was while all members agree that it leads",
-            s -> Failsafe.holds(s) && StoppedRules.mayComeBack(s) && s.due(),
+            s -> Failsafe.holds(s) && !s.paused() && StoppedRules.mayComeBack(s) && s.due(),
             StoppedRules::comeBack),
         rule(350, "all members agree that the leader goes on without the store",
             s -> Failsafe.holds(s) && s.primary() && !s.paused(), StoreRules::goOnByConsent),

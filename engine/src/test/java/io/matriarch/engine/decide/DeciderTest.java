@@ -243,6 +243,14 @@ class DeciderTest {
                                 .remembering(LED),
                         Effect.Start.class),
                 row(
+                        353,
+                        "but not in maintenance mode",
+                        withoutStore(member().local(stopped(Role.PRIMARY, false, "in production")))
+                                .paused()
+                                .agreedBefore(lately)
+                                .remembering(LED),
+                        Void.class),
+                row(
                         350,
                         "all members agree",
                         withoutStore(member().primary()).agreedBefore(lately),
