@@ -27,6 +27,14 @@ final class Faults {
         return timing;
     }
 
+    /**
+     * Within a loop members publish themselves again in a store that has forgotten them. Nobody
+     * could know of them before.
+     */
+    Duration untilKnownAgain() {
+        return Duration.ofSeconds(timing.loopWait()).plusMillis(1_500);
+    }
+
     void configure(Timing next) {
         timing = next;
         cluster.store().put(EntryKind.CONFIG, next.json(cluster.store().pausedWithin(0)));
@@ -436,6 +444,8 @@ final class Faults {
             node.thawDaemon();
             if (node.isLeaving()) {
                 startAfterShutdown(node);
+            } else if (cluster.store().wipedWithin(untilKnownAgain().toNanos())) {
+                world.after(untilKnownAgain(), node::startDaemon);
             } else {
                 node.startDaemon();
             }

@@ -96,8 +96,7 @@ final class Mishaps {
         node.server().crash();
         node.server().wipe();
         cluster.store().wipe();
-        // Within a loop the others publish themselves again. Nobody could know of them before.
-        long known = 1_000L * faults.timing().loopWait() + 1_500;
+        long known = faults.untilKnownAgain().toMillis();
         faults.lasting(known, known + 8_000, node::startDaemon);
     }
 
