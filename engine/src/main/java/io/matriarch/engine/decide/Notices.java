@@ -250,18 +250,26 @@ final class Notices {
                     .leader()
                     .or(() -> s.oldView().flatMap(ClusterView::leader))
                     .ifPresent(names::add);
+            unseenLeader(s).ifPresent(names::add);
         }
         // Its record tells also a daemon that slept through that mode.
         s.leaderMember().filter(Member::pause).map(Member::name).ifPresent(names::add);
         names.removeIf(name -> s.me().name().equals(name) || follows(s, name));
         // Whoever takes writes under the lease does so by the word of an operator, or after they
-        // had
-        // answered. A lease alone may come of a late request, and go again.
+        // had answered. A lease alone may come of a late request, and go again.
         return s.leaderMember()
                         .filter(leader -> hasHeard(s, leader) && isPrimary(leader))
                         .isPresent()
                 ? Set.of()
                 : names;
+    }
+
+    /** Who began a later timeline than that of this member, which may have slept meanwhile. */
+    private static Optional<String> unseenLeader(Situation s) {
+        return s.cluster()
+                .history()
+                .filter(lines -> !lines.isEmpty() && isSurpassed(s))
+                .flatMap(lines -> lines.get(lines.size() - 1).newLeader());
     }
 
     /**

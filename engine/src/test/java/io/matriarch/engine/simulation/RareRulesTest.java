@@ -218,6 +218,24 @@ class RareRulesTest {
         assertOnlyWriter(candidate);
     }
 
+    /** It has never seen that one hold the lease, but the history names it. */
+    @Test
+    void norDoesOneThatSleptWhileTheLeaderOfMaintenanceModeCameAndWasCutOff() {
+        old.freezeDaemon();
+        stage.awaitOtherLeader(old, Duration.ofSeconds(60));
+        Node next = stage.leader();
+        pause(true);
+        stage.cluster().nodes().stream().filter(n -> n != old && n != next).forEach(Node::killDaemon);
+        new Faults(stage.cluster(), TIMING).cutOff(next);
+        stage.pass(40);
+        old.thawDaemon();
+        stage.pass(15);
+        pause(false);
+        stage.pass(60);
+
+        assertOnlyWriter(next);
+    }
+
     private void assertOnlyWriter(Node node) {
         assertThat(
                         stage.cluster().nodes().stream()
