@@ -74,7 +74,9 @@ final class CommitChecks implements Observer, World.Watcher {
                             && has(EntryKind.SYNC, "leader")
                             && !cluster.store().isSyncOutdated();
         }
-        return synchronous && !cluster.store().forcedSince(world.nanos() - Checks.PAUSE_GRACE);
+        return synchronous
+                && !cluster.store().forcedSince(world.nanos() - Checks.PAUSE_GRACE)
+                && !cluster.store().awaitsForcedLeader();
     }
 
     private boolean has(EntryKind kind, String word) {

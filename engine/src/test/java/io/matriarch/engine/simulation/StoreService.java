@@ -62,6 +62,7 @@ final class StoreService {
     private boolean follows;
     private long turnedAt = Long.MIN_VALUE / 2;
     private long forcedAt = Long.MIN_VALUE / 2;
+    private Optional<String> forcedBy = Optional.empty();
     private long wipedAt = Long.MIN_VALUE / 2;
     private long silentAt = Long.MIN_VALUE / 4;
     private long recoveredAt = Long.MIN_VALUE / 4;
@@ -286,6 +287,7 @@ final class StoreService {
                 && text.contains("\"member\"")
                 && !text.contains("\"leader\"")) {
             forcedAt = world.nanos();
+            forcedBy = Optional.of(text);
         }
         arm();
     }
@@ -306,6 +308,11 @@ final class StoreService {
     /** The operator named a new leader and no old one, and so answers for what that one does. */
     boolean forcedSince(long nanos) {
         return forcedAt >= nanos;
+    }
+
+    /** Such a request of the operator waits to be carried out, however long ago it was made. */
+    boolean awaitsForcedLeader() {
+        return forcedBy.isPresent() && forcedBy.equals(text(EntryKind.FAILOVER));
     }
 
     /** True nanoseconds at which maintenance mode last began; negative if it never did. */
