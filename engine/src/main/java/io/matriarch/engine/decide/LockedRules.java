@@ -25,6 +25,8 @@ final class LockedRules {
 
     // spotless:off
     static final List<Rule> TABLE = List.of(
+        maybe(800, "a lease that was found, not won, does not say that whoever writes without one has stopped",
+            s -> s.leading() && standby(s) && s.lease().found(), LockedRules::letGoBesideWriter),
         rule(801, "an own promotion came to nothing: let another member lead",
             LockedRules::holdsAfterFailedPromotion, LockedRules::giveUp),
         rule(802, "in maintenance mode only the candidate of a failover is promoted",
@@ -67,6 +69,18 @@ final class LockedRules {
 
     private static boolean holdsAfterFailedPromotion(Situation s) {
         return s.leading() && standby(s) && UnlockedRules.failedPromotion(s).isPresent();
+    }
+
+    /** A request that reached the store late may have taken it, past all that a race asks. */
+    private static Optional<Move> letGoBesideWriter(Situation s) {
+        if (UnlockedRules.wouldNotBeAsked(s)) {
+            return Optional.of(
+                    letGo(s, "released leader key because the failsafe key does not name me"));
+        }
+        return UnlockedRules.pausedLeaderMayWrite(s)
+                ? UnlockedRules.awaitPausedLeaders(
+                        s, why -> letGo(s, "released leader key because " + why.message()))
+                : Optional.empty();
     }
 
     private static Move letGoInPause(Situation s) {

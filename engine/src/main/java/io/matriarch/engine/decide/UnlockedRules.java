@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 
 /** 7xx: PostgreSQL runs and nobody holds the lease. */
 final class UnlockedRules {
@@ -35,7 +36,7 @@ final class UnlockedRules {
         rule(705, "a running primary takes its lease",
             s -> s.unlocked() && s.primary() && !stale(s), UnlockedRules::acquireAsPrimary),
         rule(706, "whoever led last may go on without the store, and would not ask this member",
-            s -> s.unlocked() && Failsafe.isUnnamed(s, s.me().name()) && !forced(s),
+            s -> s.unlocked() && wouldNotBeAsked(s),
             UnlockedRules::standBackUnnamed),
         rule(707, "an own promotion came to nothing a moment ago",
             s -> s.unlocked() && failedPromotion(s).isPresent(),
@@ -46,7 +47,7 @@ final class UnlockedRules {
             s -> s.unlocked() && s.paused() && !LockedRules.namedCandidate(s),
             UnlockedRules::standBackInPause),
         maybe(710, "who led in maintenance mode may not have heard of its end",
-            UnlockedRules::pausedLeaderMayWrite, UnlockedRules::awaitPausedLeaders),
+            s -> s.unlocked() && pausedLeaderMayWrite(s), UnlockedRules::awaitPausedLeaders),
         rule(711, "the operator keeps this member out of the race",
             s -> s.unlocked() && s.me().tags().nofailover(), UnlockedRules::standBackByTag),
         rule(712, "a leader that lost the store was told that it may go on",
@@ -111,8 +112,12 @@ final class UnlockedRules {
                 .because(Reasons.mine(s).paused());
     }
 
-    private static boolean pausedLeaderMayWrite(Situation s) {
-        return s.unlocked() && lastLeaderWrote(s) && !absent(s).isEmpty() && !forced(s);
+    static boolean wouldNotBeAsked(Situation s) {
+        return Failsafe.isUnnamed(s, s.me().name()) && !forced(s);
+    }
+
+    static boolean pausedLeaderMayWrite(Situation s) {
+        return lastLeaderWrote(s) && !absent(s).isEmpty() && !forced(s);
     }
 
     private static Move standBackByTag(Situation s) {
@@ -183,13 +188,22 @@ final class UnlockedRules {
     }
 
     private static Optional<Move> awaitPausedLeaders(Situation s) {
+        return awaitPausedLeaders(s, standingBack -> standingBack);
+    }
+
+    /**
+     * Empty if none of them takes writes.
+     *
+     * @param threatened what this member does if one may, from what it says of that
+     */
+    static Optional<Move> awaitPausedLeaders(Situation s, UnaryOperator<Move> threatened) {
         Set<String> unasked = new TreeSet<>();
         for (String leader : absent(s)) {
             Optional<String> threat = new Others(s).threat(leader);
             if (threat.isEmpty()) {
                 unasked.add(leader);
             } else if (!threat.get().isEmpty()) {
-                return Optional.of(mayStillWrite(s, leader, threat.get()));
+                return Optional.of(threatened.apply(mayStillWrite(s, leader, threat.get())));
             }
         }
         return unasked.isEmpty()

@@ -181,6 +181,13 @@ class LossRulesTest {
                         Void.class));
     }
 
+    private static Situations finder() {
+        return member().standby(1000)
+                .ledBy("a")
+                .leaseProvenBefore(Duration.ofSeconds(1))
+                .leaseFound();
+    }
+
     static Stream<Arguments> racing() {
         Memory afterPause = Memory.START.withPausedLeaders(Set.of("b"));
         return Stream.of(
@@ -227,6 +234,21 @@ class LossRulesTest {
                                 .peer("c", false, 1000, Map.of("failover_priority", 2))
                                 .requested(Optional.of("b"), Optional.of("a")),
                         Effect.Acquire.class),
+                row(
+                        800,
+                        "one that finds a lease in its name asks who led in maintenance mode",
+                        finder().remembering(afterPause).publishingPause("b"),
+                        Effect.Probe.class),
+                row(
+                        800,
+                        "which lets it go if that one is silent",
+                        finder().remembering(afterPause).publishingPause("b").silentPeer("b"),
+                        Effect.Release.class),
+                row(
+                        800,
+                        "or if a leader without the store would not ask it",
+                        finder().failsafe("b", "c"),
+                        Effect.Release.class),
                 row(
                         710,
                         "who led in maintenance mode is asked",

@@ -225,7 +225,9 @@ class RareRulesTest {
         stage.awaitOtherLeader(old, Duration.ofSeconds(60));
         Node next = stage.leader();
         pause(true);
-        stage.cluster().nodes().stream().filter(n -> n != old && n != next).forEach(Node::killDaemon);
+        stage.cluster().nodes().stream()
+                .filter(n -> n != old && n != next)
+                .forEach(Node::killDaemon);
         new Faults(stage.cluster(), TIMING).cutOff(next);
         stage.pass(40);
         old.thawDaemon();
@@ -234,6 +236,20 @@ class RareRulesTest {
         stage.pass(60);
 
         assertOnlyWriter(next);
+    }
+
+    @Test
+    void norOneThatARequestFromLongAgoHasGivenTheLease() {
+        Node late = stage.standby();
+        pause(true);
+        new Faults(stage.cluster(), TIMING).cutOff(old);
+        stage.pass(40);
+        pause(false);
+        stage.cluster().store().replaceLeader(late.name());
+        stage.awaitRules(800);
+        stage.pass(60);
+
+        assertOnlyWriter(old);
     }
 
     private void assertOnlyWriter(Node node) {
