@@ -19,6 +19,8 @@ class MixedClusterTest {
 
     @Test
     void eachKindLetsTheOtherGoOnWithoutTheStore() {
+        // The peer gives up for one answer that takes two seconds.
+        theirs.haveQuickNetwork();
         outliveTheStore(ours);
         handOver(ours, theirs);
         outliveTheStore(theirs);

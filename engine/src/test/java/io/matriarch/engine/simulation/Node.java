@@ -27,6 +27,7 @@ final class Node {
     private MemberOptions options;
     private Optional<Life> life = Optional.empty();
     private long changedAt = NEVER;
+    private boolean quickNetwork;
     private long bootedAt = NEVER;
     private boolean leaving;
     private boolean peer;
@@ -124,7 +125,12 @@ final class Node {
     long hiccup(long leastMillis, long mostMillis) {
         boolean brief =
                 options.bootstrap().filter(given -> given.containsKey("short_ttl")).isPresent();
-        return world.millis(leastMillis, mostMillis) / (brief ? 10 : 1);
+        return world.millis(leastMillis, mostMillis) / (brief || quickNetwork ? 10 : 1);
+    }
+
+    /** Its rare delays are as short as those that a short lease is made for. */
+    void haveQuickNetwork() {
+        quickNetwork = true;
     }
 
     // ---- the daemon
