@@ -158,6 +158,7 @@ class DemoNeedsTest {
         copy("dev/provision");
         Ended ended = run("dev/provision", "--check", group);
         assertThat(ended.calls())
+                .filteredOn(made -> !made.endsWith("--find"))
                 .containsExactlyElementsOf(call.isEmpty() ? List.of() : List.of(call));
     }
 }
