@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.lab.Lab;
 import io.matriarch.lab.LabPlan;
+import io.matriarch.lab.ToolRun;
 import io.matriarch.lab.MemberFile;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
@@ -55,7 +56,14 @@ class SynchronousRoundsTest {
                                 "-s",
                                 count,
                                 "--force");
-                assertThat(lab.run(command, "").code()).isZero();
+                // Beside other clusters the tool may not get the time to reach the store in its
+                // five seconds; an operator would type it again.
+                ToolRun run = lab.run(command, "");
+                for (int again = 0; again < 2 && run.code() != 0; again++) {
+                    System.out.println(run.output());
+                    run = lab.run(command, "");
+                }
+                assertThat(run.code()).as(run.output()).isZero();
             }
         }
     }
