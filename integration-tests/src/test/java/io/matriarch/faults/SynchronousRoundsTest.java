@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.lab.Lab;
 import io.matriarch.lab.LabPlan;
-import io.matriarch.lab.ToolRun;
 import io.matriarch.lab.MemberFile;
+import io.matriarch.lab.ToolRun;
 import java.util.List;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
