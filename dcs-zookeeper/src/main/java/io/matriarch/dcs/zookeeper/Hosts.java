@@ -26,7 +26,9 @@ import org.apache.zookeeper.client.HostProvider;
  *
  * <p>After an attempt that failed, servers that are away are passed over. While all are, the
  * library is held here, and then sent to the first that is back without its {@link Nap}. Servers
- * that are there and fail, which may be overloaded, are tried at the library's own pace.
+ * that are there and fail, which may be overloaded, are tried at the library's own pace. An attempt
+ * that took long, as one at a silent server does, has kept that pace by itself: the next few follow
+ * at once. A server that goes on after silence may hang up on a session that it is about to end.
  */
 final class Hosts implements HostProvider {
     /** A second of them. Then the library looks whether it was closed, and tries for itself. */
@@ -34,6 +36,9 @@ final class Hosts implements HostProvider {
 
     /** A server that has just come back may fail once or twice more. */
     static final int HURRIED = 3;
+
+    /** What the library sleeps before an attempt, on average. */
+    private static final Duration PACE = Duration.ofMillis(500);
 
     /** For a proxy to hang up on a knock that says nothing. */
     private static final Duration LISTENING = Duration.ofMillis(10);
@@ -54,6 +59,7 @@ final class Hosts implements HostProvider {
     private final Predicate<InetSocketAddress> away;
     private final Runnable hurry;
     private int hurried;
+    private int sinceSlow = HURRIED;
     private int next;
     private int sinceConnected;
     private volatile long attemptAt;
@@ -94,18 +100,24 @@ final class Hosts implements HostProvider {
     @Override
     public InetSocketAddress next(long pauseMillis) {
         boolean failed = sinceConnected > 0;
-        if (failed && hurried == 0 && sinceConnected % servers.size() == 0) {
+        boolean slow = ticker.nanos() - attemptAt >= PACE.toNanos();
+        sinceSlow = slow ? 0 : Math.min(sinceSlow + 1, HURRIED);
+        if (failed && !hurries() && sinceConnected % servers.size() == 0) {
             pause(Math.min(pauseMillis, 100));
         }
         sinceConnected++;
         InetSocketAddress found = failed ? awaited() : following();
         attempts.next(found, failed && hurried == 0);
-        if (hurried > 0) {
-            hurried--;
+        if (hurries()) {
             hurry.run();
         }
+        hurried = Math.max(0, hurried - 1);
         attemptAt = ticker.nanos();
         return found;
+    }
+
+    private boolean hurries() {
+        return hurried > 0 || sinceSlow < HURRIED;
     }
 
     private InetSocketAddress awaited() {

@@ -98,8 +98,8 @@ final class ZooKeeperDcs implements Dcs {
 
     /**
      * Enough attempts within one operation to reach a good server after all others; and within one
-     * nap of the loop, because by then a watch that broke has to tell again (N4). The library waits
-     * for up to a second before each attempt but the first, unless all servers were away.
+     * nap of the loop, because by then a watch that broke has to tell again (N4). The library may
+     * wait for up to a second before an attempt: see {@link Hosts}.
      */
     private Connection.Terms terms(DcsSettings timing) {
         Duration operation = timing.retryTimeout();

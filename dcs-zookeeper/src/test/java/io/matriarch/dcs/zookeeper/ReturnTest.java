@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Test;
 class ReturnTest {
     private final AtomicInteger knocks = new AtomicInteger();
     private final AtomicInteger hurries = new AtomicInteger();
+    private final AtomicLong now = new AtomicLong();
 
     /** Three servers that nobody connects to, after a first attempt, which knocks nowhere. */
     private Hosts hosts(Predicate<InetSocketAddress> away) {
@@ -22,7 +24,7 @@ class ReturnTest {
                                 .map(port -> new InetSocketAddress("127.0.0.1", port))
                                 .toList(),
                         new Connection.Terms(Duration.ofSeconds(6), Duration.ofSeconds(1)),
-                        () -> 0,
+                        now::get,
                         (server, again) -> {},
                         server -> {
                             knocks.incrementAndGet();
@@ -50,6 +52,31 @@ class ReturnTest {
         Hosts hosts = hosts(server -> server.getPort() == 2);
         assertThat(Stream.generate(() -> hosts.next(0).getPort()).limit(6)).containsOnly(1, 3);
         assertThat(hurries).hasValue(0);
+    }
+
+    @Test
+    void afterSilenceAFewAttemptsBeginAtOnce() {
+        Hosts hosts = hosts(server -> false);
+        for (int silences = 1; silences <= 2; silences++) {
+            now.addAndGet(Duration.ofSeconds(1).toNanos());
+            for (int i = 0; i < 10; i++) {
+                hosts.next(0);
+                now.addAndGet(Duration.ofMillis(100).toNanos());
+            }
+            assertThat(hurries).hasValue(silences * Hosts.HURRIED);
+        }
+    }
+
+    @Test
+    void onlyAConnectionThatHasLastedIsReplacedAtOnce() {
+        Hosts hosts = hosts(server -> false);
+        hosts.onConnected();
+        hosts.next(0);
+        assertThat(hurries).hasValue(0);
+        hosts.onConnected();
+        now.addAndGet(Duration.ofMinutes(1).toNanos());
+        hosts.next(0);
+        assertThat(hurries).hasValue(1);
     }
 
     @Test
