@@ -10,6 +10,7 @@ import io.matriarch.lab.Lab;
 import io.matriarch.lab.LabException;
 import io.matriarch.lab.LabPlan;
 import io.matriarch.lab.LabPlan.Product;
+import io.matriarch.lab.LabPlan.Store;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +23,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -49,6 +51,7 @@ public final class Benchmark implements Callable<Integer> {
     private static final int LOOP_WAIT = 10;
     private static final int RETRY_TIMEOUT = 10;
     private static final int CANNOT = 2;
+    private static final Set<Store> STORES = Set.of(Store.ETCD3, Store.CONSUL, Store.ZOOKEEPER);
 
     @Option(
             names = "--rounds",
@@ -63,6 +66,21 @@ public final class Benchmark implements Callable<Integer> {
                     "Rounds of a lost node, and of a store that is gone for longer than a lease"
                             + " (default: ${DEFAULT-VALUE}).")
     private int lostRounds = 2;
+
+    @Option(
+            names = "--dcs",
+            paramLabel = "STORE",
+            description = "etcd3 (default), consul or zookeeper. A node is lost on etcd3 only.")
+    private Store store = Store.ETCD3;
+
+    @Option(
+            names = "--faults",
+            paramLabel = "FAULT",
+            split = ",",
+            description =
+                    "Some of switchover, postmaster_killed, node_lost, store_back, store_thawed,"
+                            + " standby_killed and standby_frozen (default: all that can be had).")
+    private List<Fault> named = new ArrayList<>();
 
     @Option(names = "--json", paramLabel = "FILE", description = "Write all figures to FILE.")
     private Optional<Path> json = Optional.empty();
@@ -102,7 +120,10 @@ public final class Benchmark implements Callable<Integer> {
 
     /** Ends with a code as listed above, after one sentence on standard error if it cannot run. */
     public static void main(String[] arguments) {
-        System.exit(new CommandLine(new Benchmark()).execute(arguments));
+        System.exit(
+                new CommandLine(new Benchmark())
+                        .setCaseInsensitiveEnumValuesAllowed(true)
+                        .execute(arguments));
     }
 
     @Override
@@ -110,6 +131,7 @@ public final class Benchmark implements Callable<Integer> {
         List<Lab> labs = new ArrayList<>();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> end(labs), "end"));
         try {
+            check();
             Map<String, String> environment =
                     Environment.describe(System.getProperty("matriarch.commit", "unknown"));
             environment.put("settings", settings());
@@ -130,10 +152,34 @@ public final class Benchmark implements Callable<Integer> {
         }
     }
 
+    private void check() throws LabException {
+        if (!STORES.contains(store)) {
+            throw new LabException("--dcs takes etcd3, consul or zookeeper");
+        }
+        for (Fault fault : named) {
+            Optional<String> lacking = lacking(fault);
+            if (lacking.isPresent()) {
+                throw new LabException("the fault " + fault.key() + " needs " + lacking.get());
+            }
+        }
+    }
+
+    /** The option without which a fault cannot be measured. */
+    private Optional<String> lacking(Fault fault) {
+        if (fault.ofStandby() && !synchronous) {
+            return Optional.of("--synchronous");
+        }
+        // No other store tells how old the lease is.
+        return fault == Fault.NODE_LOST && store != Store.ETCD3
+                ? Optional.of("--dcs etcd3")
+                : Optional.empty();
+    }
+
     private String settings() {
         return String.format(
                 Locale.ROOT,
-                "ttl %d%s, loop_wait %d, retry_timeout %d, synchronous_mode %s, seed %d",
+                "%s, ttl %d%s, loop_wait %d, retry_timeout %d, synchronous_mode %s, seed %d",
+                store.name().toLowerCase(Locale.ROOT),
                 TTL,
                 shortTtl.map(ttl -> " (ours " + ttl + ")").orElse(""),
                 LOOP_WAIT,
@@ -152,7 +198,7 @@ public final class Benchmark implements Callable<Integer> {
             products.add(Product.PEER);
         }
         Path home = Path.of(System.getProperty("matriarch.home"));
-        LabPlan plan = LabPlan.three().timed(TTL, LOOP_WAIT, RETRY_TIMEOUT);
+        LabPlan plan = LabPlan.three().on(store).timed(TTL, LOOP_WAIT, RETRY_TIMEOUT);
         String more =
                 (synchronous ? "    synchronous_mode: on\n" : "")
                         + shortTtl.map(ttl -> "    short_ttl: " + ttl + "\n").orElse("");
@@ -208,7 +254,7 @@ public final class Benchmark implements Callable<Integer> {
     private void runRounds(List<Contestant> contestants) throws LabException, InterruptedException {
         Random phases = new Random(seed);
         for (Fault fault : Fault.values()) {
-            if (fault.ofStandby() && !synchronous) {
+            if (lacking(fault).isPresent() || !(named.isEmpty() || named.contains(fault))) {
                 continue;
             }
             int count = fault.takesLong() ? lostRounds : rounds;
@@ -229,7 +275,7 @@ public final class Benchmark implements Callable<Integer> {
         say(
                 String.format(
                         Locale.ROOT,
-                        "%-26s %d/%d  %-9s  %s to %s  outage %6.0f ms, all back after %6.0f ms%s",
+                        "%-27s %d/%d  %-9s  %s to %s  outage %6.0f ms, all back after %6.0f ms%s",
                         round.fault().title(),
                         number,
                         count,

@@ -100,7 +100,7 @@ final class Contestant {
 
     private Round underWrites(Fault fault, Duration leaseAge, Ledger ledger)
             throws LabException, InterruptedException {
-        pause(CALM.plus(Duration.ofMillis(random.nextLong(loopWait.toMillis()))));
+        pause(somePause());
         String leader = awaitHealthy("calm before " + fault.title(), PATIENCE);
         if (!ledger.movedSince(System.nanoTime() - CALM.toNanos())) {
             throw new LabException("no client can write to " + leader);
@@ -112,8 +112,8 @@ final class Contestant {
         // Without one nobody may take over.
         Optional<String> awaited = synchronous ? Optional.of(awaitedStandby()) : Optional.empty();
         String victim = fault.ofStandby() ? awaited.orElseThrow() : leader;
-        if (fault == Fault.STORE_BACK) {
-            return afterTheStore(victim, ledger);
+        if (fault.ofStore()) {
+            return afterTheStore(fault, victim, ledger);
         }
         long struck = System.nanoTime();
         strike(fault, victim);
@@ -134,35 +134,45 @@ final class Contestant {
     }
 
     /** Nobody leads any more when the store is back, so a leader has to be found first. */
-    private Round afterTheStore(String leader, Ledger ledger)
+    private Round afterTheStore(Fault fault, String leader, Ledger ledger)
             throws LabException, InterruptedException {
-        for (Process server : lab.storeServers()) {
-            server.destroyForcibly().waitFor();
-        }
-        pause(Duration.ofSeconds(lab.plan().ttl()).plus(CALM));
-        lab.startStore();
-        awaitStore();
-        long back = System.nanoTime();
+        // No phase of a client's attempts to connect is lucky each time.
+        Duration away = Duration.ofSeconds(lab.plan().ttl()).plus(somePause());
+        long back = fault == Fault.STORE_BACK ? killStore(away) : freezeStore(away);
         await("writes after the store's return", () -> ledger.movedSince(back));
         String successor = awaitHealthy("healing after the store's return", PATIENCE);
         long outage = ledger.firstSince(back).orElseThrow() - back;
-        return round(Fault.STORE_BACK, leader, successor, ledger, outage, back, System.nanoTime());
+        return round(fault, leader, successor, ledger, outage, back, System.nanoTime());
     }
 
-    private void awaitStore() throws LabException, InterruptedException {
-        long since = System.nanoTime();
-        while (true) {
-            try {
-                lab.storeCounters();
-                return;
-            } catch (LabException e) {
-                // It starts.
-                if (System.nanoTime() - since > PATIENCE.toNanos()) {
-                    throw e;
-                }
-            }
-            pause(LOOK);
+    /** Tells when the store was seen to serve again. */
+    private long killStore(Duration away) throws LabException, InterruptedException {
+        for (Process server : lab.storeServers()) {
+            server.destroyForcibly().waitFor();
         }
+        pause(away);
+        lab.startStore();
+        await("the start of the store", lab::storeServes);
+        return System.nanoTime();
+    }
+
+    /** Tells when the store was let go on. */
+    private long freezeStore(Duration away) throws LabException, InterruptedException {
+        for (Process server : lab.storeServers()) {
+            Signals.freeze(server.pid());
+        }
+        try {
+            pause(away);
+        } finally {
+            for (Process server : lab.storeServers()) {
+                Signals.thaw(server.pid());
+            }
+        }
+        return System.nanoTime();
+    }
+
+    private Duration somePause() {
+        return CALM.plusMillis(random.nextLong(loopWait.toMillis()));
     }
 
     private Round round(
@@ -279,10 +289,13 @@ final class Contestant {
         throw late(what, patience);
     }
 
-    private void await(String what, java.util.function.BooleanSupplier wanted)
-            throws LabException, InterruptedException {
+    private interface Wanted {
+        boolean holds() throws InterruptedException;
+    }
+
+    private void await(String what, Wanted wanted) throws LabException, InterruptedException {
         long since = System.nanoTime();
-        while (!wanted.getAsBoolean()) {
+        while (!wanted.holds()) {
             if (System.nanoTime() - since > PATIENCE.toNanos()) {
                 throw late(what, PATIENCE);
             }

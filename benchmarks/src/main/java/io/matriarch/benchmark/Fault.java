@@ -8,6 +8,7 @@ enum Fault {
     POSTMASTER_KILLED("postmaster_killed", "postmaster killed", OptionalLong.of(1000)),
     NODE_LOST("node_lost", "node lost", OptionalLong.empty()),
     STORE_BACK("store_back", "store back after an outage", OptionalLong.of(500)),
+    STORE_THAWED("store_thawed", "store answers after silence", OptionalLong.of(500)),
     STANDBY_KILLED("standby_killed", "synchronous standby killed", OptionalLong.of(500)),
     STANDBY_FROZEN("standby_frozen", "synchronous standby frozen", OptionalLong.of(6000));
 
@@ -34,9 +35,14 @@ enum Fault {
         return this == STANDBY_KILLED || this == STANDBY_FROZEN;
     }
 
+    /** It strikes the store, and no member. */
+    boolean ofStore() {
+        return this == STORE_BACK || this == STORE_THAWED;
+    }
+
     /** A round of it waits for a lease to run out. */
     boolean takesLong() {
-        return this == NODE_LOST || this == STORE_BACK;
+        return this == NODE_LOST || ofStore();
     }
 
     /** What the median outage of Matriarch must not exceed; empty if only the peer is the mark. */

@@ -98,11 +98,16 @@ final class ConsulStore implements LabStore {
 
     @Override
     public String counters() throws IOException, InterruptedException {
-        return PlainHttp.get(
-                URI.create(
-                        "http://127.0.0.1:"
-                                + ports.get(0)
-                                + "/v1/agent/metrics?format=prometheus"));
+        return get("/v1/agent/metrics?format=prometheus");
+    }
+
+    @Override
+    public boolean serves() throws IOException, InterruptedException {
+        return get("/v1/status/leader").contains(":");
+    }
+
+    private String get(String path) throws IOException, InterruptedException {
+        return PlainHttp.get(URI.create("http://127.0.0.1:" + ports.get(0) + path));
     }
 
     @Override

@@ -288,6 +288,15 @@ public final class Lab implements AutoCloseable {
         }
     }
 
+    /** Whether the store's server answers and takes writes; never if the members are the store. */
+    public boolean storeServes() throws InterruptedException {
+        try {
+            return store.serves();
+        } catch (IOException e) {
+            return false; // it is down, or starts
+        }
+    }
+
     /** Where clients of etcd find it. */
     public URI etcdUrl() {
         if (store instanceof EtcdStore etcd) {

@@ -41,6 +41,15 @@ interface LabStore {
      */
     String counters() throws IOException, InterruptedException;
 
+    /**
+     * Whether a server that answers has a leader, and so takes writes.
+     *
+     * @throws IOException if it does not answer
+     */
+    default boolean serves() throws IOException, InterruptedException {
+        return !counters().isEmpty();
+    }
+
     /** What it is, for people. */
     String title();
 

@@ -100,6 +100,11 @@ final class ZooKeeperStore implements LabStore {
     }
 
     @Override
+    public boolean serves() throws IOException {
+        return counters().contains("Mode: ");
+    }
+
+    @Override
     public String title() {
         return "ZooKeeper";
     }
