@@ -37,8 +37,8 @@ final class Hosts implements HostProvider {
     /** A server that has just come back may fail once or twice more. */
     static final int HURRIED = 3;
 
-    /** What the library sleeps before an attempt, on average. */
-    private static final Duration PACE = Duration.ofMillis(500);
+    /** An attempt of this length has kept the library's pace. */
+    private static final Duration PACE = Nap.LONGEST.dividedBy(2);
 
     /** For a proxy to hang up on a knock that says nothing. */
     private static final Duration LISTENING = Duration.ofMillis(10);
@@ -60,6 +60,8 @@ final class Hosts implements HostProvider {
     private final Runnable hurry;
     private int hurried;
     private int sinceSlow = HURRIED;
+    private boolean begun;
+    private boolean naps;
     private int next;
     private int sinceConnected;
     private volatile long attemptAt;
@@ -100,7 +102,8 @@ final class Hosts implements HostProvider {
     @Override
     public InetSocketAddress next(long pauseMillis) {
         boolean failed = sinceConnected > 0;
-        boolean slow = ticker.nanos() - attemptAt >= PACE.toNanos();
+        boolean slow =
+                ticker.nanos() - attemptAt >= (naps ? PACE.plus(Nap.LONGEST) : PACE).toNanos();
         sinceSlow = slow ? 0 : Math.min(sinceSlow + 1, HURRIED);
         if (failed && !hurries() && sinceConnected % servers.size() == 0) {
             pause(Math.min(pauseMillis, 100));
@@ -111,6 +114,8 @@ final class Hosts implements HostProvider {
         if (hurries()) {
             hurry.run();
         }
+        naps = begun && !hurries();
+        begun = true;
         hurried = Math.max(0, hurried - 1);
         attemptAt = ticker.nanos();
         return found;

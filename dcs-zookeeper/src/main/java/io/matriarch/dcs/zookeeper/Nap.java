@@ -1,6 +1,7 @@
 package io.matriarch.dcs.zookeeper;
 
 import java.lang.reflect.Field;
+import java.time.Duration;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -12,6 +13,8 @@ import org.slf4j.LoggerFactory;
  */
 final class Nap {
     private static final Logger LOG = LoggerFactory.getLogger(Nap.class);
+
+    static final Duration LONGEST = Duration.ofSeconds(1);
 
     /** Empty with a release of the library that lacks it, which only costs time. */
     static final Optional<Field> FIRST = find();

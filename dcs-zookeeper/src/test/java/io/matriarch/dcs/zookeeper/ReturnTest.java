@@ -58,13 +58,23 @@ class ReturnTest {
     void afterSilenceAFewAttemptsBeginAtOnce() {
         Hosts hosts = hosts(server -> false);
         for (int silences = 1; silences <= 2; silences++) {
-            now.addAndGet(Duration.ofSeconds(1).toNanos());
+            now.addAndGet(Duration.ofSeconds(silences).toNanos());
             for (int i = 0; i < 10; i++) {
                 hosts.next(0);
                 now.addAndGet(Duration.ofMillis(100).toNanos());
             }
             assertThat(hurries).hasValue(silences * Hosts.HURRIED);
         }
+    }
+
+    @Test
+    void theLibrarysOwnNapIsNoSilence() {
+        Hosts hosts = hosts(server -> false);
+        for (int i = 0; i < 3; i++) {
+            hosts.next(0);
+            now.addAndGet(Duration.ofMillis(1_100).toNanos());
+        }
+        assertThat(hurries).hasValue(0);
     }
 
     @Test
