@@ -3,6 +3,7 @@ package io.matriarch.engine.simulation;
 import io.matriarch.spi.EntryKind;
 import io.matriarch.spi.Snapshot;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.Set;
@@ -16,6 +17,10 @@ final class CommitChecks implements Observer, World.Watcher {
     private final World world;
     private final Map<Timeline, Long> acknowledged = new IdentityHashMap<>();
     private final Set<Timeline> judged = Collections.newSetFromMap(new IdentityHashMap<>());
+
+    /** When a request of the operator, who named no leader, last stood for each candidate. */
+    private final Map<String, Long> namedAt = new HashMap<>();
+
     // Few events change the store.
     private Snapshot read = Snapshot.empty(0);
     private boolean synchronous;
@@ -32,7 +37,8 @@ final class CommitChecks implements Observer, World.Watcher {
 
     @Override
     public void after() {
-        if (!isPromised()) {
+        noteNamed();
+        if (!isPromised() || isLedByNamed()) {
             acknowledged.clear();
             return;
         }
@@ -74,9 +80,25 @@ final class CommitChecks implements Observer, World.Watcher {
                             && has(EntryKind.SYNC, "leader")
                             && !cluster.store().isSyncOutdated();
         }
-        return synchronous
-                && !cluster.store().forcedSince(world.nanos() - Checks.PAUSE_GRACE)
-                && !cluster.store().awaitsForcedLeader();
+        return synchronous;
+    }
+
+    private void noteNamed() {
+        if (cluster.store().awaitsForcedLeader()) {
+            cluster.nodes().stream()
+                    .map(Node::name)
+                    .filter(cluster.store()::isForced)
+                    .forEach(name -> namedAt.put(name, world.nanos()));
+        }
+    }
+
+    /** An operator who names a member and no leader accepts the loss of what that one lacks. */
+    private boolean isLedByNamed() {
+        return cluster.store()
+                .holder()
+                .map(namedAt::get)
+                .filter(at -> world.nanos() - at <= Checks.PAUSE_GRACE)
+                .isPresent();
     }
 
     private boolean has(EntryKind kind, String word) {

@@ -82,7 +82,7 @@ final class WriterChecks implements Observer, World.Watcher {
             writers.stream().filter(n -> !holdsLease(n)).forEach(leftBehind::add);
             return;
         }
-        if (writers.stream().anyMatch(this::isLatePeer)) {
+        if (writers.stream().filter(n -> !isLatePeer(n)).count() < 2) {
             return;
         }
         if (writers.stream().anyMatch(leftBehind::contains)) {
@@ -105,8 +105,8 @@ final class WriterChecks implements Observer, World.Watcher {
     }
 
     /**
-     * The peer lets a promotion that hangs go on while the store is silent, and finds the primary
-     * that comes of it in its next cycle.
+     * It opened after its lease. The peer lets a promotion that hangs go on, and finds the primary
+     * that comes of it in its next cycle, which takes up to a ttl while the store is silent.
      */
     private boolean isLatePeer(Node node) {
         long opened = node.server().enteredAt();
