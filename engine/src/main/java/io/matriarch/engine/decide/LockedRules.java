@@ -219,11 +219,19 @@ final class LockedRules {
                             + no.words()
                             + ")");
         }
-        return SynchronousRules.beforePromotion(s)
-                .orElseGet(
-                        () ->
-                                Move.say(s, "promoted self to leader by acquiring session lock")
-                                        .then(new Effect.Start(new PostgresAction.Promote())));
+        return SynchronousRules.beforePromotion(s).orElseGet(() -> beginPromotion(s));
+    }
+
+    /** An operator's word was still needed to keep a lease that was found, and is used up here. */
+    private static Move beginPromotion(Situation s) {
+        Move promoting =
+                Move.say(s, "promoted self to leader by acquiring session lock")
+                        .then(new Effect.Start(new PostgresAction.Promote()));
+        return s.cluster()
+                .failoverVersion()
+                .filter(version -> s.lease().found() && UnlockedRules.forced(s) && !s.paused())
+                .map(version -> promoting.then(new Effect.ClearFailover(version)))
+                .orElse(promoting);
     }
 
     private static boolean standby(Situation s) {

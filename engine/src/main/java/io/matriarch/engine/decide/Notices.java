@@ -255,13 +255,16 @@ final class Notices {
         // Its record tells also a daemon that slept through that mode.
         s.leaderMember().filter(Member::pause).map(Member::name).ifPresent(names::add);
         names.removeIf(name -> s.me().name().equals(name) || follows(s, name));
-        // Whoever takes writes under the lease does so by the word of an operator, or after they
-        // had answered. A lease alone may come of a late request, and go again.
-        return s.leaderMember()
-                        .filter(leader -> hasHeard(s, leader) && isPrimary(leader))
-                        .isPresent()
+        // Whoever serves under the lease does so by the word of an operator, or because they took
+        // no writes. A lease alone may come of a late request, and go again.
+        return s.leaderMember().filter(m -> hasHeard(s, m) && serves(s, m)).isPresent()
                 ? Set.of()
                 : names;
+    }
+
+    private static boolean serves(Situation s, Member leader) {
+        return isPrimary(leader)
+                || s.followsOtherSite() && leader.role().equals(Optional.of(Role.STANDBY_LEADER));
     }
 
     /** Who began a later timeline than that of this member, which may have slept meanwhile. */

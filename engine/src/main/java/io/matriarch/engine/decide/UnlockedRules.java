@@ -125,7 +125,7 @@ final class UnlockedRules {
                 .because(Reasons.mine(s).nofailover());
     }
 
-    /** Whoever an operator has named is not kept waiting. */
+    /** As with Patroni, nobody waits once an operator has named a candidate. */
     private static boolean isLastLeaderAwaited(Situation s) {
         return s.unlocked()
                 && !s.paused()
@@ -179,12 +179,11 @@ final class UnlockedRules {
     }
 
     /**
-     * The operator has named this member to lead, whatever became of the last leader. A word for
-     * another one says nothing here: that one may have led since, and be the one who still writes.
+     * A word for another member says nothing here: that one may have led since, and be the one who
+     * still writes.
      */
-    private static boolean forced(Situation s) {
-        return LockedRules.namedCandidate(s)
-                && s.cluster().failover().flatMap(FailoverRequest::leader).isEmpty();
+    static boolean forced(Situation s) {
+        return s.cluster().failover().filter(request -> request.forces(s.me().name())).isPresent();
     }
 
     private static Optional<Move> awaitPausedLeaders(Situation s) {

@@ -25,6 +25,11 @@ public record FailoverRequest(
         return leader.isEmpty() && candidate.isEmpty();
     }
 
+    /** The operator has named this member to lead, whatever became of the last leader. */
+    public boolean forces(String member) {
+        return leader.isEmpty() && candidate.filter(member::equals).isPresent();
+    }
+
     /** {@code switchover} or {@code manual failover}, as messages say it. */
     public String action() {
         return leader.isPresent() ? "switchover" : "manual failover";

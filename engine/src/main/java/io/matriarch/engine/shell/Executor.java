@@ -277,7 +277,8 @@ final class Executor {
     }
 
     /**
-     * The request that led here is done; in maintenance mode the candidate is still to be promoted.
+     * The request that led here is done. But in maintenance mode the candidate is still to be
+     * promoted, and a lease that took long is judged again.
      */
     private void answerFailover(ClusterView judged, String me) {
         Optional<FailoverRequest> request = judged.failover();
@@ -285,13 +286,11 @@ final class Executor {
             return;
         }
         Version version = judged.failoverVersion().get();
-        boolean keepCandidate =
-                configuration.settings().pause()
-                        && request.get().candidate().filter(me::equals).isPresent();
-        if (keepCandidate && request.get().leader().isEmpty()) {
+        boolean paused = configuration.settings().pause();
+        if (request.get().forces(me) && (paused || leases.belief().found())) {
             return; // it says already what is still to be done
         }
-        if (keepCandidate) {
+        if (paused && request.get().candidate().filter(me::equals).isPresent()) {
             LOG.info("Updating failover key after acquiring leader lock...");
             write(
                     new Effect.RewriteFailover(

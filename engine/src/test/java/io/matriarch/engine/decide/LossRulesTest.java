@@ -402,6 +402,31 @@ class LossRulesTest {
                 .isEmpty();
     }
 
+    /** Or its promotion, however much later, would wait for a member that is long gone. */
+    @Test
+    void inAStandbyClusterAStandbyLeaderDoesForThat() {
+        Situations led =
+                member().standby(1000)
+                        .following()
+                        .ledBy("b")
+                        .withoutRecord("c")
+                        .remembering(Memory.START.withPausedLeaders(Set.of("c")));
+
+        assertThat(led.decide().memory().pausedLeaders()).contains("c");
+        assertThat(led.publishing("b", Role.STANDBY_LEADER, 1).decide().memory().pausedLeaders())
+                .isEmpty();
+    }
+
+    @Test
+    void aRequestThatStoodWhileALeaseWasFoundEndsWithThePromotion() {
+        Situations named =
+                member().ledBy("a").leaseFound().requested(Optional.empty(), Optional.of("a"));
+
+        assertThat(named.decide().effects())
+                .hasExactlyElementsOfTypes(Effect.Start.class, Effect.ClearFailover.class);
+        assertThat(named.paused().decide().effects()).hasExactlyElementsOfTypes(Effect.Start.class);
+    }
+
     @Test
     void aServerThatRefusesOnlyItsDaemonIsNoUselessLeader() {
         Decision decision =

@@ -252,6 +252,31 @@ class RareRulesTest {
         assertOnlyWriter(old);
     }
 
+    /** The lease is judged again then, at each step until the promotion begins. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anOperatorsWordHoldsAlsoWhenTheLeaseTakesLong(boolean synchronous) {
+        Timing timing = TIMING.with(Map.of("synchronous_mode", synchronous));
+        StoreService store = stage.cluster().store();
+        Node named = stage.standby();
+        store.put(EntryKind.CONFIG, timing.json(false));
+        stage.pass(15);
+        store.put(EntryKind.CONFIG, timing.json(true));
+        stage.pass(15);
+        new Faults(stage.cluster(), timing).cutOff(old);
+        old.server().crash();
+        stage.pass(40);
+        store.put(EntryKind.CONFIG, timing.json(false));
+        stage.awaitRules(710);
+        named.storeLink().delayLease(Duration.ofSeconds(4));
+        store.put(EntryKind.FAILOVER, "{\"member\":\"" + named.name() + "\"}");
+        stage.await(Duration.ofSeconds(30), "its writes", named.server()::takesWrites);
+        stage.pass(5);
+
+        assertOnlyWriter(named);
+        assertThat(store.isForced()).as("the request stands").isFalse();
+    }
+
     private void assertOnlyWriter(Node node) {
         assertThat(
                         stage.cluster().nodes().stream()

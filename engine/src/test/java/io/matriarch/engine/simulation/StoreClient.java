@@ -152,7 +152,7 @@ final class StoreClient implements StorePort {
             if (link.refuses() || service.state() == StoreService.State.STOPPED) {
                 lane.timer(world.millis(1, 30), () -> giveUp(true));
             } else if (link.requestsPass() && service.serves()) {
-                world.after(latency(), this::arrive);
+                world.after(latency() + link.delay(on).toNanos(), this::arrive);
             } else if (world.chance(0.3)) {
                 // Retransmitted for a while: it may still get through, perhaps too late.
                 world.after(world.millis(100, 45_000), this::arrive);

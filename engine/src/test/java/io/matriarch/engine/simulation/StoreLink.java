@@ -1,6 +1,7 @@
 package io.matriarch.engine.simulation;
 
 import io.matriarch.engine.port.StorePort;
+import java.time.Duration;
 
 /** What lies between one machine and the store. */
 final class StoreLink {
@@ -10,6 +11,7 @@ final class StoreLink {
     private boolean slow;
     private boolean readsHang;
     private double lossRate;
+    private Duration leaseDelay = Duration.ZERO;
 
     /** Requests, and with them everything, vanish. */
     void cutRequests() {
@@ -28,6 +30,15 @@ final class StoreLink {
 
     boolean holdsUp(StorePort.Lane lane) {
         return readsHang && lane == StorePort.Lane.VIEW;
+    }
+
+    /** Each request about the lease is so much longer on its way. */
+    void delayLease(Duration delay) {
+        leaseDelay = delay;
+    }
+
+    Duration delay(StorePort.Lane lane) {
+        return lane == StorePort.Lane.LEASE ? leaseDelay : Duration.ZERO;
     }
 
     /** Connections are refused at once. */
@@ -51,6 +62,7 @@ final class StoreLink {
         slow = false;
         readsHang = false;
         lossRate = 0;
+        leaseDelay = Duration.ZERO;
     }
 
     boolean requestsPass() {
