@@ -1,5 +1,6 @@
 package io.matriarch.engine.simulation;
 
+import io.matriarch.engine.codec.ClusterCodec;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.spi.EntryKind;
 import java.time.Duration;
@@ -161,10 +162,22 @@ final class ActionChecks implements Observer, World.Watcher {
                 && lasts
                 && !node.isPeer()
                 && !node.hidesPause()
+                && !isRecordedWithoutPause(node)
                 && cluster.store().pausedWithin(0)
                 && !asked) {
             world.violated("I14", node.name() + " " + what + " in pause");
         }
+    }
+
+    /** As by a backup of the store; its report tells so only after the decision. */
+    private boolean isRecordedWithoutPause(Node node) {
+        return cluster.store().restoredAt() > world.nanos() - HEARD
+                && Optional.ofNullable(
+                                ClusterCodec.view(cluster.store().snapshot())
+                                        .members()
+                                        .get(node.name()))
+                        .filter(record -> !record.pause())
+                        .isPresent();
     }
 
     private boolean remembersPause(Node node) {

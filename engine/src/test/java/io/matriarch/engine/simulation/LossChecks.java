@@ -45,6 +45,7 @@ final class LossChecks implements Observer, World.Watcher {
     private final Map<String, Long> aloneSince = new HashMap<>();
     private final Map<String, Long> streamedAt = new HashMap<>();
     private final Map<String, Long> streamsSince = new HashMap<>();
+    private final Map<String, Long> confirmedLast = new HashMap<>();
     private final Map<String, Integer> calls = new HashMap<>();
     private Optional<Holding> useless = Optional.empty();
     private long sampledAt;
@@ -93,7 +94,8 @@ final class LossChecks implements Observer, World.Watcher {
         // One that takes nothing confirms nothing, so that its end is no news.
         boolean confirmed =
                 cluster.fleet().servers().stream()
-                        .anyMatch(s -> s.streamsFrom(node.server()) && !s.tempo().mute);
+                                .anyMatch(s -> s.streamsFrom(node.server()) && !s.tempo().mute)
+                        && getsOn(node);
         if (confirmed) {
             streamedAt.put(node.name(), time);
             streamsSince.putIfAbsent(node.name(), time);
@@ -129,6 +131,13 @@ final class LossChecks implements Observer, World.Watcher {
                             + (time - since) / 1_000_000
                             + " ms though it reaches neither the store nor a standby");
         }
+    }
+
+    /** A standby that is connected may still stand at the end of the former timeline. */
+    private boolean getsOn(Node node) {
+        long confirmed = node.server().confirmed().orElse(0L);
+        Long before = confirmedLast.put(node.name(), confirmed);
+        return before == null || confirmed > before || confirmed >= node.server().position();
     }
 
     /** While members let it lead nobody else will, and what it writes stays. */

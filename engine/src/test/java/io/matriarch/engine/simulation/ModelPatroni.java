@@ -187,7 +187,7 @@ final class ModelPatroni implements ManagedMember {
                     ANSWER,
                     () -> ended.complete(new Ended(1, "system ID mismatch")));
         } else if (view.isLeader(me.name())) {
-            prove((dcs, deadline) -> dcs.renew(view.snapshot(), update(), deadline), this::lead);
+            renew(this::lead);
         } else if (promoting) {
             demote();
         } else if (isBusy()) {
@@ -449,10 +449,23 @@ final class ModelPatroni implements ManagedMember {
 
     // ---- the store and the others
 
-    private LeaderUpdate update() {
+    private Map<String, String> members() {
         Map<String, String> all = new TreeMap<>(Map.of(me.name(), me.apiUrl()));
         view.members().forEach((name, m) -> m.apiUrl().ifPresent(url -> all.put(name, url)));
-        written = all;
+        return all;
+    }
+
+    private void renew(Consumer<Lease> then) {
+        Map<String, String> all = members();
+        prove(
+                (dcs, deadline) -> dcs.renew(view.snapshot(), update(all), deadline),
+                lease -> {
+                    written = all;
+                    then.accept(lease);
+                });
+    }
+
+    private LeaderUpdate update(Map<String, String> all) {
         return new LeaderUpdate(
                 local.status()
                         .map(
