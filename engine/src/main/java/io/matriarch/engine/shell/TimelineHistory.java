@@ -15,12 +15,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The history key: whoever leads writes it when it does not end with the timeline of its server, be
- * it because that is new or because the store has lost it. Lives on the decision lane.
+ * it because that is new, because the store has lost it, or because a member that is lost has used
+ * the same number. Lives on the decision lane.
  */
 final class TimelineHistory {
     private static final Logger LOG = LoggerFactory.getLogger(TimelineHistory.class);
@@ -43,6 +45,12 @@ final class TimelineHistory {
 
     /** The system identifier of the cluster that it was seen in. */
     private Optional<String> knownOf = Optional.empty();
+
+    /** What was sent last. It may stand in the store though no answer came. */
+    private List<HistoryLine> sent = List.of();
+
+    /** The last line of the store's history, when that was found to be this server's. */
+    private Optional<HistoryLine> compared = Optional.empty();
 
     private Optional<Written> written = Optional.empty();
     private boolean busy;
@@ -92,23 +100,28 @@ final class TimelineHistory {
      * @param timeline of the server, which takes writes under the lease; 0 if unknown
      */
     void keep(ClusterView view, int timeline) {
-        if (busy || timeline == 0 || ends(view.history(), timeline) || isTaken(view, timeline)) {
+        Optional<HistoryLine> told =
+                view.history()
+                        .flatMap(TimelineHistory::last)
+                        .filter(line -> line.timeline() == timeline - 1)
+                        .filter(line -> line.newLeader().isPresent());
+        boolean ends =
+                timeline == 1
+                        ? view.history().filter(List::isEmpty).isPresent()
+                        : told.isPresent() && told.equals(compared);
+        if (busy || timeline == 0 || ends || isTaken(view, timeline)) {
             return;
         }
         busy = true;
         if (timeline == 1) {
             put(timeline, List.of());
         } else {
-            postgres.history(timeline, lines -> read(timeline, lines));
+            postgres.history(timeline, lines -> read(timeline, lines, told));
         }
     }
 
-    private static boolean ends(Optional<List<HistoryLine>> history, int timeline) {
-        if (history.isEmpty() || history.get().isEmpty()) {
-            return history.isPresent() && timeline == 1;
-        }
-        HistoryLine last = history.get().get(history.get().size() - 1);
-        return last.timeline() == timeline - 1 && last.newLeader().isPresent();
+    private static Optional<HistoryLine> last(List<HistoryLine> lines) {
+        return lines.isEmpty() ? Optional.empty() : Optional.of(lines.get(lines.size() - 1));
     }
 
     /** The view is older than what was written, or shows it. */
@@ -121,9 +134,16 @@ final class TimelineHistory {
                 .isPresent();
     }
 
-    /** What the store has is worth more than nothing. */
-    private void read(int timeline, List<HistoryLine> lines) {
-        if (lines.isEmpty()) {
+    /**
+     * What the store has is worth more than nothing.
+     *
+     * @param told where the store says that a timeline of this number began
+     */
+    private void read(int timeline, List<HistoryLine> lines, Optional<HistoryLine> told) {
+        if (told.isPresent() && last(lines).map(own -> isSame(own, told.get())).orElse(true)) {
+            compared = told;
+            busy = false;
+        } else if (lines.isEmpty()) {
             pause(UNREADABLE);
         } else {
             put(timeline, merged(lines));
@@ -138,17 +158,18 @@ final class TimelineHistory {
     }
 
     private HistoryLine asKnown(HistoryLine line) {
-        return known.stream()
-                .filter(
-                        k ->
-                                k.timeline() == line.timeline()
-                                        && k.switchedAt().equals(line.switchedAt())
-                                        && k.newLeader().isPresent())
+        return Stream.concat(known.stream(), sent.stream())
+                .filter(k -> isSame(k, line) && k.newLeader().isPresent())
                 .findFirst()
                 .orElse(line);
     }
 
+    private static boolean isSame(HistoryLine one, HistoryLine other) {
+        return one.timeline() == other.timeline() && one.switchedAt().equals(other.switchedAt());
+    }
+
     private void put(int timeline, List<HistoryLine> lines) {
+        sent = lines;
         write(lines, Guard.any(), answer -> answered(timeline, lines, answer));
     }
 
