@@ -35,7 +35,7 @@ final class SafetyRules {
         rule(105, "another member leads",
             s -> !s.paused() && s.mayTakeWrites() && anotherLeads(s), SafetyRules::yieldToLeader),
         rule(106, "the store names another leader: is the lease still ours?",
-            s -> !s.paused() && s.leading() && s.mayTakeWrites() && anotherNamed(s),
+            s -> !(s.paused() && s.mayTakeWrites()) && s.leading() && anotherNamed(s),
             SafetyRules::proveLease),
         rule(107, "a primary found without any lease could not prove one in time",
             SafetyRules::isUnprovenTooLong, SafetyRules::fenceUnproven),

@@ -417,6 +417,15 @@ class LossRulesTest {
                 .isEmpty();
     }
 
+    /** The store has ended the lease early. The sync key is the other leader's by then. */
+    @Test
+    void aStandbyThatBelievesInItsLeaseIsNotPromotedWhileTheStoreNamesAnother() {
+        Situations deceived = member().ledBy("b").leaseProvenBefore(Duration.ofSeconds(1));
+
+        EveryRuleTest.assertLeads(106, deceived, Effect.Renew.class);
+        EveryRuleTest.assertLeads(106, deceived.paused(), Effect.Renew.class);
+    }
+
     @Test
     void aRequestThatStoodWhileALeaseWasFoundEndsWithThePromotion() {
         Situations named =
