@@ -102,7 +102,7 @@ final class ActionRules {
         Lsn position = clean(s).orElseThrow().previous();
         Handover handover = s.memory().handover().orElseThrow();
         Move move = Move.say(s, "updated leader lock during " + title(s)).lookAgainAfter(SOON);
-        Race.Verdict verdict = new Race(s).possible(Optional.of(position));
+        Race.Verdict verdict = Handovers.successorHas(s, position);
         if (verdict instanceof Race.Verdict.Yes) {
             return move.then(new Effect.Release(Optional.of(position)))
                     .remembering(

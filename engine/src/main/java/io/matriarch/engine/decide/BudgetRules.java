@@ -40,7 +40,7 @@ final class BudgetRules {
     }
 
     private static Optional<Move> letGo(Situation s) {
-        Race.Verdict verdict = new Race(s).possible(written(s));
+        Race.Verdict verdict = new Candidates(s).anybody(written(s));
         if (verdict instanceof Race.Verdict.Ask ask) {
             Move asking =
                     Move.say(s, "asking who could take writes in place of this member")

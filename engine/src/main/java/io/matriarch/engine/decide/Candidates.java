@@ -21,20 +21,32 @@ final class Candidates {
     }
 
     /**
-     * Is there anybody who could take over from me?
+     * Could the operator's candidate take over from me, or anybody if there is none?
      *
      * @param needed the position that a candidate must have; empty = the usual lag limit
      */
     Race.Verdict possible(Optional<Lsn> needed) {
-        return possible(
-                needed, needed.isPresent() && !isLate() ? Answers.JUST_ASKED : Answers.FRESH);
+        return possible(needed, askAgain(needed));
+    }
+
+    /** Could anybody? A request whose candidate is gone must not keep the lease where it is. */
+    Race.Verdict anybody(Optional<Lsn> needed) {
+        return among(eligible(), needed, askAgain(needed));
+    }
+
+    private Duration askAgain(Optional<Lsn> needed) {
+        return needed.isPresent() && !isLate() ? Answers.JUST_ASKED : Answers.FRESH;
     }
 
     Race.Verdict possible(Optional<Lsn> needed, Duration askAgain) {
-        Answers answers = new Answers(s, askAgain);
         Optional<String> only = s.cluster().failover().flatMap(FailoverRequest::candidate);
         Set<Member> candidates = eligible();
         only.ifPresent(name -> candidates.removeIf(member -> !member.name().equals(name)));
+        return among(candidates, needed, askAgain);
+    }
+
+    private Race.Verdict among(Set<Member> candidates, Optional<Lsn> needed, Duration askAgain) {
+        Answers answers = new Answers(s, askAgain);
         if (candidates.isEmpty()) {
             return Race.Verdict.No.because("candidates list is empty");
         }
@@ -118,13 +130,17 @@ final class Candidates {
         if (member.tags().nofailover()) {
             return Optional.of(why.nofailover());
         }
-        if (!SwitchoverRule.acceptsLoss(s) && !Votes.mayFollow(s, member.name())) {
+        if (!isForced(member) && !Votes.mayFollow(s, member.name())) {
             List<String> voters = s.cluster().sync().voters();
             return Optional.of(why.asynchronous("commits did not wait for it", voters));
         }
         return member.apiUrl().isEmpty()
                 ? Optional.of(why.unreachable(member.state()))
                 : Optional.empty();
+    }
+
+    private boolean isForced(Member member) {
+        return s.cluster().failover().filter(request -> request.forces(member.name())).isPresent();
     }
 
     /** Why that member cannot take over from me now, by its fresh answer; empty if it can. */
@@ -138,7 +154,7 @@ final class Candidates {
             return limitation;
         }
         Reasons why = new Reasons(s, candidate.name());
-        if (!SwitchoverRule.acceptsLoss(s) && Failsafe.isUnnamed(s, candidate.name())) {
+        if (!isForced(candidate) && Failsafe.isUnnamed(s, candidate.name())) {
             return Optional.of(why.unnamed());
         }
         PeerStatus status = status(candidate).orElseThrow();

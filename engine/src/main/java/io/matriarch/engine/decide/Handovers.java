@@ -15,9 +15,16 @@ final class Handovers {
         if (SwitchoverRule.acceptsLoss(s)) {
             return new Race.Verdict.Yes();
         }
-        return position(s).isEmpty()
-                ? Race.Verdict.No.because("the shutdown was not clean")
-                : new Race(s).possible(position(s));
+        return position(s)
+                .map(all -> successorHas(s, all))
+                .orElseGet(() -> Race.Verdict.No.because("the shutdown was not clean"));
+    }
+
+    /** A daemon that ends takes any successor, whomever a request may name. */
+    static Race.Verdict successorHas(Situation s, Lsn all) {
+        return s.order().filter(Order.Shutdown.class::isInstance).isPresent()
+                ? new Candidates(s).anybody(Optional.of(all))
+                : new Candidates(s).possible(Optional.of(all));
     }
 
     /** Known only after a clean shutdown: from the action, or from pg_control. */

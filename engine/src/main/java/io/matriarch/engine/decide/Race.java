@@ -396,13 +396,4 @@ final class Race {
     private boolean othersHaveTime() {
         return s.now() - ledAt() < s.settings().ttl().multipliedBy(2).toNanos();
     }
-
-    /**
-     * Is there anybody who could take over from me?
-     *
-     * @param needed the position that a candidate must have; empty = the usual lag limit
-     */
-    Verdict possible(Optional<Lsn> needed) {
-        return new Candidates(s).possible(needed);
-    }
 }

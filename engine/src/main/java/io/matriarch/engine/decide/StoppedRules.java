@@ -292,7 +292,7 @@ final class StoppedRules {
     }
 
     private static Optional<Move> failOverAfterCrash(Situation s) {
-        Race.Verdict verdict = new Race(s).possible(Optional.empty());
+        Race.Verdict verdict = new Candidates(s).anybody(Optional.empty());
         if (verdict instanceof Race.Verdict.Ask ask) {
             Move waiting =
                     Move.say(s, "Primary crashed. Failing over.")
@@ -329,7 +329,7 @@ final class StoppedRules {
     }
 
     private static Move giveUpStarting(Situation s) {
-        Race.Verdict verdict = new Race(s).possible(Optional.empty());
+        Race.Verdict verdict = new Candidates(s).anybody(Optional.empty());
         if (verdict instanceof Race.Verdict.Yes) {
             return Move.say(s, "stopped PostgreSQL because of startup timeout")
                     .then(new Effect.Fence(StopMode.IMMEDIATE, SafetyRules.IMMEDIATE_BUDGET))

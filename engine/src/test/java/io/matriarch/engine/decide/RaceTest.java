@@ -21,7 +21,7 @@ class RaceTest {
                         .peer("c", false, 900, Map.of())
                         .askedBefore(age)
                         .now();
-        return new Race(situation).possible(needed);
+        return new Candidates(situation).possible(needed);
     }
 
     @Test

@@ -277,6 +277,47 @@ class RareRulesTest {
         assertThat(store.isForced()).as("the request stands").isFalse();
     }
 
+    /** With its candidate gone, the third member is the one to lead. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aPlannedSwitchoverHoldsUpNoOtherHandover(boolean crash) {
+        StoreService store = stage.cluster().store();
+        store.put(EntryKind.CONFIG, TIMING.with(Map.of("primary_start_timeout", 0)).json(false));
+        Node candidate = stage.standby();
+        store.put(
+                EntryKind.FAILOVER,
+                "{\"leader\":\"%s\",\"member\":\"%s\",\"scheduled_at\":\"2099-01-01T00:00:00+00:00\"}"
+                        .formatted(old.name(), candidate.name()));
+        stage.pass(15);
+        candidate.killDaemon();
+        candidate.server().crash();
+        if (crash) {
+            old.server().crash();
+        } else {
+            old.ordered();
+            old.shutDownDaemon();
+        }
+
+        stage.awaitOtherLeader(old, Duration.ofSeconds(15));
+    }
+
+    /** Whoever was promoted before it has left no file here, so the number is used twice. */
+    @Test
+    void theHistoryTellsTheLeadersTimelineAndNotALostOneOfTheSameNumber() {
+        StoreService store = stage.cluster().store();
+        Node next = stage.standby();
+        new Faults(stage.cluster(), TIMING).request(old, next);
+        stage.awaitOtherLeader(old, Duration.ofSeconds(30));
+        stage.pass(15);
+        String told = store.text(EntryKind.HISTORY).orElseThrow();
+        long begins = next.server().timeline().begins();
+        assertThat(told).contains("[[1," + begins + ",");
+        store.put(EntryKind.HISTORY, told.replace("," + begins + ",", "," + (begins - 8) + ","));
+        stage.pass(15);
+
+        assertThat(store.text(EntryKind.HISTORY).orElseThrow()).contains("[[1," + begins + ",");
+    }
+
     private void assertOnlyWriter(Node node) {
         assertThat(
                         stage.cluster().nodes().stream()
