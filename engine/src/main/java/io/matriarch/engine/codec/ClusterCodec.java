@@ -196,7 +196,16 @@ public final class ClusterCodec {
         return wal.isPresent()
                 ? Optional.of(peerStatus(answer.orElseThrow(), wal.get()))
                 : answer.filter(a -> a.text("state").filter(ClusterCodec::atRest).isPresent())
-                        .map(a -> new PeerStatus(false, false, Lsn.ZERO, 0, tags(a), false));
+                        .map(ClusterCodec::stopped);
+    }
+
+    private static PeerStatus stopped(Fields answer) {
+        return new PeerStatus(
+                false, false, Lsn.ZERO, Lsn.ZERO, 0, tags(answer), false, isPatroni(answer));
+    }
+
+    private static boolean isPatroni(Fields answer) {
+        return answer.object("matriarch").isEmpty();
     }
 
     /** One that starts or stops may take writes in a moment, or still. */
@@ -223,7 +232,8 @@ public final class ClusterCodec {
                 primary ? Lsn.ZERO : replayed,
                 answer.integer("timeline"),
                 tags(answer),
-                answer.truthy("watchdog_failed"));
+                answer.truthy("watchdog_failed"),
+                isPatroni(answer));
     }
 
     private static Map<String, String> flat(Map<String, Object> fields) {

@@ -188,13 +188,18 @@ public final class Failsafe {
                                         member ->
                                                 answers.fresh(member)
                                                         .flatMap(PeerAnswer::status)
-                                                        .filter(status -> hasNoMore(s, status))
+                                                        .filter(status -> hasNotLed(s, status))
                                                         .isPresent());
         return nobody ? new Race.Verdict.Yes() : Race.Verdict.No.because("somebody may have led");
     }
 
-    private static boolean hasNoMore(Situation s, PeerStatus other) {
+    /**
+     * Patroni agrees also while it is promoted under a lease that it has just taken, and until then
+     * looks like any standby.
+     */
+    private static boolean hasNotLed(Situation s, PeerStatus other) {
         return other.running()
+                && !other.patroni()
                 && !other.runningAsPrimary()
                 && other.timeline() > 0
                 && other.timeline() <= s.myTimeline()

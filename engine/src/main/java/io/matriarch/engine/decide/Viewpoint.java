@@ -151,7 +151,8 @@ final class Viewpoint {
                         here.primary() ? Lsn.ZERO : here.myReplayed(),
                         here.myTimeline(),
                         here.me().tags(),
-                        !here.me().unkept().isEmpty());
+                        !here.me().unkept().isEmpty(),
+                        false);
         answers.put(here.me().name(), new PeerAnswer(here.now(), false, Optional.of(own)));
         return answers;
     }

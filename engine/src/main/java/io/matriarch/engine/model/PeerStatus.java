@@ -10,6 +10,7 @@ package io.matriarch.engine.model;
  * @param timeline of what was replayed, if nothing is being received; 0 when unknown
  * @param tags its tags
  * @param watchdogFailed it requires a watchdog and has none
+ * @param patroni its daemon is not one of Matriarch
  */
 public record PeerStatus(
         boolean running,
@@ -18,8 +19,9 @@ public record PeerStatus(
         Lsn replayed,
         int timeline,
         Tags tags,
-        boolean watchdogFailed) {
-    /** Of a server that has replayed all that it received. */
+        boolean watchdogFailed,
+        boolean patroni) {
+    /** Of a member of Matriarch whose server has replayed all that it received. */
     public PeerStatus(
             boolean running,
             boolean runningAsPrimary,
@@ -27,6 +29,6 @@ public record PeerStatus(
             int timeline,
             Tags tags,
             boolean watchdogFailed) {
-        this(running, runningAsPrimary, lsn, lsn, timeline, tags, watchdogFailed);
+        this(running, runningAsPrimary, lsn, lsn, timeline, tags, watchdogFailed, false);
     }
 }

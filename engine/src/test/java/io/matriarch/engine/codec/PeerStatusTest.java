@@ -23,7 +23,14 @@ class PeerStatusTest {
         assertThat(status.lsn().bytes()).isEqualTo(lsn);
         assertThat(status.timeline()).isEqualTo(timeline);
         assertThat(status.watchdogFailed()).isFalse();
+        assertThat(status.patroni()).isTrue();
         assertThat(Json.spaced(Json.object(text))).isEqualTo(text);
+    }
+
+    @Test
+    void aMemberOfMatriarchIsKnownByItsOwnPart() {
+        String text = "{\"xlog\": {\"received_location\": 7}, \"matriarch\": {\"rule\": 839}}";
+        assertThat(ClusterCodec.peerStatus(text).orElseThrow().patroni()).isFalse();
     }
 
     @ParameterizedTest

@@ -652,6 +652,7 @@ final class Situations {
                         new Lsn(replayed),
                         timeline,
                         Tags.NONE,
+                        false,
                         false);
         peers.put(name, new PeerAnswer(NOW, false, Optional.of(status)));
         return this;

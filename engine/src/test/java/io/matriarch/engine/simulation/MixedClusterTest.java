@@ -36,6 +36,20 @@ class MixedClusterTest {
         stage.awaitStandby(ours, PATIENCE);
     }
 
+    /** The peer says yes also when it has just taken the lease, and is being promoted. */
+    @Test
+    void writesThatHaveEndedReturnOnlyWithTheStore() {
+        stage.cluster().store().set(StoreService.State.FROZEN);
+        stage.cluster().network().cutBoth(ours.name(), theirs.name());
+        stage.pass(60);
+        stage.cluster().network().mendAll();
+        stage.pass(30);
+        assertThat(stage.cluster().fleet().writers()).isZero();
+
+        stage.cluster().store().set(StoreService.State.HEALTHY);
+        stage.await(PATIENCE, "writes", () -> stage.cluster().servingPrimary().isPresent());
+    }
+
     /** The peer waits for the candidate of a switchover, whatever that lacks. */
     @Test
     void aCandidateThatStandsBackWithdrawsTheRequest() {

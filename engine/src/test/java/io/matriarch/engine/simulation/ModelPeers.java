@@ -125,7 +125,8 @@ final class ModelPeers implements PeerPort {
                         primary ? Lsn.ZERO : new Lsn(server.replayed()),
                         server.shownTimeline().number(),
                         peer.options().tags(),
-                        false));
+                        false,
+                        peer.isPeer()));
     }
 
     private static boolean opensWithoutLease(Node peer) {
