@@ -45,6 +45,9 @@ final class FailsafeQuestions {
 
     private final Set<String> asked = new HashSet<>();
 
+    /** With their URLs: a round began while their answer to the last one was still waited for. */
+    private final Map<String, String> passedOver = new HashMap<>();
+
     /** When the last question was asked to which the member has said yes. */
     private final Map<String, Long> agreed = new HashMap<>();
 
@@ -87,7 +90,8 @@ final class FailsafeQuestions {
             objections.clear();
             told = "";
         }
-        if (key.others().isPresent()) {
+        // Whatever the key says now: it may be read before the next proof, or in place of it.
+        if (proof.isPresent()) {
             long left = leases.belief().askMembersAt() - scheduler.nanos();
             next = scheduler.after(Duration.ofNanos(Math.max(left, pace().toNanos())), this::ask);
         }
@@ -134,18 +138,25 @@ final class FailsafeQuestions {
     private void ask(Map<String, String> others) {
         long now = scheduler.nanos();
         objections.keySet().retainAll(others.keySet());
-        FailsafeQuestion question = leader.question();
-        others.forEach(
-                (name, url) -> {
-                    if (asked.add(name)) {
-                        peers.plead(url, question, pace(), word -> answered(name, now, word));
-                    }
-                });
+        others.forEach(this::ask);
         count(now);
+    }
+
+    private void ask(String name, String url) {
+        long now = scheduler.nanos();
+        if (asked.add(name)) {
+            peers.plead(url, leader.question(), pace(), word -> answered(name, now, word));
+        } else {
+            passedOver.put(name, url);
+        }
     }
 
     private void answered(String name, long askedAt, PeerPort.Word word) {
         asked.remove(name);
+        String url = passedOver.remove(name);
+        if (url != null && !word.agreed() && since.isPresent() && leases.belief().isExtendable()) {
+            ask(name, url);
+        }
         if (word.agreed()) {
             agreedLast = scheduler.nanos();
             agreed.put(name, askedAt);

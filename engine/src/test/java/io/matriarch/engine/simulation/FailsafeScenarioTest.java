@@ -129,6 +129,39 @@ class FailsafeScenarioTest {
                 () -> stage.cluster().servingPrimary().isPresent());
     }
 
+    /** A question that runs out just after the next round has begun must not cost that round. */
+    @ParameterizedTest
+    @ValueSource(ints = {4, 5, 6, 7})
+    void aSilentMemberIsAskedEveryTwoSeconds(int silentSeconds) {
+        leader.haveQuickNetwork();
+        store(StoreService.State.FROZEN);
+        assertWritesFor(30);
+        stage.cluster().network().cutBoth(leader.name(), others.get(0).name());
+        assertWritesFor(silentSeconds);
+        assertThat(told(leader).sentence()).contains("does not answer");
+        stage.cluster().network().mendAll();
+
+        stage.await(
+                Duration.ofMillis(2_500),
+                "its word",
+                () -> !told(leader).sentence().contains("does not answer"));
+    }
+
+    @Test
+    void theModeHoldsAsSoonAsTheLeaderHasReadItsNameInTheKey() {
+        StoreService store = stage.cluster().store();
+        store.put(EntryKind.CONFIG, TIMING.without("failsafe_mode").json(false));
+        stage.pass(15);
+        store.delete(EntryKind.FAILSAFE);
+        stage.pass(15);
+        store.put(EntryKind.CONFIG, TIMING.json(false));
+        stage.await(Duration.ofSeconds(15), "the key", () -> !store.failsafe().isEmpty());
+        stage.pass(1);
+        store(StoreService.State.FROZEN);
+
+        assertWritesFor(60);
+    }
+
     @Test
     void writesReturnWithTheMemberThatWasCutOff() {
         store(StoreService.State.FROZEN);
