@@ -38,7 +38,9 @@ final class AgreementChecks implements Observer {
 
     private void check(Node node, long at, String deed) {
         Promise given = promises.get(node);
-        if (given != null && given.at() <= at && at < given.until() && !node.isPeer()) {
+        // Who lost its disk cannot know; it has been copied since, from one that the store names.
+        boolean known = given != null && !node.isPeer() && !node.lostDiskSince(given.at());
+        if (known && given.at() <= at && at < given.until()) {
             world.violated(
                     "I17",
                     node.name()

@@ -92,9 +92,7 @@ final class Mishaps {
         }
         Node node = world.pick(standbys);
         faults.trace("the store forgets everything, and " + node.name() + " loses its disk");
-        node.killDaemon();
-        node.server().crash();
-        node.server().wipe();
+        node.loseDisk();
         cluster.store().wipe();
         long known = faults.untilKnownAgain().toMillis();
         faults.lasting(known, known + 8_000, node::startDaemon);

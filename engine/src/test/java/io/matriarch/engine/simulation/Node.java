@@ -36,6 +36,8 @@ final class Node {
     private String lastMessage = "";
     private int lastRule;
     private long orderedAt = NEVER;
+    private long unheardAt = NEVER;
+    private long lostDiskAt = NEVER;
     private boolean reinitializeOrdered;
 
     /** One run of the daemon. */
@@ -322,6 +324,27 @@ final class Node {
 
     boolean orderedWithin(long nanos) {
         return world.nanos() - orderedAt < nanos;
+    }
+
+    /** The network has delayed two of its questions to one member in a row, for too long. */
+    void unheard() {
+        unheardAt = world.nanos();
+    }
+
+    boolean unheardWithin(long nanos) {
+        return world.nanos() - unheardAt < nanos;
+    }
+
+    /** With all that its daemon has noted there. */
+    void loseDisk() {
+        killDaemon();
+        server().crash();
+        server().wipe();
+        lostDiskAt = world.nanos();
+    }
+
+    boolean lostDiskSince(long nanos) {
+        return lostDiskAt >= nanos;
     }
 
     /** Its own picture says that the cluster is in maintenance mode. */

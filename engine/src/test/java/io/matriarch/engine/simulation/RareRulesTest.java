@@ -84,9 +84,7 @@ class RareRulesTest {
     void aMemberThatLostItsDiskInMaintenanceModeIsCopiedAfterIt() {
         pause(true);
         Node standby = stage.standby();
-        standby.killDaemon();
-        standby.server().crash();
-        standby.server().wipe();
+        standby.loseDisk();
         standby.startDaemon();
         stage.pass(20);
 
