@@ -71,7 +71,21 @@ final class Votes {
                 && !answer.lsn().isZero()
                 && !answer.lsn().after(mine)
                 && answer.timeline() > 0
-                && answer.timeline() <= s.myTimeline();
+                && answer.timeline() <= s.myTimeline()
+                && !mayBeTwin(answer, mine);
+    }
+
+    /**
+     * Another member has written itself into the key after this one was the primary. Unless it has
+     * never opened, and so can lead itself, it has begun a timeline: one of the same number is not
+     * this one. Patroni would stand back in turn for whoever has the higher position.
+     */
+    private boolean mayBeTwin(PeerStatus answer, Lsn mine) {
+        return s.memory().wasPrimary()
+                && !isNamed(s.me().name())
+                && answer.timeline() == s.myTimeline()
+                && mine.after(answer.lsn())
+                && !answer.patroni();
     }
 
     /** How many others must have no more than this member. */

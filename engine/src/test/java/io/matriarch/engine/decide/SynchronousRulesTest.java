@@ -166,6 +166,18 @@ class SynchronousRulesTest {
         assertThat(one.peer("b", false, 1001, Map.of()).decide().effects()).isEmpty();
     }
 
+    /** Else its position on a twin of that timeline would pass for having all commits. */
+    @Test
+    void aFormerPrimaryHasNoVoteOfALaterLeaderOnATimelineOfTheSameNumber() {
+        Situations behind = heir("quorum").published("b", 0).peer("b", false, 900, Map.of());
+        assertThat(behind.decide().effects()).containsExactly(new Effect.Acquire());
+
+        behind.remembering(Memory.START.withWasPrimary(true));
+        assertThat(behind.decide().effects()).isEmpty();
+        assertThat(behind.peer("b", false, 1000, Map.of()).decide().effects())
+                .containsExactly(new Effect.Acquire());
+    }
+
     @Test
     void whoTakesOverWritesItselfIntoTheKeyBeforeItTakesWrites() {
         Situations chosen =
