@@ -13,9 +13,6 @@ final class FailsafeChecks implements World.Watcher {
     /** Who was well for so long has asked everybody, and was answered. */
     private static final long STEADY = Duration.ofSeconds(45).toNanos();
 
-    /** From a question that gets no answer to a server that has stopped. */
-    private static final long STOP = Duration.ofSeconds(10).toNanos();
-
     private static final long SAMPLE = Duration.ofMillis(50).toNanos();
 
     private final Cluster cluster;
@@ -51,7 +48,7 @@ final class FailsafeChecks implements World.Watcher {
                 // One that was killed by somebody else was not shut down, and an operator may
                 // restart it.
                 boolean told = server.control().equals("shut down") && !node.orderedWithin(STEADY);
-                if (shouldGoOn.getOrDefault(node, false) && told && !node.unheardWithin(STOP)) {
+                if (shouldGoOn.getOrDefault(node, false) && told) {
                     world.violated(
                             "F1",
                             node.name()

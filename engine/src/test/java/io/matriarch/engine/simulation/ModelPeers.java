@@ -9,9 +9,7 @@ import io.matriarch.engine.port.MemberControl;
 import io.matriarch.engine.port.PeerPort;
 import java.net.URI;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
@@ -24,9 +22,6 @@ final class ModelPeers implements PeerPort {
     private final Cluster cluster;
     private final Node node;
     private final DaemonLane lane;
-
-    /** To whom the last question was on its way for longer than it was waited for. */
-    private final Set<String> late = new HashSet<>();
 
     ModelPeers(World world, Cluster cluster, Node node, DaemonLane lane) {
         this.world = world;
@@ -62,11 +57,6 @@ final class ModelPeers implements PeerPort {
         Optional<Node> peer = cluster.find(URI.create(apiUrl).getHost());
         if (peer.filter(p -> cluster.network().passes(node.name(), p.name())).isPresent()) {
             long there = world.chance(0.02) ? node.hiccup(20, 4_000) : world.millis(1, 15);
-            if (there < budget.toNanos()) {
-                late.remove(apiUrl);
-            } else if (!late.add(apiUrl)) {
-                node.unheard();
-            }
             world.after(there, () -> hear(peer.get(), question, word -> tell(told, word, to)));
         }
     }
@@ -124,7 +114,15 @@ final class ModelPeers implements PeerPort {
         }
         if (!server.isUp()) {
             return Optional.of(
-                    new PeerStatus(false, false, Lsn.ZERO, 0, peer.options().tags(), false));
+                    new PeerStatus(
+                            false,
+                            false,
+                            Lsn.ZERO,
+                            Lsn.ZERO,
+                            0,
+                            peer.options().tags(),
+                            false,
+                            peer.isPeer()));
         }
         boolean primary = server.phase() == Server.Phase.PRIMARY || opensWithoutLease(peer);
         return Optional.of(

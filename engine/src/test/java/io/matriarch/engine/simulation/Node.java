@@ -36,7 +36,6 @@ final class Node {
     private String lastMessage = "";
     private int lastRule;
     private long orderedAt = NEVER;
-    private long unheardAt = NEVER;
     private long lostDiskAt = NEVER;
     private boolean reinitializeOrdered;
 
@@ -324,15 +323,6 @@ final class Node {
 
     boolean orderedWithin(long nanos) {
         return world.nanos() - orderedAt < nanos;
-    }
-
-    /** The network has delayed two of its questions to one member in a row, for too long. */
-    void unheard() {
-        unheardAt = world.nanos();
-    }
-
-    boolean unheardWithin(long nanos) {
-        return world.nanos() - unheardAt < nanos;
     }
 
     /** With all that its daemon has noted there. */

@@ -19,6 +19,9 @@ final class WriterChecks implements Observer, World.Watcher {
     /** They write on beside somebody who could not know of them, since a maintenance mode. */
     private final Set<Node> leftBehind = new HashSet<>();
 
+    /** They go on without the store, and an operator has named a member that they do not ask. */
+    private final Set<Node> overruled = new HashSet<>();
+
     WriterChecks(Cluster cluster, Leases leases) {
         this.cluster = cluster;
         this.world = cluster.world();
@@ -44,7 +47,19 @@ final class WriterChecks implements Observer, World.Watcher {
                 checkRight(node, time);
             } else {
                 leftBehind.remove(node);
+                overruled.remove(node);
             }
+        }
+    }
+
+    @Override
+    public void atStore(Node node, StoreCall.Operation operation) {
+        Set<String> asked = cluster.store().failsafe();
+        if (operation.verb() == StoreCall.Verb.ACQUIRE
+                && operation.applied()
+                && cluster.store().isForced(node.name())
+                && !asked.contains(node.name())) {
+            writers().stream().filter(n -> asked.contains(n.name())).forEach(overruled::add);
         }
     }
 
@@ -56,7 +71,8 @@ final class WriterChecks implements Observer, World.Watcher {
     /**
      * Whoever was up in maintenance mode knows that its leader may not have heard of the end, and
      * does not lead beside it; but for an operator who names somebody. Nobody can warn a daemon
-     * that slept through it, or that a backup of the store tells otherwise.
+     * that slept through it, or that a backup of the store tells otherwise. For writers of which
+     * none has heard of the end, it has not ended.
      */
     private boolean beginsAfterPause() {
         StoreService store = cluster.store();
@@ -65,6 +81,7 @@ final class WriterChecks implements Observer, World.Watcher {
                 && !store.wipedWithin(Checks.PAUSE_GRACE)
                 && store.restoredAt() < store.pauseBeganAt()
                 && !store.forcedSince(store.pauseBeganAt())
+                && !writers().stream().allMatch(Node::seesPause)
                 && writers().stream().allMatch(n -> n.sawPauseSince(store.pauseBeganAt()));
     }
 
@@ -82,7 +99,7 @@ final class WriterChecks implements Observer, World.Watcher {
             writers.stream().filter(n -> !holdsLease(n)).forEach(leftBehind::add);
             return;
         }
-        if (writers.stream().filter(n -> !isLatePeer(n)).count() < 2) {
+        if (writers.stream().filter(n -> !isLatePeer(n) && !overruled.contains(n)).count() < 2) {
             return;
         }
         if (writers.stream().anyMatch(leftBehind::contains)) {
@@ -146,6 +163,7 @@ final class WriterChecks implements Observer, World.Watcher {
                         || cluster.store().wipedWithin(Checks.PAUSE_GRACE)
                         || node.sawPauseWithin(Checks.RESUME_GRACE)
                         || isLatePeer(node)
+                        || overruled.contains(node)
                         || isAbandoned(node);
         if (!excused) {
             world.violated(
