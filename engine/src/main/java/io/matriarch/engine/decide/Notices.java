@@ -246,25 +246,34 @@ final class Notices {
         Set<String> names = new TreeSet<>(s.memory().pausedLeaders());
         if (s.paused()) {
             // Whoever was last seen to lead may have lost its lease in that mode.
-            s.cluster()
-                    .leader()
-                    .or(() -> s.oldView().flatMap(ClusterView::leader))
+            s.view()
+                    .filter(view -> view.leader().isPresent())
+                    .or(s::oldView)
+                    .flatMap(view -> writingLeader(s, view))
                     .ifPresent(names::add);
             unseenLeader(s).ifPresent(names::add);
         }
         // Its record tells also a daemon that slept through that mode.
-        s.leaderMember().filter(Member::pause).map(Member::name).ifPresent(names::add);
+        s.leaderMember()
+                .filter(Member::pause)
+                .flatMap(m -> writingLeader(s, s.cluster()))
+                .ifPresent(names::add);
         names.removeIf(name -> s.me().name().equals(name) || follows(s, name));
-        // Whoever serves under the lease does so by the word of an operator, or because they took
-        // no writes. A lease alone may come of a late request, and go again.
-        return s.leaderMember().filter(m -> hasHeard(s, m) && serves(s, m)).isPresent()
+        // Whoever takes writes under the lease does so by the word of an operator, or after they
+        // had answered. A lease alone may come of a late request, and go again.
+        return s.leaderMember().filter(m -> hasHeard(s, m) && isPrimary(m)).isPresent()
                 ? Set.of()
                 : names;
     }
 
-    private static boolean serves(Situation s, Member leader) {
-        return isPrimary(leader)
-                || s.followsOtherSite() && leader.role().equals(Optional.of(Role.STANDBY_LEADER));
+    /** A standby leader takes no writes, so nobody has to wait for it after that mode. */
+    private static Optional<String> writingLeader(Situation s, ClusterView view) {
+        boolean harmless =
+                s.followsOtherSite()
+                        && view.leaderMember()
+                                .flatMap(Member::role)
+                                .equals(Optional.of(Role.STANDBY_LEADER));
+        return view.leader().filter(name -> !harmless);
     }
 
     /** Who began a later timeline than that of this member, which may have slept meanwhile. */

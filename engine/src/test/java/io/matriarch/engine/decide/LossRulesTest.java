@@ -404,15 +404,11 @@ class LossRulesTest {
 
     /** Or its promotion, however much later, would wait for a member that is long gone. */
     @Test
-    void inAStandbyClusterAStandbyLeaderDoesForThat() {
-        Situations led =
-                member().standby(1000)
-                        .following()
-                        .ledBy("b")
-                        .withoutRecord("c")
-                        .remembering(Memory.START.withPausedLeaders(Set.of("c")));
+    void aStandbyLeaderOfMaintenanceModeIsNotRememberedAsOneThatWrites() {
+        Situations led = member().standby(1000).following().paused().ledBy("b");
 
-        assertThat(led.decide().memory().pausedLeaders()).contains("c");
+        assertThat(led.publishing("b", Role.PRIMARY, 1).decide().memory().pausedLeaders())
+                .containsExactly("b");
         assertThat(led.publishing("b", Role.STANDBY_LEADER, 1).decide().memory().pausedLeaders())
                 .isEmpty();
     }
