@@ -29,9 +29,30 @@ final class Candidates {
         return possible(needed, askAgain(needed));
     }
 
-    /** Could anybody? A request whose candidate is gone must not keep the lease where it is. */
+    /**
+     * Could anybody? A request whose candidate is gone must not keep the lease where it is. But one
+     * of Patroni takes a free lease before its time, and whatever it lacks.
+     */
     Race.Verdict anybody(Optional<Lsn> needed) {
-        return among(eligible(), needed, askAgain(needed));
+        Optional<Member> named =
+                requested()
+                        .filter(name -> !name.equals(s.me().name()))
+                        .map(s.cluster().members()::get);
+        Set<Member> asked = named.map(Set::of).orElse(Set.of());
+        Answers answers = new Answers(s, Answers.FRESH);
+        if (!answers.missing(asked).isEmpty() || answers.pending(asked)) {
+            return new Race.Verdict.Ask(answers.missing(asked));
+        }
+        boolean takesIt =
+                named.filter(member -> limitation(member).isEmpty())
+                        .flatMap(this::status)
+                        .filter(PeerStatus::patroni)
+                        .isPresent();
+        return takesIt ? possible(needed) : among(eligible(), needed, askAgain(needed));
+    }
+
+    private Optional<String> requested() {
+        return s.cluster().failover().flatMap(FailoverRequest::candidate);
     }
 
     private Duration askAgain(Optional<Lsn> needed) {
@@ -39,9 +60,8 @@ final class Candidates {
     }
 
     Race.Verdict possible(Optional<Lsn> needed, Duration askAgain) {
-        Optional<String> only = s.cluster().failover().flatMap(FailoverRequest::candidate);
         Set<Member> candidates = eligible();
-        only.ifPresent(name -> candidates.removeIf(member -> !member.name().equals(name)));
+        requested().ifPresent(name -> candidates.removeIf(member -> !member.name().equals(name)));
         return among(candidates, needed, askAgain);
     }
 
@@ -75,7 +95,10 @@ final class Candidates {
         return members;
     }
 
-    /** Is there anybody on a later timeline than mine, with no less of the cluster's WAL? */
+    /**
+     * Is there anybody on a later timeline than mine, with no less of the cluster's WAL; or with
+     * more on one of the same number, which need not be the same?
+     */
     Race.Verdict further() {
         Set<Member> others = eligible();
         Answers answers = new Answers(s, Answers.FRESH);
@@ -87,14 +110,15 @@ final class Candidates {
                 others.stream()
                         .filter(member -> limitation(member).isEmpty())
                         .flatMap(member -> status(member).stream())
-                        .anyMatch(
-                                status ->
-                                        status.timeline() > s.myTimeline()
-                                                && !Standing.mine(s)
-                                                        .isAheadOf(Standing.of(s, status)));
-        return any
-                ? new Race.Verdict.Yes()
-                : Race.Verdict.No.because("nobody is on a later timeline");
+                        .anyMatch(this::isFurther);
+        return any ? new Race.Verdict.Yes() : Race.Verdict.No.because("nobody has come further");
+    }
+
+    private boolean isFurther(PeerStatus other) {
+        return other.timeline() == s.myTimeline()
+                ? Standing.of(s, other).isAheadOf(Standing.mine(s))
+                : other.timeline() > s.myTimeline()
+                        && !Standing.mine(s).isAheadOf(Standing.of(s, other));
     }
 
     /** Is there anybody who has more than this standby, and would win the race? */
@@ -130,17 +154,13 @@ final class Candidates {
         if (member.tags().nofailover()) {
             return Optional.of(why.nofailover());
         }
-        if (!isForced(member) && !Votes.mayFollow(s, member.name())) {
+        if (!s.isForced(member.name()) && !Votes.mayFollow(s, member.name())) {
             List<String> voters = s.cluster().sync().voters();
             return Optional.of(why.asynchronous("commits did not wait for it", voters));
         }
         return member.apiUrl().isEmpty()
                 ? Optional.of(why.unreachable(member.state()))
                 : Optional.empty();
-    }
-
-    private boolean isForced(Member member) {
-        return s.cluster().failover().filter(request -> request.forces(member.name())).isPresent();
     }
 
     /** Why that member cannot take over from me now, by its fresh answer; empty if it can. */
@@ -154,7 +174,7 @@ final class Candidates {
             return limitation;
         }
         Reasons why = new Reasons(s, candidate.name());
-        if (!isForced(candidate) && Failsafe.isUnnamed(s, candidate.name())) {
+        if (!s.isForced(candidate.name()) && Failsafe.isUnnamed(s, candidate.name())) {
             return Optional.of(why.unnamed());
         }
         PeerStatus status = status(candidate).orElseThrow();

@@ -22,7 +22,7 @@ final class Handovers {
 
     /** A daemon that ends takes any successor, whomever a request may name. */
     static Race.Verdict successorHas(Situation s, Lsn all) {
-        return s.order().filter(Order.Shutdown.class::isInstance).isPresent()
+        return s.ordered(Order.Shutdown.class)
                 ? new Candidates(s).anybody(Optional.of(all))
                 : new Candidates(s).possible(Optional.of(all));
     }

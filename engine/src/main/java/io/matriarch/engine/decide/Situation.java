@@ -79,6 +79,11 @@ public record Situation(
         return view.orElseThrow();
     }
 
+    /** An operator has named that member to lead, whatever became of the last leader. */
+    boolean isForced(String member) {
+        return cluster().failover().filter(request -> request.forces(member)).isPresent();
+    }
+
     boolean unlocked() {
         return cluster().isUnlocked();
     }

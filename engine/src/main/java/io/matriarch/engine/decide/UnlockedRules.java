@@ -183,7 +183,7 @@ final class UnlockedRules {
      * still writes.
      */
     static boolean forced(Situation s) {
-        return s.cluster().failover().filter(request -> request.forces(s.me().name())).isPresent();
+        return s.isForced(s.me().name());
     }
 
     private static Optional<Move> awaitPausedLeaders(Situation s) {

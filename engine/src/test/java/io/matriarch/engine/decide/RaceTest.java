@@ -24,6 +24,18 @@ class RaceTest {
         return new Candidates(situation).possible(needed);
     }
 
+    /** Asked by a standby leader that gets nothing of the other site, which may follow that one. */
+    @Test
+    void whoHasMoreOnATimelineOfTheSameNumberIsFurther() {
+        Situations led =
+                Situations.member().standby(1000).ledBy("a").peer("c", false, 900, Map.of());
+
+        assertThat(new Candidates(led.peer("b", false, 1000, Map.of()).now()).further())
+                .isInstanceOf(Race.Verdict.No.class);
+        assertThat(new Candidates(led.peer("b", false, 1100, Map.of()).now()).further())
+                .isInstanceOf(Race.Verdict.Yes.class);
+    }
+
     @Test
     void whoWasStillReceivingTheLastRowsIsAskedAgainAtOnce() {
         Optional<Lsn> all = Optional.of(new Lsn(1000));

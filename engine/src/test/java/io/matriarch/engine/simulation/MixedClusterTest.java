@@ -2,6 +2,7 @@ package io.matriarch.engine.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.spi.EntryKind;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
@@ -48,6 +49,23 @@ class MixedClusterTest {
 
         stage.cluster().store().set(StoreService.State.HEALTHY);
         stage.await(PATIENCE, "writes", () -> stage.cluster().servingPrimary().isPresent());
+    }
+
+    /** The peer takes a free lease whenever a request names it, whatever its time or its lag. */
+    @Test
+    void aLeaderThatEndsDoesNotHandOverPastAPlannedCandidateThatLags() {
+        String request =
+                "{\"leader\":\"%s\",\"member\":\"%s\",\"scheduled_at\":\"2099-01-01T00:00:00+00:00\"}";
+        stage.cluster()
+                .store()
+                .put(EntryKind.FAILOVER, request.formatted(ours.name(), theirs.name()));
+        theirs.server().tempo().mute = true;
+        stage.pass(15);
+        ours.ordered();
+        ours.shutDownDaemon();
+        stage.await(PATIENCE, "its end", () -> ours.lane().isEmpty());
+
+        assertThat(stage.cluster().store().holder()).contains(ours.name());
     }
 
     /** The peer waits for the candidate of a switchover, whatever that lacks. */
