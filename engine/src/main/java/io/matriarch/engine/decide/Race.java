@@ -276,6 +276,11 @@ final class Race {
                                                 .filter(a -> votes.isVote(a, mine.common()))
                                                 .isPresent())
                         .count();
+        boolean twin =
+                peers.stream()
+                        .filter(votes::isVoter)
+                        .flatMap(peer -> answers.fresh(peer).flatMap(PeerAnswer::status).stream())
+                        .anyMatch(answer -> votes.mayBeTwin(answer, mine.common()));
         return votes.suffice(given)
                 ? new Verdict.Yes()
                 : Verdict.No.because(
@@ -287,7 +292,10 @@ final class Race {
                                                 + given
                                                 + " others answer that they have no more than me, "
                                                 + votes.needed()
-                                                + " would have to",
+                                                + " would have to"
+                                                + (twin
+                                                        ? "; one that has less may be on another timeline of the same number"
+                                                        : ""),
                                         given,
                                         votes.needed(),
                                         votes.names()));

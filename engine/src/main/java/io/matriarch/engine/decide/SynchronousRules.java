@@ -59,6 +59,14 @@ final class SynchronousRules {
         StandbyNames inForce = status.synchronous().names();
         SyncCandidates candidates = new SyncCandidates(s);
         StandbyNames wanted = wanted(s.settings().synchronous(), candidates.fit(), inForce);
+        if (memory.mayStillSwitch(inForce, wanted)
+                && published.leader().equals(Optional.of(s.me().name()))) {
+            return memory.isOverdue(s.localAt())
+                    ? await(s, wanted, candidates.unfit())
+                    : Optional.of(
+                            Move.say(s, "waiting for PostgreSQL to await standbys")
+                                    .lookAgainAfter(SOON));
+        }
         SyncStep step =
                 SyncStep.next(
                         s.me().name(), published, inForce, wanted, confirmed(s, status, wanted));

@@ -130,9 +130,20 @@ public record Synchrony(
                 .isPresent();
     }
 
+    /** What is wanted seems to be in force, but PostgreSQL was last told something else. */
+    boolean mayStillSwitch(StandbyNames inForce, StandbyNames wanted) {
+        return inForce.equals(wanted) && asked.filter(a -> !a.names().equals(wanted)).isPresent();
+    }
+
+    /** A look of this time would show what PostgreSQL was told, if it had taken that. */
+    boolean isOverdue(long lookedAt) {
+        return asked.filter(a -> lookedAt - a.at() >= TOLD_AGAIN.toNanos()).isPresent();
+    }
+
+    /** Another value may be in force between two looks, so standbys have to confirm anew. */
     Synchrony telling(StandbyNames names, long now) {
         Optional<Asked> told = Optional.of(new Asked(names, now));
-        return new Synchrony(key, before, leavingSince, told, mark, heard);
+        return new Synchrony(key, before, leavingSince, told, Optional.empty(), heard);
     }
 
     Synchrony leaving(OptionalLong since) {

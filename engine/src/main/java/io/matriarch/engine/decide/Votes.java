@@ -80,7 +80,7 @@ final class Votes {
      * never opened, and so can lead itself, it has begun a timeline: one of the same number is not
      * this one. Patroni would stand back in turn for whoever has the higher position.
      */
-    private boolean mayBeTwin(PeerStatus answer, Lsn mine) {
+    boolean mayBeTwin(PeerStatus answer, Lsn mine) {
         return s.memory().wasPrimary()
                 && !isNamed(s.me().name())
                 && answer.timeline() == s.myTimeline()

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.LongFunction;
 import org.junit.jupiter.api.Test;
 
 /** Whom a leader's commits wait for, and who may lead when it is gone. */
@@ -54,6 +55,37 @@ class SynchronousRulesTest {
                                 .effects())
                 .as("while the write is under way nothing else is begun")
                 .noneMatch(effect -> effect instanceof Effect.PublishSync);
+    }
+
+    /** The look may be older than the change, or PostgreSQL may take it only in a moment. */
+    @Test
+    void whomPostgreSqlWasToldToLeaveIsNotPublishedByWhatIsStillInForce() {
+        StandbyNames old = StandbyNames.all(List.of("c"));
+        Synchrony.Mark mark = new Synchrony.Mark(old, 0, Optional.of(new Lsn(500)));
+        LongFunction<List<Effect>> toldBefore =
+                millis -> {
+                    Synchrony.Asked asked =
+                            new Synchrony.Asked(
+                                    StandbyNames.all(List.of("b")),
+                                    Situations.NOW - millis * 1_000_000);
+                    Synchrony memory =
+                            new Synchrony(
+                                    Synchrony.START.key(),
+                                    Optional.empty(),
+                                    OptionalLong.empty(),
+                                    Optional.of(asked),
+                                    Optional.of(mark),
+                                    Map.of());
+                    return leader(true)
+                            .published("a", 0)
+                            .awaiting(old, "b", 900, "c", 1000)
+                            .remembering(Memory.START.withSynchrony(memory))
+                            .decide()
+                            .effects();
+                };
+
+        assertThat(toldBefore.apply(900)).isEmpty();
+        assertThat(toldBefore.apply(5_000)).containsExactly(new Effect.AwaitStandbys(old));
     }
 
     @Test
@@ -174,6 +206,7 @@ class SynchronousRulesTest {
 
         behind.remembering(Memory.START.withWasPrimary(true));
         assertThat(behind.decide().effects()).isEmpty();
+        assertThat(behind.decide().message()).contains("another timeline of the same number");
         assertThat(behind.peer("b", false, 1000, Map.of()).decide().effects())
                 .containsExactly(new Effect.Acquire());
     }
