@@ -179,10 +179,10 @@ final class StoreChecks implements Observer {
         }
     }
 
-    /** It may have died since it answered. */
+    /** It may have died since it answered: that counts for a second, and the release takes time. */
     private boolean isOrWasStandby(Server server) {
         return server.phase() == Server.Phase.STANDBY
-                || world.nanos() - server.enteredAt() < ANSWER.toNanos();
+                || world.nanos() - server.enteredAt() < Duration.ofSeconds(2).toNanos();
     }
 
     private void written(Node node, StoreCall.Operation operation) {
