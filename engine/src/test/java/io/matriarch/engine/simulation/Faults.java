@@ -381,6 +381,13 @@ final class Faults {
         cluster.store().put(EntryKind.FAILOVER, text);
     }
 
+    /** A switchover whose time comes in no run. */
+    void schedule(Node leader, Node candidate) {
+        String text =
+                "{\"leader\":\"%s\",\"member\":\"%s\",\"scheduled_at\":\"2099-01-01T00:00:00+00:00\"}";
+        cluster.store().put(EntryKind.FAILOVER, text.formatted(leader.name(), candidate.name()));
+    }
+
     private void pause() {
         trace("operator: pause");
         cluster.store().put(EntryKind.CONFIG, timing.json(true));

@@ -95,7 +95,7 @@ final class LossChecks implements Observer, World.Watcher {
         boolean confirmed =
                 cluster.fleet().servers().stream()
                                 .anyMatch(s -> s.streamsFrom(node.server()) && !s.tempo().mute)
-                        && getsOn(node);
+                        && confirmsMoreThanLastTime(node);
         if (confirmed) {
             streamedAt.put(node.name(), time);
             streamsSince.putIfAbsent(node.name(), time);
@@ -134,7 +134,7 @@ final class LossChecks implements Observer, World.Watcher {
     }
 
     /** A standby that is connected may still stand at the end of the former timeline. */
-    private boolean getsOn(Node node) {
+    private boolean confirmsMoreThanLastTime(Node node) {
         long confirmed = node.server().confirmed().orElse(0L);
         Long before = confirmedLast.put(node.name(), confirmed);
         return before == null || confirmed > before || confirmed >= node.server().position();

@@ -2,7 +2,6 @@ package io.matriarch.engine.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.spi.EntryKind;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
@@ -54,11 +53,7 @@ class MixedClusterTest {
     /** The peer takes a free lease whenever a request names it, whatever its time or its lag. */
     @Test
     void aLeaderThatEndsDoesNotHandOverPastAPlannedCandidateThatLags() {
-        String request =
-                "{\"leader\":\"%s\",\"member\":\"%s\",\"scheduled_at\":\"2099-01-01T00:00:00+00:00\"}";
-        stage.cluster()
-                .store()
-                .put(EntryKind.FAILOVER, request.formatted(ours.name(), theirs.name()));
+        new Faults(stage.cluster(), TIMING).schedule(ours, theirs);
         theirs.server().tempo().mute = true;
         stage.pass(15);
         ours.ordered();

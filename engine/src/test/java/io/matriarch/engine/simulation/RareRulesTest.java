@@ -282,10 +282,7 @@ class RareRulesTest {
         StoreService store = stage.cluster().store();
         store.put(EntryKind.CONFIG, TIMING.with(Map.of("primary_start_timeout", 0)).json(false));
         Node candidate = stage.standby();
-        store.put(
-                EntryKind.FAILOVER,
-                "{\"leader\":\"%s\",\"member\":\"%s\",\"scheduled_at\":\"2099-01-01T00:00:00+00:00\"}"
-                        .formatted(old.name(), candidate.name()));
+        new Faults(stage.cluster(), TIMING).schedule(old, candidate);
         stage.pass(15);
         candidate.killDaemon();
         candidate.server().crash();

@@ -16,6 +16,9 @@ final class StoreChecks implements Observer {
     /** A standby may have been taken away by hand since it answered the one that releases. */
     private static final Duration ANSWER = Duration.ofMillis(250);
 
+    /** An answer counts for a second, and the release that relies on it takes time. */
+    private static final Duration UNTIL_RELEASE = Duration.ofSeconds(2);
+
     private static final Pattern HISTORY_LINE = Pattern.compile("\\[(\\d+),");
 
     /** How old knowledge must be before a member has to have heard of it. */
@@ -179,10 +182,10 @@ final class StoreChecks implements Observer {
         }
     }
 
-    /** It may have died since it answered: that counts for a second, and the release takes time. */
+    /** It may have died since it answered. */
     private boolean isOrWasStandby(Server server) {
         return server.phase() == Server.Phase.STANDBY
-                || world.nanos() - server.enteredAt() < Duration.ofSeconds(2).toNanos();
+                || world.nanos() - server.enteredAt() < UNTIL_RELEASE.toNanos();
     }
 
     private void written(Node node, StoreCall.Operation operation) {
