@@ -80,7 +80,7 @@ public final class Benchmark implements Callable<Integer> {
             description =
                     "Some of switchover, postmaster_killed, node_lost, store_back, store_thawed,"
                             + " standby_killed and standby_frozen (default: all that can be had).")
-    private List<Fault> named = new ArrayList<>();
+    private List<Fault> faults = new ArrayList<>();
 
     @Option(names = "--json", paramLabel = "FILE", description = "Write all figures to FILE.")
     private Optional<Path> json = Optional.empty();
@@ -131,7 +131,7 @@ public final class Benchmark implements Callable<Integer> {
         List<Lab> labs = new ArrayList<>();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> end(labs), "end"));
         try {
-            check();
+            checkOptions();
             Map<String, String> environment =
                     Environment.describe(System.getProperty("matriarch.commit", "unknown"));
             environment.put("settings", settings());
@@ -152,20 +152,21 @@ public final class Benchmark implements Callable<Integer> {
         }
     }
 
-    private void check() throws LabException {
+    private void checkOptions() throws LabException {
         if (!STORES.contains(store)) {
             throw new LabException("--dcs takes etcd3, consul or zookeeper");
         }
-        for (Fault fault : named) {
-            Optional<String> lacking = lacking(fault);
-            if (lacking.isPresent()) {
-                throw new LabException("the fault " + fault.key() + " needs " + lacking.get());
+        for (Fault fault : faults) {
+            Optional<String> missingOption = missingOption(fault);
+            if (missingOption.isPresent()) {
+                throw new LabException(
+                        "the fault " + fault.key() + " needs " + missingOption.get());
             }
         }
     }
 
     /** The option without which a fault cannot be measured. */
-    private Optional<String> lacking(Fault fault) {
+    private Optional<String> missingOption(Fault fault) {
         if (fault.ofStandby() && !synchronous) {
             return Optional.of("--synchronous");
         }
@@ -254,7 +255,7 @@ public final class Benchmark implements Callable<Integer> {
     private void runRounds(List<Contestant> contestants) throws LabException, InterruptedException {
         Random phases = new Random(seed);
         for (Fault fault : Fault.values()) {
-            if (lacking(fault).isPresent() || !(named.isEmpty() || named.contains(fault))) {
+            if (missingOption(fault).isPresent() || !(faults.isEmpty() || faults.contains(fault))) {
                 continue;
             }
             int count = fault.takesLong() ? lostRounds : rounds;

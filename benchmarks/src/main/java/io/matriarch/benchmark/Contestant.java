@@ -100,7 +100,7 @@ final class Contestant {
 
     private Round underWrites(Fault fault, Duration leaseAge, Ledger ledger)
             throws LabException, InterruptedException {
-        pause(somePause());
+        pause(calmAndPartOfALoop());
         String leader = awaitHealthy("calm before " + fault.title(), PATIENCE);
         if (!ledger.movedSince(System.nanoTime() - CALM.toNanos())) {
             throw new LabException("no client can write to " + leader);
@@ -137,7 +137,7 @@ final class Contestant {
     private Round afterTheStore(Fault fault, String leader, Ledger ledger)
             throws LabException, InterruptedException {
         // No phase of a client's attempts to connect is lucky each time.
-        Duration away = Duration.ofSeconds(lab.plan().ttl()).plus(somePause());
+        Duration away = Duration.ofSeconds(lab.plan().ttl()).plus(calmAndPartOfALoop());
         long back = fault == Fault.STORE_BACK ? killStore(away) : freezeStore(away);
         await("writes after the store's return", () -> ledger.movedSince(back));
         String successor = awaitHealthy("healing after the store's return", PATIENCE);
@@ -171,7 +171,7 @@ final class Contestant {
         return System.nanoTime();
     }
 
-    private Duration somePause() {
+    private Duration calmAndPartOfALoop() {
         return CALM.plusMillis(random.nextLong(loopWait.toMillis()));
     }
 
