@@ -25,8 +25,8 @@ final class Candidates {
      *
      * @param needed the position that a candidate must have; empty = the usual lag limit
      */
-    Race.Verdict possible(Optional<Lsn> needed) {
-        return possible(needed, askAgain(needed));
+    Race.Verdict asRequested(Optional<Lsn> needed) {
+        return asRequested(needed, askAgain(needed));
     }
 
     /**
@@ -48,7 +48,7 @@ final class Candidates {
                         .flatMap(this::status)
                         .filter(PeerStatus::patroni)
                         .isPresent();
-        return takesIt ? possible(needed) : among(eligible(), needed, askAgain(needed));
+        return takesIt ? asRequested(needed) : among(eligible(), needed, askAgain(needed));
     }
 
     private Optional<String> requested() {
@@ -59,7 +59,7 @@ final class Candidates {
         return needed.isPresent() && !isLate() ? Answers.JUST_ASKED : Answers.FRESH;
     }
 
-    Race.Verdict possible(Optional<Lsn> needed, Duration askAgain) {
+    Race.Verdict asRequested(Optional<Lsn> needed, Duration askAgain) {
         Set<Member> candidates = eligible();
         requested().ifPresent(name -> candidates.removeIf(member -> !member.name().equals(name)));
         return among(candidates, needed, askAgain);

@@ -24,7 +24,7 @@ final class Handovers {
     static Race.Verdict successorHas(Situation s, Lsn all) {
         return s.ordered(Order.Shutdown.class)
                 ? new Candidates(s).anybody(Optional.of(all))
-                : new Candidates(s).possible(Optional.of(all));
+                : new Candidates(s).asRequested(Optional.of(all));
     }
 
     /** Known only after a clean shutdown: from the action, or from pg_control. */

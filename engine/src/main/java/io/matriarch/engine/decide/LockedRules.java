@@ -229,7 +229,7 @@ final class LockedRules {
                         .then(new Effect.Start(new PostgresAction.Promote()));
         return s.cluster()
                 .failoverVersion()
-                .filter(version -> s.lease().found() && UnlockedRules.forced(s) && !s.paused())
+                .filter(version -> s.lease().found() && s.isForced(s.me().name()) && !s.paused())
                 .map(version -> promoting.then(new Effect.ClearFailover(version)))
                 .orElse(promoting);
     }

@@ -226,7 +226,7 @@ final class Race {
     /** The member that gave the lease up on request takes it back if nobody has all that it has. */
     private Verdict takeBack() {
         Optional<Lsn> needed = Optional.of(s.myPosition()).filter(all -> !s.followsOtherSite());
-        Verdict possible = new Candidates(s).possible(needed, Answers.FRESH);
+        Verdict possible = new Candidates(s).asRequested(needed, Answers.FRESH);
         if (possible instanceof Verdict.Ask) {
             return possible;
         }
@@ -266,39 +266,12 @@ final class Race {
         if (!missing.isEmpty() || answers.pending(peers)) {
             return new Verdict.Ask(missing);
         }
-        long given =
-                peers.stream()
-                        .filter(votes::isVoter)
-                        .filter(
-                                peer ->
-                                        answers.fresh(peer)
-                                                .flatMap(PeerAnswer::status)
-                                                .filter(a -> votes.isVote(a, mine.common()))
-                                                .isPresent())
-                        .count();
-        boolean twin =
+        return votes.verdict(
                 peers.stream()
                         .filter(votes::isVoter)
                         .flatMap(peer -> answers.fresh(peer).flatMap(PeerAnswer::status).stream())
-                        .anyMatch(answer -> votes.mayBeTwin(answer, mine.common()));
-        return votes.suffice(given)
-                ? new Verdict.Yes()
-                : Verdict.No.because(
-                        Reasons.mine(s)
-                                .votes(
-                                        "of "
-                                                + votes.names()
-                                                + " only "
-                                                + given
-                                                + " others answer that they have no more than me, "
-                                                + votes.needed()
-                                                + " would have to"
-                                                + (twin
-                                                        ? "; one that has less may be on another timeline of the same number"
-                                                        : ""),
-                                        given,
-                                        votes.needed(),
-                                        votes.names()));
+                        .toList(),
+                mine.common());
     }
 
     private Set<Member> askable(Collection<Member> among, Votes votes) {

@@ -117,7 +117,7 @@ final class SwitchoverRule {
     }
 
     private Move demote() {
-        Race.Verdict verdict = new Candidates(s).possible(Optional.empty());
+        Race.Verdict verdict = new Candidates(s).asRequested(Optional.empty());
         if (verdict instanceof Race.Verdict.Ask ask) {
             Move asking = Move.say(s, action + ": asking the candidates").lookAgainAfter(ASKING);
             return ask.members().isEmpty() ? asking : asking.then(new Effect.Probe(ask.members()));

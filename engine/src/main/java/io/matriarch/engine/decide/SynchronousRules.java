@@ -63,9 +63,7 @@ final class SynchronousRules {
                 && published.leader().equals(Optional.of(s.me().name()))) {
             return memory.isOverdue(s.localAt())
                     ? await(s, wanted, candidates.unfit())
-                    : Optional.of(
-                            Move.say(s, "waiting for PostgreSQL to await standbys")
-                                    .lookAgainAfter(SOON));
+                    : Optional.of(awaitNewNames(s));
         }
         SyncStep step =
                 SyncStep.next(
@@ -132,6 +130,10 @@ final class SynchronousRules {
                                         ? "commits wait for nobody"
                                         : "commits wait for " + who)
                                 + (unfit.isEmpty() ? "" : " (" + unfit + ")")));
+    }
+
+    private static Move awaitNewNames(Situation s) {
+        return Move.say(s, "waiting for PostgreSQL to await standbys").lookAgainAfter(SOON);
     }
 
     private static Move tell(Situation s, StandbyNames names, String message) {
@@ -247,8 +249,7 @@ final class SynchronousRules {
                 ? Optional.empty()
                 : Optional.of(
                         s.memory().synchrony().toldLately(first, s.now())
-                                ? Move.say(s, "waiting for PostgreSQL to await standbys")
-                                        .lookAgainAfter(SOON)
+                                ? awaitNewNames(s)
                                 : tell(s, first, "PostgreSQL is to await standbys"));
     }
 }

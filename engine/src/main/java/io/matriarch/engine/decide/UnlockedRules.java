@@ -182,7 +182,7 @@ final class UnlockedRules {
      * A word for another member says nothing here: that one may have led since, and be the one who
      * still writes.
      */
-    static boolean forced(Situation s) {
+    private static boolean forced(Situation s) {
         return s.isForced(s.me().name());
     }
 

@@ -65,8 +65,30 @@ final class Votes {
         return isNamed(peer.name());
     }
 
+    /** Whether these answers of voters let a member lead that has so much. */
+    Race.Verdict verdict(List<PeerStatus> answers, Lsn mine) {
+        long given = answers.stream().filter(answer -> isVote(answer, mine)).count();
+        if (suffice(given)) {
+            return new Race.Verdict.Yes();
+        }
+        String words =
+                "of "
+                        + names()
+                        + " only "
+                        + given
+                        + " others answer that they have no more than me, "
+                        + needed()
+                        + " would have to";
+        String twin =
+                answers.stream().anyMatch(answer -> mayBeTwin(answer, mine))
+                        ? "; one that has less may be on another timeline of the same number"
+                        : "";
+        return Race.Verdict.No.because(
+                Reasons.mine(s).votes(words + twin, given, needed(), names()));
+    }
+
     /** It has no more than this member: positions compare within a timeline only. */
-    boolean isVote(PeerStatus answer, Lsn mine) {
+    private boolean isVote(PeerStatus answer, Lsn mine) {
         return answer.running()
                 && !answer.lsn().isZero()
                 && !answer.lsn().after(mine)
@@ -80,7 +102,7 @@ final class Votes {
      * never opened, and so can lead itself, it has begun a timeline: one of the same number is not
      * this one. Patroni would stand back in turn for whoever has the higher position.
      */
-    boolean mayBeTwin(PeerStatus answer, Lsn mine) {
+    private boolean mayBeTwin(PeerStatus answer, Lsn mine) {
         return s.memory().wasPrimary()
                 && !isNamed(s.me().name())
                 && answer.timeline() == s.myTimeline()
@@ -89,11 +111,11 @@ final class Votes {
     }
 
     /** How many others must have no more than this member. */
-    int needed() {
+    private int needed() {
         return sync.quorum() + (isNamed(s.me().name()) ? 0 : 1);
     }
 
-    boolean suffice(long given) {
+    private boolean suffice(long given) {
         return !count() || led(s.me().name()) || given >= needed();
     }
 

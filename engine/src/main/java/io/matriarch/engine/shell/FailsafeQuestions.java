@@ -138,11 +138,11 @@ final class FailsafeQuestions {
     private void ask(Map<String, String> others) {
         long now = scheduler.nanos();
         objections.keySet().retainAll(others.keySet());
-        others.forEach(this::ask);
+        others.forEach(this::askMember);
         count(now);
     }
 
-    private void ask(String name, String url) {
+    private void askMember(String name, String url) {
         long now = scheduler.nanos();
         if (asked.add(name)) {
             peers.plead(url, leader.question(), pace(), word -> answered(name, now, word));
@@ -155,7 +155,7 @@ final class FailsafeQuestions {
         asked.remove(name);
         String url = passedOver.remove(name);
         if (url != null && !word.agreed() && since.isPresent() && leases.belief().isExtendable()) {
-            ask(name, url);
+            askMember(name, url);
         }
         if (word.agreed()) {
             agreedLast = scheduler.nanos();

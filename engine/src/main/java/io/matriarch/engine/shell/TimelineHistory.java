@@ -140,7 +140,8 @@ final class TimelineHistory {
      * @param told where the store says that a timeline of this number began
      */
     private void read(int timeline, List<HistoryLine> lines, Optional<HistoryLine> told) {
-        if (told.isPresent() && last(lines).map(own -> isSame(own, told.get())).orElse(true)) {
+        if (told.isPresent()
+                && last(lines).map(own -> isSameSwitch(own, told.get())).orElse(true)) {
             compared = told;
             busy = false;
         } else if (lines.isEmpty()) {
@@ -159,12 +160,12 @@ final class TimelineHistory {
 
     private HistoryLine asKnown(HistoryLine line) {
         return Stream.concat(known.stream(), sent.stream())
-                .filter(k -> isSame(k, line) && k.newLeader().isPresent())
+                .filter(k -> isSameSwitch(k, line) && k.newLeader().isPresent())
                 .findFirst()
                 .orElse(line);
     }
 
-    private static boolean isSame(HistoryLine one, HistoryLine other) {
+    private static boolean isSameSwitch(HistoryLine one, HistoryLine other) {
         return one.timeline() == other.timeline() && one.switchedAt().equals(other.switchedAt());
     }
 

@@ -21,7 +21,7 @@ class RaceTest {
                         .peer("c", false, 900, Map.of())
                         .askedBefore(age)
                         .now();
-        return new Candidates(situation).possible(needed);
+        return new Candidates(situation).asRequested(needed);
     }
 
     /** Asked by a standby leader that gets nothing of the other site, which may follow that one. */
