@@ -5,6 +5,7 @@ import static io.matriarch.engine.decide.Rule.rule;
 
 import io.matriarch.engine.decide.Memory.Divergence;
 import io.matriarch.engine.decide.Memory.FailedPromotion;
+import io.matriarch.engine.decide.Memory.Handover;
 import io.matriarch.engine.decide.Rule.Move;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.Role;
@@ -166,19 +167,28 @@ final class SiteRules {
         }
         Move waiting = Move.say(s, "not promoting yet: " + Retries.story(s)).lookAgainAfter(SOON);
         boolean vain = s.memory().failing().filter(f -> f.times() >= VAIN_TRIES).isPresent();
-        return vain ? letFurtherOneLead(s).orElse(waiting) : waiting;
+        return vain && LockedRules.receivesNothing(s)
+                ? letFurtherOneLead(s).orElse(waiting)
+                : waiting;
     }
 
     /**
      * A member that was away while the other site led may have left its timeline: it receives
-     * nothing from there, and another one of this cluster has it all.
+     * nothing from there, and another one of this cluster has it all. Its server is stopped until
+     * that one leads: by the rows of its own it would be taken for the one that has most.
      */
     private static Optional<Move> letFurtherOneLead(Situation s) {
         Race.Verdict further = new Candidates(s).further();
         if (further instanceof Race.Verdict.Ask ask) {
             return Optional.of(UnlockedRules.ask(s, ask));
         }
-        Memory standingBack = s.memory().withFailedPromotion(new FailedPromotion(s.now(), false));
+        Memory standingBack =
+                s.memory()
+                        .withFailedPromotion(new FailedPromotion(s.now(), false))
+                        .withHandover(Optional.of(Handover.begun(s.now()).done()));
+        PostgresAction stop =
+                new PostgresAction.Stop(
+                        StopMode.FAST, false, Optional.empty(), "making way for another member");
         return further instanceof Race.Verdict.Yes
                 ? Optional.of(
                         Move.say(
@@ -186,6 +196,7 @@ final class SiteRules {
                                         "released leader key because another member has followed"
                                                 + " the other site further")
                                 .then(new Effect.Release(Optional.empty()))
+                                .then(new Effect.Start(stop))
                                 .remembering(standingBack))
                 : Optional.empty();
     }

@@ -184,7 +184,7 @@ class SiteRulesTest {
     /** It was away while the other site led, and went on without it. */
     @Test
     void whoGetsNothingFromTheOtherSiteLetsOneLeadWhoHasFollowedIt() {
-        Situations leaving = leaving();
+        Situations leaving = leaving().disconnected();
         for (int i = 0; i < 5; i++) {
             assertThat(leaving.decide().effects())
                     .doesNotHaveAnyElementsOfTypes(Effect.Probe.class);
@@ -198,10 +198,17 @@ class SiteRulesTest {
 
         leaving.peerOn(1, "b", 1000).peerOn(1, "c", 1000);
         assertThat(leaving.decide().effects()).isEmpty();
-        leaving.peerOn(2, "c", 900);
-        assertThat(leaving.decide().effects()).as("it would not win").isEmpty();
-        assertThat(leaving.peerOn(2, "c", 1000).decide().effects())
-                .hasOnlyElementsOfType(Effect.Release.class);
+        Situations receiving = leaving().remembering(leaving.now().memory());
+        assertThat(receiving.peerOn(2, "c", 900).decide().effects()).isEmpty();
+
+        Decision makesWay = leaving.peerOn(2, "c", 900).decide();
+        assertThat(makesWay.effects())
+                .hasExactlyElementsOfTypes(Effect.Release.class, Effect.Start.class);
+        Situations after =
+                member().local(stopped(Role.REPLICA, true, "shut down in recovery"))
+                        .remembering(makesWay.memory());
+        assertThat(after.decide().effects()).as("it would win the race again").isEmpty();
+        assertThat(action(after.ledBy("c"))).isInstanceOf(PostgresAction.StartStandby.class);
     }
 
     @Test
