@@ -22,6 +22,8 @@ final class ShutdownRules {
     /** The last of the WAL is on its way to those who streamed. */
     private static final Duration ARRIVING = Duration.ofMillis(500);
 
+    private static final Duration LATELY = Duration.ofSeconds(2);
+
     // spotless:off
     static final List<Rule> TABLE = List.of(
         rule(301, "maintenance mode leaves PostgreSQL alone",
@@ -97,12 +99,19 @@ final class ShutdownRules {
     private static Race.Verdict mayGo(Situation s) {
         // All that a standby leader has is at the other site, too.
         boolean nothingOfItsOwn = s.followsOtherSite() && s.local().standbyConfigured();
-        if (!s.othersMayLead() || nothingOfItsOwn) {
+        if (nothingOfItsOwn || !s.othersMayLead() && wasReadLately(s)) {
             return new Race.Verdict.Yes();
         }
-        return s.view().isPresent()
+        return s.view().isPresent() && s.othersMayLead()
                 ? Handovers.everythingIsElsewhere(s)
                 : Race.Verdict.No.because("DCS is not accessible");
+    }
+
+    /** Else somebody may have joined. */
+    private static boolean wasReadLately(Situation s) {
+        return s.lastView()
+                .filter(view -> s.now() - view.snapshot().sentAt() < LATELY.toNanos())
+                .isPresent();
     }
 
     private static Handover handover(Situation s) {

@@ -469,4 +469,18 @@ class LossRulesTest {
         assertThat(rebuilt.withoutConfig().decide().effects())
                 .containsExactly(new Effect.WriteConfig(Map.of("pause", true)));
     }
+
+    /** Somebody may have joined since, who would take the lease without the last rows. */
+    @Test
+    void aDaemonThatEndsKnowsOnlyFromAFreshReadThatItIsAlone() {
+        Situations ending =
+                member().publishing("b", Map.of("nofailover", true))
+                        .publishing("c", Map.of("nofailover", true))
+                        .local(Situations.stopped(Role.DEMOTED, false, "shut down"))
+                        .ledBy("a")
+                        .leaseProvenBefore(Duration.ofSeconds(1))
+                        .ordered(new Order.Shutdown());
+        assertThat(ending.decide().effects()).hasExactlyElementsOfTypes(Effect.Release.class);
+        assertThat(ending.readBefore(Duration.ofSeconds(7)).decide().effects()).isEmpty();
+    }
 }

@@ -67,6 +67,7 @@ final class Situations {
     private final Map<String, Member> members = new TreeMap<>();
     private Optional<Order> order = Optional.empty();
     private Memory memory = Memory.START;
+    private long readAt = NOW;
     private boolean rewind = true;
     private boolean wipe;
     private boolean backup;
@@ -270,6 +271,15 @@ final class Situations {
 
     /** Streams from the other site. */
     static LocalState standbyLeader() {
+        return standbyAs(Role.STANDBY_LEADER, Upstream.otherSite(ELSEWHERE));
+    }
+
+    /** It has heard of its promotion, and is not open yet. */
+    static LocalState promoted() {
+        return standbyAs(Role.PROMOTED, new Upstream("b", "postgres://b:5432/postgres"));
+    }
+
+    private static LocalState standbyAs(Role role, Upstream upstream) {
         LocalState s = running(true, 1, 1000);
         return new LocalState(
                 s.dataDirectory(),
@@ -277,10 +287,10 @@ final class Situations {
                 s.systemId(),
                 true,
                 s.state(),
-                Role.STANDBY_LEADER,
+                role,
                 s.status(),
                 s.control(),
-                Optional.of(Upstream.otherSite(ELSEWHERE)),
+                Optional.of(upstream),
                 true,
                 s.pendingRestart(),
                 s.stateSince(),
@@ -549,6 +559,11 @@ final class Situations {
         return this;
     }
 
+    Situations readBefore(Duration age) {
+        readAt = NOW - age.toNanos();
+        return this;
+    }
+
     Situations storeDown() {
         return storeSilentFor(Duration.ofMillis(1));
     }
@@ -798,7 +813,7 @@ final class Situations {
                                         text,
                                         initializeVersion,
                                         Optional.empty())));
-        return new Snapshot(entries, new TreeMap<>(), NOW);
+        return new Snapshot(entries, new TreeMap<>(), readAt);
     }
 
     Decision decide() {
