@@ -1,5 +1,7 @@
 package io.matriarch.faults;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.matriarch.lab.Lab;
 import io.matriarch.lab.LabMember;
 import io.matriarch.lab.LabPlan;
@@ -13,6 +15,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.DisplayName;
@@ -74,6 +77,36 @@ class InheritedPrimaryTest {
                     .until(() -> !takesWrites(member, lab.password()));
             member.reconnect();
             lab.awaitWhole(Duration.ofMinutes(2));
+        }
+    }
+
+    @Test
+    @Tag("long")
+    @DisplayName("a restarted daemon ends the promotion that it finds, which nobody would guard")
+    void restartedInAPromotion() throws Exception {
+        String hang = "test ! -e ../gate || { touch ../hangs; sleep 1000; }";
+        String section = "  recovery_conf: {recovery_end_command: '" + hang + "'}\n  pgpass:";
+        LabPlan plan = PLAN.customized((name, yaml) -> yaml.replace("  pgpass:", section));
+        try (Lab lab = Product.lab(plan)) {
+            lab.start();
+            String leader = lab.awaitWhole(Duration.ofMinutes(3)).leader().orElseThrow();
+            String name = leader.equals("node1") ? "node2" : "node1";
+            LabMember candidate = lab.member(name);
+            ProcessHandle server = ProcessHandle.of(lab.postmaster(candidate)).orElseThrow();
+            Path gate = Files.createFile(lab.directory().resolve("gate"));
+            lab.startBeside(
+                    lab.toolOf(plan.product(), "switchover", "--candidate", name, "--force"),
+                    "switchover.log");
+            Awaitility.await("the promotion")
+                    .atMost(Duration.ofMinutes(1))
+                    .until(() -> Files.exists(gate.resolveSibling("hangs")));
+            Files.delete(gate);
+            Signals.kill(lab.daemon(name).pid());
+            lab.startDaemon(candidate);
+
+            server.onExit().get(1, TimeUnit.MINUTES);
+            lab.awaitWhole(Duration.ofMinutes(2));
+            assertThat(lab.directory().resolve(name + ".log")).content().contains("[rule 110]");
         }
     }
 

@@ -24,6 +24,7 @@ final class Observer {
     private final BooleanSupplier busy;
     private final HalfRewound halfRewound;
     private final OutsideServer outside;
+    private final PromoteRequest promotion;
     private boolean joining;
 
     /**
@@ -44,6 +45,7 @@ final class Observer {
         this.outside = outside;
         this.busy = busy;
         this.halfRewound = new HalfRewound(instance);
+        this.promotion = new PromoteRequest(instance);
         this.joining = instance.postmaster().isPresent();
     }
 
@@ -185,6 +187,8 @@ final class Observer {
         instance.enter(MemberState.RUNNING);
         if (!answer.status().inRecovery()) {
             instance.become(Role.PRIMARY);
+        } else if (instance.role() == Role.PROMOTED && promotion.concernsRunningServer()) {
+            return; // scripts hear of it when it has opened
         } else if (instance.role() != Role.STANDBY_LEADER) {
             // What an earlier daemon made of it.
             boolean leads =

@@ -30,7 +30,10 @@ final class Promoter {
     private final PromoteRequest request;
     private final Headway headway;
 
-    /** Also takes back what an earlier daemon may have left in the data directory. */
+    /**
+     * Also takes back the request of an earlier daemon. A server that may have heard it counts as
+     * promoted.
+     */
     Promoter(
             Instance instance,
             Callbacks callbacks,
@@ -44,6 +47,11 @@ final class Promoter {
         this.request = new PromoteRequest(instance);
         this.headway = new Headway(instance, reloader);
         request.withdraw();
+        if (request.concernsRunningServer() && !request.isDone()) {
+            instance.become(Role.PROMOTED);
+        } else {
+            request.forget();
+        }
     }
 
     ActionResult promote(Consumer<ActionProgress> progress, Cancellation cancellation) {
@@ -74,6 +82,7 @@ final class Promoter {
             // Not earlier: a promotion that is fenced meanwhile has changed no role.
             callbacks.call(Callbacks.Event.ON_ROLE_CHANGE, Role.PRIMARY);
         }
+        request.forget();
         return result;
     }
 
@@ -84,9 +93,9 @@ final class Promoter {
                     "PostgreSQL is not running: there is nothing to promote");
         }
         try {
-            if (!open()) {
+            if (!request.isDone()) {
                 new PausedReplay(instance).beforePromotion();
-                request.make();
+                request.make(postmaster.get());
             }
         } catch (IOException e) {
             return new ActionResult.Failed("PostgreSQL cannot be asked to promote: " + e);
@@ -138,7 +147,7 @@ final class Promoter {
             ServerProcess postmaster, boolean alreadyTold, Cancellation cancellation) {
         boolean told = alreadyTold;
         while (true) {
-            if (open()) {
+            if (request.isDone()) {
                 instance.become(Role.PRIMARY);
                 headway.gain(cancellation);
                 return new ActionResult.Succeeded();
@@ -151,11 +160,5 @@ final class Promoter {
                 return new ActionResult.Cancelled();
             }
         }
-    }
-
-    private boolean open() {
-        return ControlFile.head(instance.dataPath())
-                .filter(head -> head.state() == ControlFile.State.IN_PRODUCTION)
-                .isPresent();
     }
 }

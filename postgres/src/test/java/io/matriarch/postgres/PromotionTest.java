@@ -3,14 +3,17 @@ package io.matriarch.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.matriarch.engine.model.Role;
 import io.matriarch.engine.port.ActionProgress;
 import io.matriarch.engine.port.ActionResult;
+import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.PostgresPort;
 import io.matriarch.engine.port.StopMode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -50,6 +53,37 @@ class PromotionTest {
             node.mustRun(new PostgresAction.Promote());
             await().atMost(LIMIT).until(() -> node.observe().takesWrites());
             assertThat(request).doesNotExist();
+        }
+    }
+
+    @Test
+    void theNextDaemonKnowsOfAPromotionThatHangs() throws Exception {
+        try (Node node = new Node(base, "p2")) {
+            Path gate = node.home.resolve("gate");
+            String hang = "touch %1$s; while test -e %1$s; do sleep 0.05; done".formatted(gate);
+            node.recoveryConf = Map.of("recovery_end_command", hang);
+            node.reopen();
+            node.mustRun(new PostgresAction.Bootstrap());
+            node.mustRun(new PostgresAction.Stop(StopMode.FAST, false, Optional.empty(), "stop"));
+            node.mustRun(STANDBY);
+            LocalPostgres earlier = node.postgres;
+            try {
+                CompletableFuture<ActionResult> promotion =
+                        node.begin(new PostgresAction.Promote());
+                await().atMost(LIMIT).until(() -> Files.exists(gate));
+
+                node.open();
+                LocalState found = node.observe();
+                assertThat(found.status().orElseThrow().inRecovery()).isTrue();
+                assertThat(found.role()).isEqualTo(Role.PROMOTED);
+
+                Files.delete(gate);
+                promotion.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+                await().atMost(LIMIT).until(() -> node.observe().role() == Role.PRIMARY);
+                assertThat(node.data().resolve("matriarch.promotion")).doesNotExist();
+            } finally {
+                earlier.close();
+            }
         }
     }
 

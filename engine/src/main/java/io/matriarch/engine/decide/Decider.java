@@ -28,6 +28,7 @@ public final class Decider {
     static final List<Rule> TABLE =
             Stream.of(
                             SafetyRules.TABLE,
+                            AbandonedPromotion.END,
                             BudgetRules.TABLE,
                             ActionRules.TABLE,
                             ShutdownRules.TABLE,
@@ -40,6 +41,7 @@ public final class Decider {
                             DataRules.TABLE,
                             OrderRules.RESTART,
                             StoppedRules.TABLE,
+                            AbandonedPromotion.AWAIT,
                             SiteRules.TABLE,
                             UnlockedRules.TABLE,
                             LockedRules.TABLE)

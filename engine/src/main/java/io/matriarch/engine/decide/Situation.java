@@ -3,6 +3,7 @@ package io.matriarch.engine.decide;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Member;
+import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.port.ActionProgress;
 import io.matriarch.engine.port.LocalState;
@@ -142,6 +143,7 @@ public record Situation(
     /** Out of recovery, on the way there, or perhaps so: what must not outlive the lease. */
     public boolean mayTakeWrites() {
         return promoting()
+                || promotesUnattended()
                 || startingAsPrimary()
                 || (!shutDownCleanly()
                         && (local.takesWrites()
@@ -181,6 +183,14 @@ public record Situation(
 
     boolean promoting() {
         return action.filter(a -> a.action() instanceof PostgresAction.Promote).isPresent();
+    }
+
+    /** PostgreSQL was told to end its recovery, and no action of this daemon waits for that. */
+    boolean promotesUnattended() {
+        return local.role() == Role.PROMOTED
+                && local.postmasterAlive()
+                && !primary()
+                && !promoting();
     }
 
     boolean running() {

@@ -109,6 +109,16 @@ class EveryRuleTest {
                         .startTimeout(Duration.ofSeconds(600));
         return Stream.of(
                 row(
+                        110,
+                        "an earlier daemon has begun a promotion",
+                        holding().local(Situations.promoted()),
+                        Effect.Fence.class),
+                row(
+                        660,
+                        "the same in maintenance mode",
+                        holding().paused().local(Situations.promoted()),
+                        Void.class),
+                row(
                         610,
                         "the promotion ended the server",
                         holding()

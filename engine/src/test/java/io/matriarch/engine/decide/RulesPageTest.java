@@ -39,7 +39,7 @@ class RulesPageTest {
                         | 30x, 35x | the daemon ends; the store does not answer |
                         | 33x, 34x, 38x, 5xx | what the operator asked of this member |
                         | 4xx | the data directory and whose it is |
-                        | 6xx | PostgreSQL is stopped or silent |
+                        | 6xx | PostgreSQL is stopped, silent, or promotes itself |
                         | 68x, 69x | the cluster follows another site, or did until now |
                         | 7xx | nobody holds the lease |
                         | 8xx | somebody holds the lease |

@@ -48,11 +48,6 @@ final class ActionRun {
         return state;
     }
 
-    /** The promotion was signalled. */
-    boolean promoting() {
-        return promoting;
-    }
-
     void begin() {
         if (action instanceof PostgresAction.Bootstrap) {
             bootstrap();

@@ -73,8 +73,7 @@ final class ModelPostgres implements PostgresPort {
         node.observer().feeds(node, lane.trueTime(writesEndAt));
         server.noteLease(OptionalLong.of(lane.trueTime(writesEndAt)));
         proof = Optional.of(new Proof(at + (writesEndAt - at) / 8, writesEndAt));
-        boolean promoted = running.filter(ActionRun::promoting).isPresent();
-        if (engaged || promoted || server.phase() == Server.Phase.PRIMARY) {
+        if (engaged || server.isBeingPromoted() || server.phase() == Server.Phase.PRIMARY) {
             engage();
         }
     }
@@ -289,8 +288,7 @@ final class ModelPostgres implements PostgresPort {
         }
         return switch (server.phase()) {
             case PRIMARY -> Role.PRIMARY;
-            case STANDBY ->
-                    running.filter(ActionRun::promoting).isPresent() ? Role.PROMOTED : standby();
+            case STANDBY -> server.isBeingPromoted() ? Role.PROMOTED : standby();
             case STARTING -> server.standbySignal() ? Role.REPLICA : Role.PRIMARY;
             case DOWN -> {
                 boolean demoted = stoppedByUs && server.isOrWasPrimary();

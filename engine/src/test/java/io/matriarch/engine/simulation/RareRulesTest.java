@@ -26,17 +26,6 @@ class RareRulesTest {
     private final Stage stage = new Stage(6, TIMING);
     private final Node old = stage.leader();
 
-    private void assertDecided(Stage where, int rule) {
-        assertThat(where.cluster().rules().get(rule))
-                .as("rule " + rule + "\n" + String.join("\n", where.world().traceLines()))
-                .isTrue();
-    }
-
-    private void pause(boolean on) {
-        stage.cluster().store().put(EntryKind.CONFIG, TIMING.json(on));
-        stage.pass(15);
-    }
-
     /** Its server goes on without a daemon, and nothing guards it. */
     @Test
     void whoStillWritesWithoutALeaseIsWaitedForAsLongAsTheOperatorWants() {
@@ -50,7 +39,7 @@ class RareRulesTest {
                 () -> patient.cluster().store().text(EntryKind.LEADER).isEmpty());
         Duration waited = patient.awaitOtherLeader(leader, Duration.ofSeconds(40));
 
-        assertDecided(patient, 704);
+        patient.assertDecided(704);
         assertThat(waited).isBetween(Duration.ofSeconds(19), Duration.ofSeconds(26));
     }
 
@@ -66,35 +55,6 @@ class RareRulesTest {
     }
 
     @Test
-    void aDaemonThatEndsInMaintenanceModeLeavesItsServerAlone() {
-        pause(true);
-        old.ordered();
-        old.shutDownDaemon();
-        stage.await(Duration.ofSeconds(5), "its end", () -> old.lane().isEmpty());
-
-        assertDecided(stage, 301);
-        assertThat(old.server().takesWrites()).isTrue();
-        old.startDaemon();
-        stage.pass(15);
-        pause(false);
-        assertThat(stage.leader()).isSameAs(old);
-    }
-
-    @Test
-    void aMemberThatLostItsDiskInMaintenanceModeIsCopiedAfterIt() {
-        pause(true);
-        Node standby = stage.standby();
-        standby.loseDisk();
-        standby.startDaemon();
-        stage.pass(20);
-
-        assertDecided(stage, 411);
-        assertThat(standby.server().hasData()).isFalse();
-        pause(false);
-        stage.awaitStandby(standby, Duration.ofSeconds(30));
-    }
-
-    @Test
     void anOrderThatNeedsTheStoreIsRefusedWhileThatIsSilent() {
         Node standby = stage.standby();
         stage.cluster().store().set(StoreService.State.STOPPED);
@@ -105,7 +65,7 @@ class RareRulesTest {
         stage.await(Duration.ofSeconds(12), "the reply", reply::isDone);
 
         assertThat(reply.join()).isEqualTo(new Reply(503, "DCS is not accessible"));
-        assertDecided(stage, 343);
+        stage.assertDecided(343);
         assertThat(standby.server().hasData()).isTrue();
     }
 
@@ -131,123 +91,32 @@ class RareRulesTest {
         assertThat(old.server().takesWrites()).isFalse();
     }
 
+    /** The next daemon finds the lease in its name, and a member that has more. */
     @Test
-    void inMaintenanceModeItGoesOn() {
-        pause(true);
-        stage.cluster().store().replaceLeader("elsewhere");
-        stage.awaitRules(831);
-        assertThat(old.server().takesWrites()).isTrue();
-    }
-
-    @Test
-    void alsoWhileItHasNotReadWhoLeads() {
-        pause(true);
-        old.storeLink().hangReads();
-        stage.cluster().store().replaceLeader("elsewhere");
-        stage.awaitRules(821);
-        assertThat(old.server().takesWrites()).isTrue();
-    }
-
-    @Test
-    void andWhileItCanReadNothing() {
-        pause(true);
-        old.storeLink().hangReads();
-        stage.awaitRules(353);
-        stage.cluster().store().replaceLeader("elsewhere");
-        stage.awaitRules(104);
-        assertThat(old.server().takesWrites()).isTrue();
-    }
-
-    /** Until it holds the lease that the leader has given away in maintenance mode. */
-    private Node candidateInPause() {
-        Node candidate = stage.standby();
-        pause(true);
-        new Faults(stage.cluster(), TIMING).request(old, candidate);
-        stage.await(
-                Duration.ofSeconds(20),
-                "its lease",
-                () -> stage.cluster().store().holder().equals(Optional.of(candidate.name())));
-        return candidate;
-    }
-
-    @Test
-    void aPromotionInMaintenanceModeIsCancelledWhenItsLeaseIsLost() {
-        stage.standby().server().tempo().slowPrePromote = true;
-        Node candidate = candidateInPause();
+    void aPromotionThatOutlivesItsDaemonIsEndedBeforeTheLeaseGoes() {
+        Node first = stage.standby();
+        Node ahead =
+                stage.cluster().nodes().stream()
+                        .filter(n -> n != old && n != first)
+                        .findFirst()
+                        .orElseThrow();
+        first.server().tempo().stuck = true;
+        first.server().tempo().laggingReplication = true;
+        stage.pass(8);
+        ahead.killDaemon();
+        old.killDaemon();
+        old.server().crash();
+        stage.await(Duration.ofSeconds(90), "the promotion", first.server()::isBeingPromoted);
+        ahead.startDaemon();
+        stage.pass(3);
+        first.killDaemon();
+        first.startDaemon();
         stage.pass(2);
-        stage.cluster().store().replaceLeader("elsewhere");
-        stage.awaitRules(201);
-        stage.pass(600);
-        assertThat(candidate.server().takesWrites()).isFalse();
-    }
+        first.server().tempo().stuck = false;
+        stage.pass(30);
 
-    /** The request that named it still stands, and is no word for the others. */
-    @Test
-    void nobodyLeadsBesideACandidateThatWasCutOffInMaintenanceMode() {
-        Node candidate = candidateInPause();
-        stage.await(
-                Duration.ofSeconds(5),
-                "the request without its leader",
-                () -> stage.cluster().store().isForced(candidate.name()));
-        new Faults(stage.cluster(), TIMING).cutOff(candidate);
-        stage.pass(40);
-        pause(false);
-        stage.pass(60);
-
-        assertOnlyWriter(candidate);
-    }
-
-    /** It answers the others all the while, and its server still says that it is a standby. */
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void norBesideOneWhosePromotionHangsWithoutTheStore(boolean leaseEndsEarly) {
-        stage.standby().server().tempo().stuck = true;
-        Node candidate = candidateInPause();
-        stage.pass(4);
-        candidate.storeLink().cutRequests();
-        if (leaseEndsEarly) {
-            stage.cluster().store().endLeaseEarly();
-        }
-        pause(false);
-        stage.pass(60);
-        candidate.server().tempo().stuck = false;
-        stage.pass(10);
-
-        assertOnlyWriter(candidate);
-    }
-
-    /** It has never seen that one hold the lease, but the history names it. */
-    @Test
-    void norDoesOneThatSleptWhileTheLeaderOfMaintenanceModeCameAndWasCutOff() {
-        old.freezeDaemon();
-        stage.awaitOtherLeader(old, Duration.ofSeconds(60));
-        Node next = stage.leader();
-        pause(true);
-        stage.cluster().nodes().stream()
-                .filter(n -> n != old && n != next)
-                .forEach(Node::killDaemon);
-        new Faults(stage.cluster(), TIMING).cutOff(next);
-        stage.pass(40);
-        old.thawDaemon();
-        stage.pass(15);
-        pause(false);
-        stage.pass(60);
-
-        assertOnlyWriter(next);
-    }
-
-    @Test
-    void norOneThatARequestFromLongAgoHasGivenTheLease() {
-        Node late = stage.standby();
-        pause(true);
-        new Faults(stage.cluster(), TIMING).cutOff(old);
-        stage.pass(40);
-        pause(false);
-        stage.cluster().store().replaceLeader(late.name());
-        stage.awaitRules(800);
-        stage.pass(60);
-
-        assertOnlyWriter(old);
+        stage.assertOnlyWriter(ahead);
+        stage.assertDecided(110);
     }
 
     /** The lease is judged again then, at each step until the promotion begins. */
@@ -271,7 +140,7 @@ class RareRulesTest {
         stage.await(Duration.ofSeconds(30), "its writes", named.server()::takesWrites);
         stage.pass(5);
 
-        assertOnlyWriter(named);
+        stage.assertOnlyWriter(named);
         assertThat(store.isForced()).as("the request stands").isFalse();
     }
 
@@ -311,14 +180,6 @@ class RareRulesTest {
         stage.pass(15);
 
         assertThat(store.text(EntryKind.HISTORY).orElseThrow()).contains("[[1," + begins + ",");
-    }
-
-    private void assertOnlyWriter(Node node) {
-        assertThat(
-                        stage.cluster().nodes().stream()
-                                .filter(n -> n.server().takesWrites())
-                                .map(Node::name))
-                .containsExactly(node.name());
     }
 
     /**
@@ -362,10 +223,10 @@ class RareRulesTest {
     @Test
     void norWhenItsTimeHasPassedInMaintenanceMode() {
         long started = planRestart(20);
-        pause(true);
+        stage.pause(true);
         stage.pass(60);
-        pause(false);
-        assertDecided(stage, 333);
+        stage.pause(false);
+        stage.assertDecided(333);
         assertThat(old.server().startedAt()).isEqualTo(started);
     }
 

@@ -37,6 +37,9 @@ final class Server {
     private final List<Runnable> whenShutDown = new ArrayList<>();
     private long life;
 
+    /** The life in which it was last told to promote. */
+    private long promotedIn = -1;
+
     private Optional<String> systemId = Optional.empty();
     private Timeline timeline = Timeline.first();
 
@@ -506,6 +509,7 @@ final class Server {
     /** Ends recovery. */
     void promote(Runnable ended) {
         long me = life;
+        promotedIn = me;
         world.trace(name, "promote signalled");
         if (tempo.stuck) {
             whenUnstuck(me, () -> promote(ended));
@@ -533,6 +537,11 @@ final class Server {
                     checkpointByItself(life);
                     ended.run();
                 });
+    }
+
+    /** It has heard of its promotion and is a standby still, whatever became of the daemon. */
+    boolean isBeingPromoted() {
+        return phase == Phase.STANDBY && promotedIn == life;
     }
 
     private void whenUnstuck(long me, Runnable step) {

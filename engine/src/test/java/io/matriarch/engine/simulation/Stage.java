@@ -3,6 +3,7 @@ package io.matriarch.engine.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.engine.model.Tags;
+import io.matriarch.spi.EntryKind;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -13,6 +14,7 @@ final class Stage {
     private final World world;
     private final Cluster cluster;
     private final Checks checks;
+    private final Timing timing;
 
     Stage(long seed, Timing timing) {
         this(seed, timing, StoreKind.EXACT, Set.of());
@@ -23,6 +25,7 @@ final class Stage {
      */
     Stage(long seed, Timing timing, StoreKind store, Set<String> peers) {
         Quiet.engine();
+        this.timing = timing;
         world = new World(seed, 400);
         cluster = new Cluster(world, RealMember.FACTORY, Cluster.Wrapping.NONE, 20_000, false);
         cluster.store().behaveLike(store);
@@ -95,6 +98,23 @@ final class Stage {
         for (int rule : rules) {
             await(Duration.ofSeconds(90), "rule " + rule, () -> cluster.rules().get(rule));
         }
+    }
+
+    void assertDecided(int rule) {
+        assertThat(cluster.rules().get(rule))
+                .as(() -> "rule " + rule + "\n" + String.join("\n", world.traceLines()))
+                .isTrue();
+    }
+
+    void assertOnlyWriter(Node node) {
+        assertThat(cluster.nodes().stream().filter(n -> n.server().takesWrites()).map(Node::name))
+                .containsExactly(node.name());
+    }
+
+    /** Begins or ends maintenance mode, and lets all hear of it who can. */
+    void pause(boolean on) {
+        cluster.store().put(EntryKind.CONFIG, timing.json(on));
+        pass(15);
     }
 
     void awaitStandby(Node node, Duration patience) {

@@ -1,0 +1,38 @@
+package io.matriarch.engine.decide;
+
+import static io.matriarch.engine.decide.Rule.rule;
+
+import io.matriarch.engine.decide.Rule.Move;
+import io.matriarch.engine.port.StopMode;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * A promotion that has outlived the daemon which began it. The server answers as a standby and may
+ * open at any moment; nothing but its end keeps it from that. No rule for standbys may see it.
+ */
+final class AbandonedPromotion {
+    private AbandonedPromotion() {}
+
+    private static final Duration SOON = Duration.ofSeconds(1);
+
+    // spotless:off
+    static final List<Rule> END = List.of(
+        rule(110, "PostgreSQL still promotes itself, by the word of an earlier daemon",
+            s -> s.promotesUnattended() && !s.paused(), AbandonedPromotion::end));
+
+    static final List<Rule> AWAIT = List.of(
+        rule(660, "maintenance mode lets the promotion of an earlier daemon go on",
+            Situation::promotesUnattended, AbandonedPromotion::await));
+    // spotless:on
+
+    private static Move end(Situation s) {
+        return Move.say(s, "stopping PostgreSQL, whose promotion an earlier daemon has begun")
+                .then(new Effect.Fence(StopMode.IMMEDIATE, SafetyRules.IMMEDIATE_BUDGET));
+    }
+
+    private static Move await(Situation s) {
+        return Move.say(s, "waiting for the promotion that an earlier daemon has begun")
+                .lookAgainAfter(SOON);
+    }
+}
