@@ -326,7 +326,7 @@ final class DataRules {
 
     private static Optional<Move> cloneFromSomebody(Situation s) {
         Member leader = s.leaderMember().orElseThrow();
-        if (leader.connUrl().isEmpty()) {
+        if (!canBeCopied(s, leader)) {
             return Optional.empty();
         }
         Member source = cloneSource(s, leader);
@@ -359,11 +359,19 @@ final class DataRules {
                 .orElseGet(() -> new Upstream(leader.name(), leader.connUrl().orElseThrow()));
     }
 
-    /**
-     * A running member tagged clonefrom, else the leader. Of several the choice falls by time, so
-     * that a source that does not work is not chosen for ever.
-     */
+    static boolean canBeCopied(Situation s, Member leader) {
+        return leader.connUrl().isPresent() && new Votes(s).allowCopyOf(leader);
+    }
+
     static Member cloneSource(Situation s, Member leader) {
+        return taggedSource(s, leader).filter(new Votes(s)::allowCopyOf).orElse(leader);
+    }
+
+    /**
+     * A running member tagged clonefrom. Of several the choice falls by time, so that a source that
+     * does not work is not chosen for ever.
+     */
+    static Optional<Member> taggedSource(Situation s, Member leader) {
         List<Member> tagged =
                 s.cluster().members().values().stream()
                         .filter(
@@ -377,7 +385,7 @@ final class DataRules {
                                                 && !m.name().equals(leader.name()))
                         .toList();
         return tagged.isEmpty()
-                ? leader
-                : tagged.get(Math.floorMod(s.now() / 1_000_000_000L, tagged.size()));
+                ? Optional.empty()
+                : Optional.of(tagged.get(Math.floorMod(s.now() / 1_000_000_000L, tagged.size())));
     }
 }

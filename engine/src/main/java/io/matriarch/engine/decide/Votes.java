@@ -52,6 +52,14 @@ final class Votes {
                                 .isPresent();
     }
 
+    /**
+     * Whom the key names passes for having acknowledged commits, whatever becomes of its data. Only
+     * a copy of the key's leader has them for certain.
+     */
+    boolean allowCopyOf(Member source) {
+        return !isNamed(s.me().name()) || led(source.name());
+    }
+
     private static boolean names(SyncState key, String member) {
         return key.isVoter(member) || key.leader().filter(member::equalsIgnoreCase).isPresent();
     }

@@ -57,6 +57,31 @@ class SynchronousRulesTest {
                 .noneMatch(effect -> effect instanceof Effect.PublishSync);
     }
 
+    /** It would pass for one that has every acknowledged commit. */
+    @Test
+    void whomTheKeyNamesIsCopiedOnlyFromTheLeaderOfThatKey() {
+        Situations named =
+                member().configured("synchronous_mode", true)
+                        .publishing("c", Map.of("clonefrom", true))
+                        .local(Situations.empty())
+                        .ledBy("b");
+        assertThat(source(named.published("b", 0, "c"))).contains("c");
+        assertThat(source(named.published("b", 0, "a"))).contains("b");
+        assertThat(source(named.published("d", 0, "a"))).as("b has a lease and no more").isEmpty();
+        assertThat(source(named.published("a", 0, "c"))).isEmpty();
+
+        named.standby(1000).ordered(new Order.Reinitialize(false, true));
+        assertThat(named.published("d", 0, "a").decide().effects())
+                .hasExactlyElementsOfTypes(Effect.RefuseOrder.class);
+    }
+
+    private static Optional<String> source(Situations empty) {
+        return empty.decide().effects().stream()
+                .map(effect -> (PostgresAction.Clone) ((Effect.Start) effect).action())
+                .map(copy -> copy.source().name())
+                .findFirst();
+    }
+
     /** The look may be older than the change, or PostgreSQL may take it only in a moment. */
     @Test
     void whomPostgreSqlWasToldToLeaveIsNotPublishedByWhatIsStillInForce() {
