@@ -37,12 +37,12 @@ final class UnlockedRules {
             s -> s.unlocked() && s.primary() && !stale(s), UnlockedRules::acquireAsPrimary),
         rule(706, "whoever led last may go on without the store, and would not ask this member",
             s -> s.unlocked() && wouldNotBeAsked(s),
-            UnlockedRules::standBackUnnamed),
+            s -> declining(s, standBackUnnamed(s))),
         rule(707, "an own promotion came to nothing a moment ago",
             s -> s.unlocked() && failedPromotion(s).isPresent(),
             UnlockedRules::standBackAfterFailure),
         rule(708, "a cluster is not taken over by who cannot keep a setting that protects data",
-            UnlockedRules::cannotKeepSettings, UnlockedRules::standBackForSettings),
+            UnlockedRules::cannotKeepSettings, s -> declining(s, standBackForSettings(s))),
         rule(709, "maintenance mode: nobody races but the candidate of a failover",
             s -> s.unlocked() && s.paused() && !LockedRules.namedCandidate(s),
             UnlockedRules::standBackInPause),
@@ -272,7 +272,11 @@ final class UnlockedRules {
                                         + ")")
                         .because(no.reasons())
                         .lookAgainAfter(LEADERLESS);
-        // Patroni waits for the candidate whatever that lacks, and would be waited for in turn.
+        return declining(s, standingBack);
+    }
+
+    /** Patroni waits for the candidate whatever that lacks, and would be waited for in turn. */
+    private static Move declining(Situation s, Move standingBack) {
         return s.cluster()
                 .failoverVersion()
                 .filter(version -> new Race(s).isOverdueCandidate())

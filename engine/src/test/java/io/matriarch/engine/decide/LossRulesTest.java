@@ -334,6 +334,17 @@ class LossRulesTest {
                                 .peer("c", false, 1000, Map.of()),
                         Effect.ClearFailover.class),
                 row(
+                        706,
+                        "the same by a candidate that the failsafe key lacks",
+                        member().failsafe("b").requested(Optional.of("b"), Optional.of("a")),
+                        Effect.ClearFailover.class),
+                row(
+                        708,
+                        "and by one that cannot keep a setting",
+                        member().unkept("watchdog.mode")
+                                .requested(Optional.of("b"), Optional.of("a")),
+                        Effect.ClearFailover.class),
+                row(
                         713,
                         "at first it only stands back",
                         member().standby(900)
