@@ -243,9 +243,10 @@ final class LossChecks implements Observer, World.Watcher {
                             && other.storeLink().isWhole()
                             && cluster.network().talksFor(node.name(), other.name(), STEADY);
             // What follows the point where this member's timeline left the other's is void.
+            Timeline own = node.server().timeline();
             boolean ended =
-                    server.timeline() != node.server().timeline()
-                            && node.server().timeline().descendsFrom(server.timeline());
+                    server.timeline() != own && own.descendsFrom(server.timeline())
+                            || server.timeline().number() < own.number() && isLatest(own);
             if (could && !ended && server.position() > mine + underWay) {
                 world.violated(
                         "R2",
@@ -258,6 +259,11 @@ final class LossChecks implements Observer, World.Watcher {
                                 + server.position());
             }
         }
+    }
+
+    /** The cluster has led on it last, if without some that were written beside its past. */
+    private boolean isLatest(Timeline timeline) {
+        return ClusterCodec.view(cluster.store().snapshot()).timeline() == timeline.number();
     }
 
     // ---- R3: a planned step gives no acknowledged row away
@@ -325,13 +331,15 @@ final class LossChecks implements Observer, World.Watcher {
             return;
         }
         for (Node other : cluster.nodes()) {
+            // Its record is still on the way, and nothing else tells a new daemon where to ask.
+            boolean unheard = other.storeLink().isSlow() && !isKnown(other);
             boolean lives =
                     other != node
                             && other.server().isUp()
                             && !other.server().isBootstrapping()
                             && !Checks.helpless(other)
                             && cluster.network().talksFor(node.name(), other.name(), STEADY);
-            if (lives) {
+            if (lives && !unheard) {
                 world.violated(
                         "R4", node.name() + " founds a cluster beside the data of " + other.name());
             }
