@@ -139,6 +139,11 @@ final class DataRules {
     }
 
     private static Move awaitLeader(Situation s) {
+        if (s.leaderMember().filter(leader -> !new Votes(s).allowCopyOf(leader)).isPresent()) {
+            return Move.say(
+                    s,
+                    "waiting for leader to bootstrap: it has not taken over the sync key, which names me");
+        }
         return Move.say(
                 s,
                 "waiting for leader to bootstrap"
@@ -363,15 +368,11 @@ final class DataRules {
         return leader.connUrl().isPresent() && new Votes(s).allowCopyOf(leader);
     }
 
-    static Member cloneSource(Situation s, Member leader) {
-        return taggedSource(s, leader).filter(new Votes(s)::allowCopyOf).orElse(leader);
-    }
-
     /**
-     * A running member tagged clonefrom. Of several the choice falls by time, so that a source that
-     * does not work is not chosen for ever.
+     * A running member tagged clonefrom, else the leader. Of several the choice falls by time, so
+     * that a source that does not work is not chosen for ever.
      */
-    static Optional<Member> taggedSource(Situation s, Member leader) {
+    static Member cloneSource(Situation s, Member leader) {
         List<Member> tagged =
                 s.cluster().members().values().stream()
                         .filter(
@@ -384,8 +385,8 @@ final class DataRules {
                                         !m.name().equals(s.me().name())
                                                 && !m.name().equals(leader.name()))
                         .toList();
-        return tagged.isEmpty()
-                ? Optional.empty()
-                : Optional.of(tagged.get(Math.floorMod(s.now() / 1_000_000_000L, tagged.size())));
+        return tagged.isEmpty() || !new Votes(s).allowCopyOfStandby(leader)
+                ? leader
+                : tagged.get(Math.floorMod(s.now() / 1_000_000_000L, tagged.size()));
     }
 }

@@ -21,8 +21,6 @@ final class OrderRules {
         rule(383, "the leader's data is the cluster's data",
             s -> s.ordered(Order.Reinitialize.class) && s.named(),
             s -> refuse(s, "I am the leader, can not reinitialize")),
-        maybe(384, "a standby that commits wait for says that it leaves before it is copied from another standby",
-            OrderRules::wouldCopyStandby, SynchronousRules::leave),
         rule(385, "the operator wants this member copied again",
             s -> s.ordered(Order.Reinitialize.class), OrderRules::reinitialize));
 
@@ -54,15 +52,6 @@ final class OrderRules {
 
     private static boolean copyLacksSource(Situation s) {
         return s.ordered(Order.Reinitialize.class) && (s.unlocked() || noSource(s));
-    }
-
-    private static boolean wouldCopyStandby(Situation s) {
-        return s.order()
-                        .filter(o -> o instanceof Order.Reinitialize r && !r.fromLeader())
-                        .isPresent()
-                && s.leaderMember()
-                        .flatMap(leader -> DataRules.taggedSource(s, leader))
-                        .isPresent();
     }
 
     private static Move refuseWithoutLease(Situation s) {

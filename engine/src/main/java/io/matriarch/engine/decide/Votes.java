@@ -60,6 +60,11 @@ final class Votes {
         return !isNamed(s.me().name()) || led(source.name());
     }
 
+    /** A leader that has not opened yet may write back a key that names this member. */
+    boolean allowCopyOfStandby(Member leader) {
+        return !count() || !isNamed(s.me().name()) && Notices.isPrimary(leader);
+    }
+
     private static boolean names(SyncState key, String member) {
         return key.isVoter(member) || key.leader().filter(member::equalsIgnoreCase).isPresent();
     }

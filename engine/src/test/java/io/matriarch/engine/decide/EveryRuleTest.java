@@ -16,7 +16,6 @@ import io.matriarch.engine.model.StandbyNames;
 import io.matriarch.engine.port.LocalState.DataDirectory;
 import io.matriarch.engine.port.PostgresAction;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -93,15 +92,6 @@ class EveryRuleTest {
         Situations awaited =
                 member().ledBy("b").configured("synchronous_mode", true).published("b", 0, "a");
         return Stream.of(
-                row(
-                        384,
-                        "commits wait for this standby, which a standby is to be copied to",
-                        member().ledBy("b")
-                                .configured("synchronous_mode", true)
-                                .published("b", 0, "a")
-                                .publishing("c", Map.of("clonefrom", true))
-                                .ordered(new Order.Reinitialize(false, false)),
-                        Void.class),
                 row(500, "commits wait for this standby", awaited.ordered(RESTART), Void.class),
                 row(
                         503,

@@ -65,6 +65,8 @@ class SynchronousRulesTest {
                         .publishing("c", Map.of("clonefrom", true))
                         .local(Situations.empty())
                         .ledBy("b");
+        assertThat(source(named.published("b", 0))).as("b may write the key back").contains("b");
+        named.publishing("b", Role.PRIMARY, 1);
         assertThat(source(named.published("b", 0, "c"))).contains("c");
         assertThat(source(named.published("b", 0, "a"))).contains("b");
         assertThat(source(named.published("d", 0, "a"))).as("b has a lease and no more").isEmpty();
