@@ -186,6 +186,9 @@ final class Observer {
         }
         instance.enter(MemberState.RUNNING);
         if (!answer.status().inRecovery()) {
+            if (instance.role() == Role.PROMOTED) {
+                promotion.forget();
+            }
             instance.become(Role.PRIMARY);
         } else if (instance.role() == Role.PROMOTED && promotion.concernsRunningServer()) {
             return; // scripts hear of it when it has opened

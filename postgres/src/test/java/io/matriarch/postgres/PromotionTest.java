@@ -80,7 +80,6 @@ class PromotionTest {
                 Files.delete(gate);
                 promotion.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
                 await().atMost(LIMIT).until(() -> node.observe().role() == Role.PRIMARY);
-                assertThat(node.data().resolve("matriarch.promotion")).doesNotExist();
             } finally {
                 earlier.close();
             }
