@@ -1,6 +1,7 @@
 package io.matriarch.postgres;
 
 import io.matriarch.engine.config.PostgresConfig;
+import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.Upstream;
@@ -89,7 +90,7 @@ final class SiteCatchUp {
                 return turned;
             }
         }
-        return new ActionResult.NotYet(
+        return new ActionResult.Behind(
                 "%s of the other site has WAL up to %s on timeline %d, and this member up to %s on"
                                 .formatted(
                                         from.url(),
@@ -98,7 +99,19 @@ final class SiteCatchUp {
                                         mine.position())
                         + " timeline %d; the rest is being fetched. To lead without it stop"
                                 .formatted(mine.timeline())
-                        + " PostgreSQL there");
+                        + " PostgreSQL there",
+                from.timeline() > mine.timeline() ? history(from) : List.of());
+    }
+
+    private List<HistoryLine> history(Answer of) {
+        try {
+            return new LeaderProbe(instance.config(), Upstream.otherSite(of.url()).asPrimary())
+                    .timelines(of.timeline())
+                    .history();
+        } catch (SQLException | IllegalArgumentException e) {
+            log.info("{} does not tell its history: {}", of.url(), e.getMessage());
+            return List.of();
+        }
     }
 
     /** All at one time: one that is gone costs the whole time for an answer. */

@@ -118,6 +118,44 @@ class OtherSiteTest {
         }
     }
 
+    /** It has rows that the other site went on without, and can fetch nothing. */
+    @Test
+    void whoHasLeftTheOtherSiteLearnsWhere() throws Exception {
+        try (Node site = new Node(base, "site");
+                Node heir = new Node(base, "heir");
+                Node node = new Node(base, "node")) {
+            site.mustRun(new PostgresAction.Bootstrap());
+            for (Node copy : List.of(heir, node)) {
+                follow(copy, site);
+                copy.mustRun(
+                        new PostgresAction.CloneOtherSite(Upstream.of(copy.site.orElseThrow())));
+            }
+            heir.mustRun(new PostgresAction.Promote());
+            site.sql("CREATE TABLE t AS SELECT 1 AS a");
+            await().atMost(LIMIT).until(() -> "t".equals(node.sql("SELECT to_regclass('t')")));
+            stop(site);
+            stop(heir);
+            heir.mustRun(start(Optional.empty()));
+
+            assertThat(node.run(new PostgresAction.CatchUp(Upstream.otherSite(heir.url()))))
+                    .isInstanceOfSatisfying(
+                            ActionResult.Behind.class,
+                            behind ->
+                                    assertThat(behind.history())
+                                            .singleElement()
+                                            .satisfies(
+                                                    line -> {
+                                                        assertThat(line.timeline()).isEqualTo(1);
+                                                        assertThat(line.switchedAt())
+                                                                .isLessThan(
+                                                                        node.observe()
+                                                                                .status()
+                                                                                .orElseThrow()
+                                                                                .received());
+                                                    }));
+        }
+    }
+
     private static Class<ActionResult.Succeeded> succeeded() {
         return ActionResult.Succeeded.class;
     }
@@ -140,7 +178,7 @@ class OtherSiteTest {
         node.mustRun(start(Optional.of(elsewhere)));
         assertThat(node.run(fetch))
                 .isInstanceOfSatisfying(
-                        ActionResult.NotYet.class,
+                        ActionResult.Behind.class,
                         left -> assertThat(left.reason()).contains("127.0.0.1:" + site.port));
         await().atMost(LIMIT).until(() -> node.run(fetch).succeeded());
         assertThat(node.sql("SELECT count(*) FROM t")).isEqualTo("2");

@@ -96,8 +96,8 @@ final class Candidates {
     }
 
     /**
-     * Is there anybody on a later timeline than mine; or with more on one of the same number, which
-     * need not be the same?
+     * Is there anybody on a later timeline than mine, with no less of the cluster's WAL; or with
+     * more on one of the same number, which need not be the same?
      */
     Race.Verdict further() {
         Set<Member> others = eligible();
@@ -117,7 +117,8 @@ final class Candidates {
     private boolean isFurther(PeerStatus other) {
         return other.timeline() == s.myTimeline()
                 ? Standing.of(s, other).isAheadOf(Standing.mine(s))
-                : other.timeline() > s.myTimeline();
+                : other.timeline() > s.myTimeline()
+                        && !Standing.mine(s).isAheadOf(Standing.of(s, other));
     }
 
     /** Is there anybody who has more than this standby, and would win the race? */

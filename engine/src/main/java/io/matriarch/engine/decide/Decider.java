@@ -3,6 +3,7 @@ package io.matriarch.engine.decide;
 import io.matriarch.engine.decide.Memory.Divergence;
 import io.matriarch.engine.decide.Memory.FailedPromotion;
 import io.matriarch.engine.decide.Memory.Initializing;
+import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.PostgresAction;
 import java.time.Duration;
@@ -108,9 +109,7 @@ public final class Decider {
             return copiedOtherSite(seen, result);
         }
         if (action instanceof PostgresAction.CatchUp) {
-            return result.succeeded()
-                    ? memory.withFollowed(memory.followed().map(site -> site.withFetched(true)))
-                    : memory.withNotBefore(OptionalLong.of(seen.now() + RETRY.toNanos()));
+            return caughtUp(seen, result);
         }
         if (action instanceof PostgresAction.StartPrimary
                 || action instanceof PostgresAction.StartStandby
@@ -141,6 +140,17 @@ public final class Decider {
         return memory.initializing() == Initializing.CLAIMED
                 ? copied.withInitializing(Initializing.READY)
                 : copied;
+    }
+
+    private static Memory caughtUp(Situation seen, ActionResult result) {
+        Memory memory = seen.memory();
+        if (result.succeeded()) {
+            return memory.withFollowed(memory.followed().map(site -> site.withFetched(true)));
+        }
+        List<HistoryLine> history =
+                result instanceof ActionResult.Behind behind ? behind.history() : List.of();
+        return memory.withFollowed(memory.followed().map(site -> site.withHistory(history)))
+                .withNotBefore(OptionalLong.of(seen.now() + RETRY.toNanos()));
     }
 
     private static Memory started(Memory memory) {

@@ -1,6 +1,7 @@
 package io.matriarch.engine.decide;
 
 import io.matriarch.engine.model.FailoverRequest;
+import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.StandbyNames;
 import io.matriarch.engine.model.SyncState;
@@ -10,6 +11,7 @@ import io.matriarch.spi.Guard;
 import io.matriarch.spi.Version;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -62,6 +64,11 @@ public sealed interface Effect {
 
     /** Writes the dynamic configuration if there is none. */
     record WriteConfig(Map<String, Object> document) implements Effect {}
+
+    /**
+     * Writes the history of another site; times and leaders that are known stay with their lines.
+     */
+    record WriteHistory(List<HistoryLine> lines) implements Effect {}
 
     /** Clears the failover key if it still has this version. */
     record ClearFailover(Version version) implements Effect {}

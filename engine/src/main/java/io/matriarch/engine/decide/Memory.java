@@ -1,11 +1,13 @@
 package io.matriarch.engine.decide;
 
+import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.port.Agreement;
 import io.matriarch.engine.port.Upstream;
 import io.matriarch.spi.Version;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -147,14 +149,20 @@ public record Memory(
      *
      * @param leader the record that the leader of this site had last while it followed
      * @param fetched under the lease that this member holds there is no more to be had from there
+     * @param history of the other site, where that was found on a later timeline; else empty
      */
-    public record Followed(Upstream site, Optional<Member> leader, boolean fetched) {
+    public record Followed(
+            Upstream site, Optional<Member> leader, boolean fetched, List<HistoryLine> history) {
         Followed(Upstream site, Optional<Member> leader) {
-            this(site, leader, false);
+            this(site, leader, false, List.of());
         }
 
         Followed withFetched(boolean value) {
-            return new Followed(site, leader, value);
+            return new Followed(site, leader, value, history);
+        }
+
+        Followed withHistory(List<HistoryLine> lines) {
+            return new Followed(site, leader, fetched, lines);
         }
     }
 

@@ -69,6 +69,9 @@ final class Retries {
         if (result instanceof ActionResult.Failed failed) {
             return Optional.of(failed.reason());
         }
+        if (result instanceof ActionResult.Behind behind) {
+            return Optional.of(behind.reason());
+        }
         return result instanceof ActionResult.NotYet notYet
                 ? Optional.of(notYet.reason())
                 : Optional.empty();

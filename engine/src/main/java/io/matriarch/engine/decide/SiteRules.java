@@ -5,8 +5,8 @@ import static io.matriarch.engine.decide.Rule.rule;
 
 import io.matriarch.engine.decide.Memory.Divergence;
 import io.matriarch.engine.decide.Memory.FailedPromotion;
-import io.matriarch.engine.decide.Memory.Handover;
 import io.matriarch.engine.decide.Rule.Move;
+import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.port.PostgresAction;
@@ -167,36 +167,47 @@ final class SiteRules {
         }
         Move waiting = Move.say(s, "not promoting yet: " + Retries.story(s)).lookAgainAfter(SOON);
         boolean vain = s.memory().failing().filter(f -> f.times() >= VAIN_TRIES).isPresent();
-        return vain && LockedRules.receivesNothing(s)
-                ? letFurtherOneLead(s).orElse(waiting)
-                : waiting;
+        if (!vain || !LockedRules.receivesNothing(s)) {
+            return waiting;
+        }
+        return unpublishedHistory(s)
+                .map(lines -> waiting.then(new Effect.WriteHistory(lines)))
+                .or(() -> letFurtherOneLead(s))
+                .orElse(waiting);
+    }
+
+    /**
+     * Only the history tells members that rows beyond the other site's switch of timelines are not
+     * more. Whoever has some would win each race, and fetch nothing.
+     */
+    private static Optional<List<HistoryLine>> unpublishedHistory(Situation s) {
+        List<HistoryLine> theirs = s.memory().followed().orElseThrow().history();
+        List<HistoryLine> ours = s.cluster().history().orElse(List.of());
+        return Optional.of(theirs)
+                .filter(lines -> !lines.isEmpty())
+                .filter(
+                        lines ->
+                                ours.stream().noneMatch(lines.get(lines.size() - 1)::isSameSwitch));
     }
 
     /**
      * A member that was away while the other site led may have left its timeline: it receives
-     * nothing from there, and another one of this cluster has it all. Its server is stopped until
-     * that one leads: by the rows of its own it would be taken for the one that has most.
+     * nothing from there, and another one of this cluster has it all.
      */
     private static Optional<Move> letFurtherOneLead(Situation s) {
         Race.Verdict further = new Candidates(s).further();
         if (further instanceof Race.Verdict.Ask ask) {
             return Optional.of(UnlockedRules.ask(s, ask));
         }
-        Memory standingBack =
-                s.memory()
-                        .withFailedPromotion(new FailedPromotion(s.now(), false))
-                        .withHandover(Optional.of(Handover.begun(s.now()).done()));
-        PostgresAction stop =
-                new PostgresAction.Stop(
-                        StopMode.FAST, false, Optional.empty(), "making way for another member");
+        Memory standingBack = s.memory().withFailedPromotion(new FailedPromotion(s.now(), false));
         return further instanceof Race.Verdict.Yes
                 ? Optional.of(
                         Move.say(
                                         s,
                                         "released leader key because another member has followed"
                                                 + " the other site further")
-                                .then(new Effect.Release(Optional.empty()))
-                                .then(new Effect.Start(stop))
+                                // The lag of the next one is measured against that.
+                                .then(new Effect.Release(Optional.of(Standing.mine(s).common())))
                                 .remembering(standingBack))
                 : Optional.empty();
     }

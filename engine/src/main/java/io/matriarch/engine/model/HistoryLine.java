@@ -8,4 +8,9 @@ public record HistoryLine(
         Lsn switchedAt,
         String reason,
         Optional<String> time,
-        Optional<String> newLeader) {}
+        Optional<String> newLeader) {
+    /** The same timeline ends at the same place, whatever is known of when and by whom. */
+    public boolean isSameSwitch(HistoryLine other) {
+        return timeline == other.timeline && switchedAt.equals(other.switchedAt);
+    }
+}

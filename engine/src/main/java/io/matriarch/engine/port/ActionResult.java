@@ -1,5 +1,8 @@
 package io.matriarch.engine.port;
 
+import io.matriarch.engine.model.HistoryLine;
+import java.util.List;
+
 /** How an action ended. */
 public sealed interface ActionResult {
     /** Done. */
@@ -22,6 +25,18 @@ public sealed interface ActionResult {
 
     /** Of a divergence check or a rewind: cannot be told yet, try again; one sentence why. */
     record NotYet(String reason) implements ActionResult {}
+
+    /**
+     * Of a catch-up: the other site has more, try again.
+     *
+     * @param reason one sentence
+     * @param history of its timeline, if that is a later one and could be read; else empty
+     */
+    record Behind(String reason, List<HistoryLine> history) implements ActionResult {
+        public Behind {
+            history = List.copyOf(history);
+        }
+    }
 
     default boolean succeeded() {
         return this instanceof Succeeded;

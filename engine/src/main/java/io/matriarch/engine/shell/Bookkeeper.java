@@ -6,6 +6,7 @@ import io.matriarch.engine.decide.Situation;
 import io.matriarch.engine.model.ClusterStatus;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.HeldWal;
+import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.MemberState;
@@ -26,6 +27,7 @@ import io.matriarch.spi.LeaderUpdate;
 import io.matriarch.spi.Value;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -150,6 +152,11 @@ final class Bookkeeper {
             history.keep(
                     s.view().get(), s.local().status().map(PostgresStatus::timeline).orElse(0));
         }
+    }
+
+    /** See {@link TimelineHistory#adopt}. */
+    void adoptHistory(ClusterView view, List<HistoryLine> lines) {
+        history.adopt(view, lines);
     }
 
     /** How far some slots are. */

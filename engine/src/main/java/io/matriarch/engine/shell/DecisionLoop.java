@@ -6,6 +6,8 @@ import io.matriarch.engine.decide.Effect;
 import io.matriarch.engine.decide.LeaseBelief;
 import io.matriarch.engine.decide.Memory;
 import io.matriarch.engine.decide.Situation;
+import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.model.SlotName;
@@ -27,6 +29,7 @@ import io.matriarch.spi.LeaderUpdate;
 import io.matriarch.spi.Snapshot;
 import io.matriarch.spi.Version;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -523,6 +526,11 @@ final class DecisionLoop implements Parts.Loop {
         @Override
         public void awaitStandbys(StandbyNames names) {
             postgres.awaitStandbys(names);
+        }
+
+        @Override
+        public void writeHistory(ClusterView view, List<HistoryLine> lines) {
+            parts.books.adoptHistory(view, lines);
         }
 
         @Override

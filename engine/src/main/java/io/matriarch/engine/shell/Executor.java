@@ -9,6 +9,7 @@ import io.matriarch.engine.decide.Synchrony;
 import io.matriarch.engine.model.ClusterStatus;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.FailoverRequest;
+import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.StandbyNames;
 import io.matriarch.engine.port.StopMode;
@@ -21,6 +22,7 @@ import io.matriarch.spi.Outcome;
 import io.matriarch.spi.Value;
 import io.matriarch.spi.Version;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -51,6 +53,8 @@ final class Executor {
         void afterwards(Runnable task);
 
         void awaitStandbys(StandbyNames names);
+
+        void writeHistory(ClusterView view, List<HistoryLine> lines);
 
         void end(Ended end);
     }
@@ -120,6 +124,8 @@ final class Executor {
             probe(probe, s);
         } else if (effect instanceof Effect.AwaitStandbys await) {
             member.awaitStandbys(await.names());
+        } else if (effect instanceof Effect.WriteHistory history) {
+            member.writeHistory(s.view().orElseThrow(), history.lines());
         } else if (effect instanceof Effect.RefuseOrder refusal) {
             orders.answer(refusal.status(), refusal.body());
         } else if (effect instanceof Effect.Exit exit) {

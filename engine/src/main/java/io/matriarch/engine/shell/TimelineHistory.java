@@ -120,6 +120,15 @@ final class TimelineHistory {
         }
     }
 
+    /** Writes the history of the site that this cluster has followed, unless that is under way. */
+    void adopt(ClusterView view, List<HistoryLine> lines) {
+        int timeline = last(lines).orElseThrow().timeline() + 1;
+        if (!busy && !isTaken(view, timeline)) {
+            busy = true;
+            put(timeline, merged(lines));
+        }
+    }
+
     private static Optional<HistoryLine> last(List<HistoryLine> lines) {
         return lines.isEmpty() ? Optional.empty() : Optional.of(lines.get(lines.size() - 1));
     }
@@ -140,8 +149,7 @@ final class TimelineHistory {
      * @param told where the store says that a timeline of this number began
      */
     private void read(int timeline, List<HistoryLine> lines, Optional<HistoryLine> told) {
-        if (told.isPresent()
-                && last(lines).map(own -> isSameSwitch(own, told.get())).orElse(true)) {
+        if (told.isPresent() && last(lines).map(own -> own.isSameSwitch(told.get())).orElse(true)) {
             compared = told;
             busy = false;
         } else if (lines.isEmpty()) {
@@ -160,13 +168,9 @@ final class TimelineHistory {
 
     private HistoryLine asKnown(HistoryLine line) {
         return Stream.concat(known.stream(), sent.stream())
-                .filter(k -> isSameSwitch(k, line) && k.newLeader().isPresent())
+                .filter(k -> k.isSameSwitch(line) && k.newLeader().isPresent())
                 .findFirst()
                 .orElse(line);
-    }
-
-    private static boolean isSameSwitch(HistoryLine one, HistoryLine other) {
-        return one.timeline() == other.timeline() && one.switchedAt().equals(other.switchedAt());
     }
 
     private void put(int timeline, List<HistoryLine> lines) {

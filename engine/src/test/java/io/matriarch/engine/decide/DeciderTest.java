@@ -18,6 +18,7 @@ import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.StopMode;
 import io.matriarch.engine.port.Upstream;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -440,7 +441,10 @@ class DeciderTest {
                                         Memory.START.withFollowed(
                                                 Optional.of(
                                                         new Memory.Followed(
-                                                                site, Optional.empty(), true)))),
+                                                                site,
+                                                                Optional.empty(),
+                                                                true,
+                                                                List.of())))),
                         Effect.Release.class));
     }
 

@@ -138,7 +138,9 @@ class SiteRulesTest {
         PostgresAction fetch = action(leaving);
         assertThat(fetch).isEqualTo(new PostgresAction.CatchUp(SITE));
 
-        Memory lacks = Decider.learn(leaving.now(), fetch, new ActionResult.NotYet("it has more"));
+        Memory lacks =
+                Decider.learn(
+                        leaving.now(), fetch, new ActionResult.Behind("it has more", List.of()));
         Decision waiting = leaving.remembering(lacks).decide();
         assertThat(waiting.effects()).isEmpty();
         assertThat(waiting.message()).startsWith("not promoting yet: ").endsWith("it has more");
@@ -192,23 +194,17 @@ class SiteRulesTest {
                     Decider.learn(
                             leaving.now(),
                             new PostgresAction.CatchUp(SITE),
-                            new ActionResult.NotYet("it has more")));
+                            new ActionResult.Behind("it has more", List.of())));
         }
         assertThat(leaving.decide().effects()).containsExactly(new Effect.Probe(Set.of("b", "c")));
 
         leaving.peerOn(1, "b", 1000).peerOn(1, "c", 1000);
         assertThat(leaving.decide().effects()).isEmpty();
-        Situations receiving = leaving().remembering(leaving.now().memory());
-        assertThat(receiving.peerOn(2, "c", 900).decide().effects()).isEmpty();
-
-        Decision makesWay = leaving.peerOn(2, "c", 900).decide();
-        assertThat(makesWay.effects())
-                .hasExactlyElementsOfTypes(Effect.Release.class, Effect.Start.class);
-        Situations after =
-                member().local(stopped(Role.REPLICA, true, "shut down in recovery"))
-                        .remembering(makesWay.memory());
-        assertThat(after.decide().effects()).as("it would win the race again").isEmpty();
-        assertThat(action(after.ledBy("c"))).isInstanceOf(PostgresAction.StartStandby.class);
+        leaving.peerOn(2, "c", 900);
+        assertThat(leaving.decide().effects()).as("it would not win").isEmpty();
+        assertThat(leaving.peerOn(2, "c", 1000).decide().effects())
+                .hasOnlyElementsOfType(Effect.Release.class);
+        assertThat(leaving.standby(1000).decide().effects()).as("while rows arrive").isEmpty();
     }
 
     @Test

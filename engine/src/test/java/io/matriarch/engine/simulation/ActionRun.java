@@ -9,6 +9,7 @@ import io.matriarch.engine.port.PostgresPort.ActionListener;
 import io.matriarch.engine.port.StopMode;
 import io.matriarch.engine.port.Upstream;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /** One action under way. Its own steps freeze and die with the daemon; what it began does not. */
@@ -382,7 +383,13 @@ final class ActionRun {
                                                         && other.position() > server.position());
         if (more.isPresent()) {
             server.configure(true, Optional.of(site));
-            finish(new ActionResult.NotYet(site.member() + " has more"));
+            Timeline theirs = more.get().timeline();
+            finish(
+                    new ActionResult.Behind(
+                            site.member() + " has more",
+                            theirs.number() > server.timeline().number()
+                                    ? theirs.history()
+                                    : List.of()));
         } else {
             finish(SUCCEEDED);
         }

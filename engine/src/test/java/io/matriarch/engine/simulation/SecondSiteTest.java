@@ -3,11 +3,13 @@ package io.matriarch.engine.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.engine.model.Tags;
+import io.matriarch.engine.port.StopMode;
 import io.matriarch.engine.port.Upstream;
 import io.matriarch.spi.EntryKind;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Two sites in virtual time, of which one follows the other. All checks watch each test. */
@@ -136,6 +138,48 @@ class SecondSiteTest {
 
         sites.stage.awaitRules(697);
         assertThat(sites.stage.leader().server().timeline().begins()).isEqualTo(received);
+    }
+
+    /**
+     * Two members went on beyond the begin of the other site's timeline, further than the limit of
+     * lag. They seem to have most, and can fetch nothing.
+     */
+    @Test
+    void whoHasLeftTheOtherSitesTimelineMakesWayForWhoHasFollowedIt() {
+        Sites sites = new Sites();
+        Stage stage = sites.stage;
+        Server site = sites.other.server();
+        Node faithful = stage.standby();
+        List<Node> astray = stage.cluster().nodes().stream().filter(n -> n != faithful).toList();
+        sites.other.end();
+        faithful.server().tempo().mute = true;
+        stage.pass(1);
+        site.tempo().mute = true;
+        stage.pass(90);
+        astray.forEach(SecondSiteTest::lose);
+        Stream.of(faithful.server(), site).forEach(server -> server.tempo().mute = false);
+        sites.faults.configure(TIMING.with(SecondSite.SECTION));
+        site.promote(site::checkpointNow);
+        stage.await(PATIENCE, "its timeline", () -> faithful.server().timeline().number() == 2);
+
+        faithful.killDaemon();
+        site.stop(StopMode.FAST, () -> {});
+        stage.await(PATIENCE, "the end of its writes", () -> !site.isAlive());
+        site.configure(true, Optional.empty());
+        site.launch(() -> {});
+        astray.forEach(Node::startDaemon);
+        stage.pass(60);
+        faithful.startDaemon();
+        stage.pass(5);
+        assertThat(stage.cluster().store().holder())
+                .isPresent()
+                .get()
+                .isNotEqualTo(faithful.name());
+        sites.faults.configure(TIMING);
+
+        stage.await(PATIENCE, "writes", faithful.server()::takesWrites);
+        assertThat(faithful.server().timeline().begins()).isEqualTo(site.position());
+        astray.forEach(node -> stage.awaitStandby(node, PATIENCE));
     }
 
     @Test
