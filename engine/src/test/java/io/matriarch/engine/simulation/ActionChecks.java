@@ -157,7 +157,11 @@ final class ActionChecks implements Observer, World.Watcher {
         boolean asked = node.orderedWithin(ORDER) || demoted.contains(node.name());
         // A daemon that was started while the store is silent knows what the last one knew.
         boolean known = node.readPause() || remembersPause(node);
-        boolean lasts = world.nanos() - cluster.store().pauseBeganAt() > HEARD;
+        // A slow answer may be of a moment between two times of that mode.
+        boolean slow =
+                node.storeLink().isSlow() || cluster.store().state() == StoreService.State.SLOW;
+        long heard = HEARD + (slow ? node.setting("retry_timeout") : 0);
+        boolean lasts = world.nanos() - cluster.store().pauseBeganAt() > heard;
         if (known
                 && lasts
                 && !node.isPeer()

@@ -23,7 +23,7 @@ final class Checks {
     }
 
     static Checks install(Cluster cluster) {
-        Leases leases = new Leases();
+        Leases leases = new Leases(cluster.store()::failsafe);
         cluster.store().onBreach(leases::breach);
         cluster.store().onOlderFailsafe(leases::replaced);
         WriterChecks writers = new WriterChecks(cluster, leases);

@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * The truth about leases, on true time: until when each member may rely on what it was told, and
@@ -25,10 +26,20 @@ final class Leases implements Observer {
     private final Map<String, Long> deceived = new HashMap<>();
 
     /**
-     * Whom the failsafe key named before a backup replaced it, for those that have had no proof
-     * since.
+     * Whom the failsafe key named before a backup replaced it, or a write of the peer that got no
+     * answer; for those that have had no proof since.
      */
     private final Map<String, Set<String>> formerKey = new HashMap<>();
+
+    private final Supplier<Set<String>> key;
+    private Set<String> keyAtLastProof = Set.of();
+
+    /**
+     * @param key whom the failsafe key names
+     */
+    Leases(Supplier<Set<String>> key) {
+        this.key = key;
+    }
 
     /**
      * Those whom the key named go on asking each other, and cannot know that this is not enough.
@@ -55,8 +66,12 @@ final class Leases implements Observer {
     public void atStore(Node node, StoreCall.Operation operation) {
         if (operation.proves() > 0 && node.isPeer()) {
             breaksItsWord(node);
+            if (!keyAtLastProof.containsAll(key.get())) {
+                formerKey.putIfAbsent(node.name(), keyAtLastProof);
+            }
         }
         if (operation.proves() > 0) {
+            keyAtLastProof = key.get();
             promised.merge(node.name(), operation.sentAt() + operation.proves(), Math::max);
         }
         if (operation.verb() == StoreCall.Verb.RELEASE && operation.applied()) {

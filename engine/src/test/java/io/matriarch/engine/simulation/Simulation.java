@@ -22,6 +22,9 @@ final class Simulation {
     /** P1, beyond ttl and loop_wait: a race, a promotion, and what was slow when faults ended. */
     private static final Duration RECOVERY = Duration.ofSeconds(40);
 
+    /** So often an operator does what the manual says. */
+    private static final int HELPS = 3;
+
     /** P2 and P4: copies, rewinds, and requests that wait for a candidate. */
     private static final Duration SETTLING = Duration.ofSeconds(120);
 
@@ -227,8 +230,12 @@ final class Simulation {
         faults.end();
         Duration bound = RECOVERY.plusSeconds(timing.ttl()).plusSeconds(timing.loopWait());
         BooleanSupplier serves = () -> cluster.servingPrimary().isPresent();
-        if (!world.runUntil(serves, bound)
-                && !((helpPeer() || moved && removeOlderKeys()) && world.runUntil(serves, bound))) {
+        boolean served = world.runUntil(serves, bound);
+        // A script may refuse the promotion that an operator has asked for.
+        for (int i = 0; i < HELPS && !served && (helpPeer() || moved && removeOlderKeys()); i++) {
+            served = world.runUntil(serves, bound);
+        }
+        if (!served) {
             world.violated(
                     "P1",
                     "no primary within "
