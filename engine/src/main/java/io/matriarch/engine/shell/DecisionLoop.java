@@ -154,6 +154,10 @@ final class DecisionLoop implements Parts.Loop {
                                 requested = view.failoverVersion();
                                 parts.peers.forgetSilence();
                             }
+                            String me = parts.configuration.options().name();
+                            if (view.sync().leader().filter(name -> !name.equals(me)).isPresent()) {
+                                view.syncVersion().ifPresent(parts.peers::sawSyncKey);
+                            }
                             parts.books.viewed(view);
                             parts.failsafe.see(view, keepsFailsafeKey());
                             parts.terms.look();

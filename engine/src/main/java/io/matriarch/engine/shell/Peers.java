@@ -4,6 +4,7 @@ import io.matriarch.engine.decide.PeerAnswer;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.port.PeerPort;
 import io.matriarch.engine.port.Scheduler;
+import io.matriarch.spi.Version;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -27,6 +28,7 @@ final class Peers {
     private final PeerPort port;
     private final Runnable changed;
     private final Map<String, PeerAnswer> answers = new HashMap<>();
+    private Optional<Version> syncKey = Optional.empty();
 
     Peers(Scheduler scheduler, PeerPort port, Runnable changed) {
         this.scheduler = scheduler;
@@ -43,18 +45,32 @@ final class Peers {
                         .filter(status -> !status.runningAsPrimary())
                         .isPresent();
         answers.put(member.name(), new PeerAnswer(askedAt, true, Optional.empty()));
+        Optional<Version> askedUnder = syncKey;
         port.probe(
                 member,
                 gone && !heard ? GONE : OTHERS,
                 status -> {
-                    answers.put(member.name(), new PeerAnswer(askedAt, false, status));
-                    changed.run();
+                    if (askedUnder.equals(syncKey)) {
+                        answers.put(member.name(), new PeerAnswer(askedAt, false, status));
+                        changed.run();
+                    }
                 });
     }
 
     /** Who did not answer is asked again before anything new is judged by that. */
     void forgetSilence() {
         answers.values().removeIf(answer -> !answer.pending() && answer.status().isEmpty());
+    }
+
+    /**
+     * The sync key of another leader has this version. What members had before it was written is no
+     * vote under it: one of them may have led since.
+     */
+    void sawSyncKey(Version version) {
+        if (!syncKey.equals(Optional.of(version))) {
+            syncKey = Optional.of(version);
+            answers.clear();
+        }
     }
 
     Map<String, PeerAnswer> answers() {

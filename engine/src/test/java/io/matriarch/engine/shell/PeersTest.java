@@ -8,8 +8,11 @@ import io.matriarch.engine.model.PeerStatus;
 import io.matriarch.engine.model.Tags;
 import io.matriarch.engine.port.FailsafeQuestion;
 import io.matriarch.engine.port.PeerPort;
+import io.matriarch.spi.Version;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
@@ -19,11 +22,16 @@ class PeersTest implements PeerPort {
 
     private final HeldLane lane = new HeldLane();
     private final Peers peers = new Peers(lane, this, () -> {});
+    private final Queue<Runnable> replies = new ArrayDeque<>();
     private Duration takes = Duration.ZERO;
 
     @Override
     public void probe(Member member, Duration budget, Consumer<Optional<PeerStatus>> to) {
-        to.accept(Optional.of(STANDBY).filter(status -> takes.compareTo(budget) < 0));
+        replies.add(
+                () ->
+                        to.accept(
+                                Optional.of(STANDBY)
+                                        .filter(status -> takes.compareTo(budget) < 0)));
     }
 
     @Override
@@ -35,6 +43,7 @@ class PeersTest implements PeerPort {
     private boolean isHeardWithoutARecord(int millis) {
         takes = Duration.ofMillis(millis);
         peers.ask(Member.named("c"), true);
+        replies.remove().run();
         return peers.answers().get("c").status().isPresent();
     }
 
@@ -43,6 +52,20 @@ class PeersTest implements PeerPort {
         assertThat(isHeardWithoutARecord(10)).isTrue();
         lane.passed(Duration.ofSeconds(1));
         assertThat(isHeardWithoutARecord(1500)).isTrue();
+    }
+
+    @Test
+    void whatWasAskedUnderAnotherSyncKeyIsForgotten() {
+        peers.sawSyncKey(new Version("1"));
+        peers.ask(Member.named("b"), false);
+        peers.ask(Member.named("c"), false);
+        replies.remove().run();
+        peers.sawSyncKey(new Version("1"));
+        assertThat(peers.answers()).containsOnlyKeys("b", "c");
+
+        peers.sawSyncKey(new Version("2"));
+        replies.remove().run();
+        assertThat(peers.answers()).isEmpty();
     }
 
     @Test
