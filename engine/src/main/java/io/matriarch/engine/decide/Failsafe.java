@@ -1,6 +1,7 @@
 package io.matriarch.engine.decide;
 
 import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.FailoverRequest;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.PeerStatus;
 import io.matriarch.engine.port.Agreement;
@@ -150,8 +151,19 @@ public final class Failsafe {
                 && s.lease().state() == LeaseBelief.State.NONE
                 && s.memory().wasPrimary()
                 && s.oldView().filter(view -> view.isLeader(me)).isPresent()
+                && !isAnotherForced(s)
                 && agreement(s).isEmpty()
                 && UnlockedRules.failedPromotion(s).isEmpty();
+    }
+
+    /** That one takes the lease also if the key lacks it, and would not be asked. */
+    private static boolean isAnotherForced(Situation s) {
+        return s.lastView()
+                .flatMap(ClusterView::failover)
+                .filter(request -> request.leader().isEmpty())
+                .flatMap(FailoverRequest::candidate)
+                .filter(name -> !name.equals(s.me().name()))
+                .isPresent();
     }
 
     /** All members have let this standby lead, and it can take writes. */

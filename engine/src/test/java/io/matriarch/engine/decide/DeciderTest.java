@@ -191,6 +191,11 @@ class DeciderTest {
                         Effect.AskMembers.class),
                 row(
                         353,
+                        "an operator has named another member, which the key may lack",
+                        formerLeader().requested(Optional.empty(), Optional.of("d")),
+                        Void.class),
+                row(
+                        353,
                         "one is silent still",
                         formerLeader().peer("b", false, 1000, Map.of()).silentPeer("c"),
                         Void.class),
