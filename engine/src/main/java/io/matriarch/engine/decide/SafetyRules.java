@@ -37,7 +37,7 @@ final class SafetyRules {
         rule(106, "the store names another leader: is the lease still ours?",
             s -> !(s.paused() && s.mayTakeWrites()) && s.leading() && anotherNamed(s),
             SafetyRules::proveLease),
-        rule(107, "a primary found without any lease could not prove one in time",
+        rule(107, "a primary without any lease, or a server on its way to be one, could not prove one in time",
             SafetyRules::isUnprovenTooLong, SafetyRules::fenceUnproven),
         rule(108, "nobody will ever see what is written: neither the store nor a standby answers",
             s -> isCutOff(s) && !Failsafe.mayAsk(s), SafetyRules::fenceCutOff),
@@ -80,7 +80,7 @@ final class SafetyRules {
 
     private static boolean isUnprovenTooLong(Situation s) {
         return !s.paused()
-                && s.primary()
+                && (s.primary() || s.opening())
                 && s.memory().unprovenFor(s.settings().retryTimeout(), s.now());
     }
 

@@ -142,9 +142,8 @@ public record Situation(
 
     /** Out of recovery, on the way there, or perhaps so: what must not outlive the lease. */
     public boolean mayTakeWrites() {
-        return promoting()
+        return opening()
                 || promotesUnattended()
-                || startingAsPrimary()
                 || (!shutDownCleanly()
                         && (local.takesWrites()
                                 || (local.postmasterAlive() && !local.standbyConfigured())));
@@ -161,6 +160,11 @@ public record Situation(
                 .flatMap(Optional::stream)
                 .flatMap(view -> view.members().values().stream())
                 .anyMatch(m -> !m.name().equals(me.name()) && !m.tags().nofailover());
+    }
+
+    /** An action is under way that ends in a server that takes writes. */
+    boolean opening() {
+        return promoting() || startingAsPrimary();
     }
 
     /** A start is under way that ends in a server that takes writes. */

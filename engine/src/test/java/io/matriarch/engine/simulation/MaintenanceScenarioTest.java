@@ -193,4 +193,19 @@ class MaintenanceScenarioTest {
 
         stage.assertOnlyWriter(old);
     }
+
+    @Test
+    void aPromotionThatHasLostItsLeaseMeanwhileEndsWithTheMode() {
+        stage.standby().server().tempo().stuck = true;
+        Node candidate = candidateInPause();
+        stage.pass(4);
+        candidate.storeLink().cutRequests();
+        stage.pass(60);
+        candidate.storeLink().mend();
+        stage.pass(15);
+        assertThat(candidate.server().isBeingPromoted()).isTrue();
+        stage.pause(false);
+
+        stage.awaitRules(107);
+    }
 }
