@@ -92,12 +92,12 @@ final class Votes {
                         + " others answer that they have no more than me, "
                         + needed()
                         + " would have to";
-        String twin =
-                answers.stream().anyMatch(answer -> mayBeTwin(answer, mine))
-                        ? "; one that has less may be on another timeline of the same number"
+        String doubt =
+                answers.stream().anyMatch(answer -> mayBeOnAnotherTimeline(answer, mine))
+                        ? "; one that has less may be on another timeline"
                         : "";
         return Race.Verdict.No.because(
-                Reasons.mine(s).votes(words + twin, given, needed(), names()));
+                Reasons.mine(s).votes(words + doubt, given, needed(), names()));
     }
 
     /** It has no more than this member: positions compare within a timeline only. */
@@ -107,20 +107,21 @@ final class Votes {
                 && !answer.lsn().after(mine)
                 && answer.timeline() > 0
                 && answer.timeline() <= s.myTimeline()
-                && !mayBeTwin(answer, mine);
+                && !mayBeOnAnotherTimeline(answer, mine);
     }
 
     /**
-     * Another member has written itself into the key after this one was the primary. Unless it has
-     * never opened, and so can lead itself, it has begun a timeline: one of the same number is not
-     * this one. Patroni would stand back in turn for whoever has the higher position.
+     * This member is not named and has more than one that is: perhaps on a timeline of its own,
+     * which no number tells. The named one can lead itself, and gets the time for that. A former
+     * primary waits without end, as another member has written itself into the key since, and has
+     * begun a timeline if it ever opened. Patroni would stand back in turn for the higher position.
      */
-    private boolean mayBeTwin(PeerStatus answer, Lsn mine) {
-        return s.memory().wasPrimary()
-                && !isNamed(s.me().name())
-                && answer.timeline() == s.myTimeline()
+    private boolean mayBeOnAnotherTimeline(PeerStatus answer, Lsn mine) {
+        boolean twin = s.memory().wasPrimary() && answer.timeline() == s.myTimeline();
+        return !isNamed(s.me().name())
                 && mine.after(answer.lsn())
-                && !answer.patroni();
+                && !answer.patroni()
+                && (twin || s.othersHaveTime() && !answer.tags().nofailover());
     }
 
     /** How many others must have no more than this member. */

@@ -229,12 +229,26 @@ class SynchronousRulesTest {
     @Test
     void aFormerPrimaryHasNoVoteOfALaterLeaderOnATimelineOfTheSameNumber() {
         Situations behind = heir("quorum").published("b", 0).peer("b", false, 900, Map.of());
-        assertThat(behind.decide().effects()).containsExactly(new Effect.Acquire());
-
-        behind.remembering(Memory.START.withWasPrimary(true));
+        behind.readBefore(Duration.ofMinutes(5)).remembering(Memory.START.withWasPrimary(true));
         assertThat(behind.decide().effects()).isEmpty();
-        assertThat(behind.decide().message()).contains("another timeline of the same number");
+        assertThat(behind.decide().message()).contains("on another timeline");
         assertThat(behind.peer("b", false, 1000, Map.of()).decide().effects())
+                .containsExactly(new Effect.Acquire());
+    }
+
+    /** It may have led long ago, or followed one who did. */
+    @Test
+    void whomTheKeyLacksLeavesTheLeaseToAVoterThatHasLessForAWhile() {
+        Situations ahead = heir("quorum").published("c", 0, "b").peer("b", false, 900, Map.of());
+        assertThat(ahead.decide().effects()).isEmpty();
+        assertThat(ahead.standbyOn(2, 1000).decide().effects()).isEmpty();
+
+        assertThat(ahead.peer("b", false, 900, Map.of("nofailover", true)).decide().effects())
+                .as("that one never leads")
+                .containsExactly(new Effect.Acquire());
+        ahead.peer("b", false, 900, Map.of()).readBefore(Duration.ofMinutes(2));
+        assertThat(ahead.decide().effects())
+                .as("it has had its time")
                 .containsExactly(new Effect.Acquire());
     }
 
