@@ -210,12 +210,12 @@ final class Race {
                         .isPresent();
     }
 
-    /** A switchover that names no candidate means all but its leader. */
+    /** A switchover that names no candidate, or one that is not able, means all but its leader. */
     private boolean isMeant(FailoverRequest request) {
         String me = s.me().name();
-        return request.candidate()
-                .map(me::equals)
-                .orElse(!request.leader().equals(Optional.of(me)));
+        return request.candidate().equals(Optional.of(me))
+                || !request.leader().equals(Optional.of(me))
+                        && (request.candidate().isEmpty() || deferToCandidate(request).isEmpty());
     }
 
     /** The member that gave the lease up on request takes it back if nobody has all that it has. */

@@ -334,6 +334,14 @@ class LossRulesTest {
                                 .peer("c", false, 1000, Map.of()),
                         Effect.ClearFailover.class),
                 row(
+                        713,
+                        "or one that cannot lead: its leader may stand back for this member",
+                        member().standby(900)
+                                .requested(Optional.of("b"), Optional.of("c"))
+                                .stoppedPeer("c")
+                                .peer("b", false, 1000, Map.of()),
+                        Effect.ClearFailover.class),
+                row(
                         706,
                         "the same by a candidate that the failsafe key lacks",
                         member().failsafe("b").requested(Optional.of("b"), Optional.of("a")),
