@@ -63,11 +63,12 @@ final class CommitChecks implements Observer, World.Watcher {
         }
     }
 
-    /** By the word of all members: what it acknowledges counts as well. */
+    /** By the word of all members: what it acknowledges counts as well. In pause it asks nobody. */
     private boolean leadsWithoutStore(Node node) {
         return cluster.store().holder().isEmpty()
                 && cluster.store().failsafe().contains(node.name())
-                && node.isDaemonRunning();
+                && node.isDaemonRunning()
+                && !node.seesPause();
     }
 
     /** The mode is on, and the leader has written whom it waits for. */

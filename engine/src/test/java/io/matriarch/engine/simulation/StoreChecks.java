@@ -96,7 +96,9 @@ final class StoreChecks implements Observer {
             world.violated(
                     "I10", node.name() + " takes the lease though the failsafe key lacks it");
         }
+        // A history that a founder finds is another cluster's; whether it may found one is R4.
         if (server.phase() == Server.Phase.PRIMARY
+                && !server.isBootstrapping()
                 && !cluster.store().pausedWithin(Checks.PAUSE_GRACE)) {
             int known = knownTimeline(operation.sentAt());
             if (server.timeline().number() < known) {
