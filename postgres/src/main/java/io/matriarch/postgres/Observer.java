@@ -54,6 +54,7 @@ final class Observer {
         Optional<ServerProcess> postmaster = instance.postmaster();
         if (postmaster.isEmpty()) {
             heartbeat.close();
+            joining = false;
             return stopped(withoutRests(look));
         }
         if (outside.runs()) {

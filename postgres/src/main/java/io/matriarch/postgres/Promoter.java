@@ -55,10 +55,12 @@ final class Promoter {
     }
 
     ActionResult promote(Consumer<ActionProgress> progress, Cancellation cancellation) {
-        if (instance.role() == Role.PRIMARY || instance.role() == Role.PROMOTED) {
+        if (instance.role() == Role.PRIMARY) {
             return new ActionResult.Succeeded();
         }
-        Optional<String> objection = prePromote(cancellation);
+        // For an earlier daemon's promotion the script has run.
+        Optional<String> objection =
+                instance.role() == Role.PROMOTED ? Optional.empty() : prePromote(cancellation);
         if (cancellation.cancelled()) {
             return new ActionResult.Cancelled();
         }

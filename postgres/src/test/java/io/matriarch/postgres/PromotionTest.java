@@ -86,6 +86,35 @@ class PromotionTest {
         }
     }
 
+    /** Recovery stands still, so that the request is withdrawn before it is taken up. */
+    @Test
+    void andCanAskForItAgain() throws Exception {
+        try (Node node = new Node(base, "p3")) {
+            node.mustRun(new PostgresAction.Bootstrap());
+            node.mustRun(new PostgresAction.Stop(StopMode.FAST, false, Optional.empty(), "stop"));
+            node.mustRun(STANDBY);
+            String pid =
+                    node.sql("SELECT pid FROM pg_stat_activity WHERE backend_type = 'startup'");
+            ServerProcess recovery = ServerProcess.of(Long.parseLong(pid)).orElseThrow();
+            signal("STOP", recovery);
+            LocalPostgres earlier = node.postgres;
+            try {
+                CompletableFuture<ActionResult> first = node.begin(new PostgresAction.Promote());
+                await().atMost(LIMIT)
+                        .until(() -> node.progress.contains(new ActionProgress.Promoted()));
+                node.open();
+                signal("CONT", recovery);
+                assertThat(node.observe().role()).isEqualTo(Role.PROMOTED);
+
+                node.mustRun(new PostgresAction.Promote());
+                await().atMost(LIMIT).until(() -> node.observe().takesWrites());
+                first.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+            } finally {
+                earlier.close();
+            }
+        }
+    }
+
     /** The postmaster stands still, so it hears the request only when nobody waits any more. */
     private static void aStalledPromotionIsGivenUp(Node node) throws Exception {
         ServerProcess postmaster = node.postmaster();

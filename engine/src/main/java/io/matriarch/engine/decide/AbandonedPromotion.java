@@ -9,7 +9,7 @@ import java.util.List;
 
 /**
  * A promotion that has outlived the daemon which began it. The server answers as a standby and may
- * open at any moment; nothing but its end keeps it from that. No rule for standbys may see it.
+ * open at any moment; nothing but its end keeps it from that.
  */
 final class AbandonedPromotion {
     private AbandonedPromotion() {}
@@ -19,12 +19,20 @@ final class AbandonedPromotion {
     // spotless:off
     static final List<Rule> END = List.of(
         rule(110, "PostgreSQL still promotes itself, by the word of an earlier daemon",
-            s -> s.promotesUnattended() && !s.paused(), AbandonedPromotion::end));
+            s -> s.promotesUnattended() && !s.settings().pause(), AbandonedPromotion::end));
 
     static final List<Rule> AWAIT = List.of(
         rule(660, "maintenance mode lets the promotion of an earlier daemon go on",
-            Situation::promotesUnattended, AbandonedPromotion::await));
+            s -> s.promotesUnattended() && !isStillWanted(s), AbandonedPromotion::await));
     // spotless:on
+
+    /** The request may have been withdrawn in time, so the operator's candidate asks again. */
+    private static boolean isStillWanted(Situation s) {
+        return s.paused()
+                && LockedRules.namedCandidate(s)
+                && (s.leading() || s.unlocked())
+                && !s.followsOtherSite();
+    }
 
     private static Move end(Situation s) {
         return Move.say(s, "stopping PostgreSQL, whose promotion an earlier daemon has begun")

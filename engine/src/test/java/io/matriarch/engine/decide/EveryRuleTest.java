@@ -119,6 +119,11 @@ class EveryRuleTest {
                         holding().paused().local(Situations.promoted()),
                         Void.class),
                 row(
+                        660,
+                        "also before its record says so",
+                        holding().pausedUnpublished().local(Situations.promoted()),
+                        Void.class),
+                row(
                         610,
                         "the promotion ended the server",
                         holding()

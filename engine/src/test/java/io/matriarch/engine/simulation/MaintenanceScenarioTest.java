@@ -2,6 +2,7 @@ package io.matriarch.engine.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.spi.EntryKind;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -145,19 +146,34 @@ class MaintenanceScenarioTest {
         stage.assertOnlyWriter(candidate);
     }
 
+    /** Its request is gone with the start of the next daemon, if PostgreSQL has not taken it up. */
     @Test
-    void maintenanceModeLetsAPromotionGoOnThatHasOutlivedItsDaemon() {
+    void aPromotionThatHasOutlivedItsDaemonIsAskedForAgain() {
         stage.standby().server().tempo().stuck = true;
         Node candidate = candidateInPause();
         stage.pass(4);
         candidate.killDaemon();
+        candidate.server().tempo().stuckEarly = true;
         candidate.startDaemon();
-        stage.awaitRules(660);
         stage.pass(40);
         candidate.server().tempo().stuck = false;
         stage.pass(15);
 
         assertThat(stage.leader()).isSameAs(candidate);
+    }
+
+    @Test
+    void andLeftAloneIfNobodyAsksForItAnyMore() {
+        stage.standby().server().tempo().stuck = true;
+        Node candidate = candidateInPause();
+        stage.pass(4);
+        candidate.killDaemon();
+        stage.cluster().store().put(EntryKind.FAILOVER, "{}");
+        candidate.startDaemon();
+        stage.awaitRules(660);
+        stage.pass(40);
+
+        assertThat(candidate.server().isBeingPromoted()).isTrue();
     }
 
     /** It has never seen that one hold the lease, but the history names it. */

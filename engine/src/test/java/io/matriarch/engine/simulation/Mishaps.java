@@ -122,6 +122,7 @@ final class Mishaps {
     void hang(Node node) {
         faults.trace("PostgreSQL of " + node.name() + " finishes nothing");
         node.server().tempo().stuck = true;
+        node.server().tempo().stuckEarly = world.nanos() / 1_000_000 % 2 == 0;
         faults.lasting(60_000, 150_000, () -> Faults.heal(node.server().tempo()));
     }
 

@@ -55,6 +55,7 @@ final class ModelPostgres implements PostgresPort {
         this.lane = lane;
         this.stateSince = lane.nanos();
         this.lastRole = server.isOrWasPrimary() ? Role.PRIMARY : Role.REPLICA;
+        server.withdrawPromotion();
     }
 
     void listen(EventListener to) {

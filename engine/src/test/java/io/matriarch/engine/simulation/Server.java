@@ -40,6 +40,8 @@ final class Server {
     /** The life in which it was last told to promote. */
     private long promotedIn = -1;
 
+    private long withdrawals;
+
     private Optional<String> systemId = Optional.empty();
     private Timeline timeline = Timeline.first();
 
@@ -102,6 +104,9 @@ final class Server {
 
         /** Nothing gentle comes to an end: neither a promotion nor a fast shutdown. */
         boolean stuck;
+
+        /** A promotion is stuck before PostgreSQL has looked at its request. */
+        boolean stuckEarly;
 
         /** The script before a promotion takes up to ten minutes, and one at least. */
         boolean slowPrePromote;
@@ -512,7 +517,14 @@ final class Server {
         promotedIn = me;
         world.trace(name, "promote signalled");
         if (tempo.stuck) {
-            whenUnstuck(me, () -> promote(ended));
+            long request = withdrawals;
+            whenUnstuck(
+                    me,
+                    () -> {
+                        if (request == withdrawals) {
+                            promote(ended);
+                        }
+                    });
             return;
         }
         world.after(
@@ -539,7 +551,14 @@ final class Server {
                 });
     }
 
-    /** It has heard of its promotion and is a standby still, whatever became of the daemon. */
+    /** The request is removed. Nobody can tell whether that was in time. */
+    void withdrawPromotion() {
+        if (tempo.stuckEarly) {
+            withdrawals++;
+        }
+    }
+
+    /** It was asked to promote and is a standby still, whatever became of the daemon. */
     boolean isBeingPromoted() {
         return phase == Phase.STANDBY && promotedIn == life;
     }
