@@ -11,6 +11,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** Who could take over from this member, and why others could not. */
 final class Candidates {
@@ -100,6 +101,15 @@ final class Candidates {
      * more on one of the same number, which need not be the same?
      */
     Race.Verdict further() {
+        return anyAble(this::isFurther);
+    }
+
+    /** Is there anybody on a later timeline than mine, whatever it has? */
+    Race.Verdict onLaterTimeline() {
+        return anyAble(other -> other.timeline() > s.myTimeline());
+    }
+
+    private Race.Verdict anyAble(Predicate<PeerStatus> further) {
         Set<Member> others = eligible();
         Answers answers = new Answers(s, Answers.FRESH);
         Set<String> missing = answers.missing(others);
@@ -110,7 +120,7 @@ final class Candidates {
                 others.stream()
                         .filter(member -> limitation(member).isEmpty())
                         .flatMap(member -> status(member).stream())
-                        .anyMatch(this::isFurther);
+                        .anyMatch(further);
         return any ? new Race.Verdict.Yes() : Race.Verdict.No.because("nobody has come further");
     }
 

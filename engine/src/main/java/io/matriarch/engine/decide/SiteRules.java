@@ -171,6 +171,8 @@ final class SiteRules {
             return waiting;
         }
         return unpublishedHistory(s)
+                // Else check_timeline would keep all members from leading.
+                .filter(lines -> new Candidates(s).onLaterTimeline() instanceof Race.Verdict.Yes)
                 .map(lines -> waiting.then(new Effect.WriteHistory(lines)))
                 .or(() -> letFurtherOneLead(s))
                 .orElse(waiting);

@@ -8,6 +8,8 @@ import static io.matriarch.engine.decide.Situations.stopped;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.engine.decide.Memory.Divergence;
+import io.matriarch.engine.model.HistoryLine;
+import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.PostgresAction;
@@ -205,6 +207,24 @@ class SiteRulesTest {
         assertThat(leaving.peerOn(2, "c", 1000).decide().effects())
                 .hasOnlyElementsOfType(Effect.Release.class);
         assertThat(leaving.standby(1000).decide().effects()).as("while rows arrive").isEmpty();
+    }
+
+    /** With check_timeline it would keep all members from leading. */
+    @Test
+    void theOtherSitesHistoryIsWrittenOnlyForAMemberThatHasFollowedIt() {
+        List<HistoryLine> history =
+                List.of(new HistoryLine(1, new Lsn(800), "", Optional.empty(), Optional.empty()));
+        Situations leaving = leaving().disconnected().peerOn(1, "b", 1000).peerOn(1, "c", 900);
+        for (int i = 0; i < 5; i++) {
+            leaving.remembering(
+                    Decider.learn(
+                            leaving.now(),
+                            new PostgresAction.CatchUp(SITE),
+                            new ActionResult.Behind("it has more", history)));
+        }
+        assertThat(leaving.decide().effects()).isEmpty();
+        assertThat(leaving.peerOn(2, "c", 900).decide().effects())
+                .containsExactly(new Effect.WriteHistory(history));
     }
 
     @Test
