@@ -1,7 +1,6 @@
 package io.matriarch.engine.decide;
 
 import io.matriarch.engine.model.ClusterView;
-import io.matriarch.engine.model.FailoverRequest;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.PeerStatus;
 import io.matriarch.engine.port.Agreement;
@@ -160,8 +159,7 @@ public final class Failsafe {
     private static boolean isAnotherForced(Situation s) {
         return s.lastView()
                 .flatMap(ClusterView::failover)
-                .filter(request -> request.leader().isEmpty())
-                .flatMap(FailoverRequest::candidate)
+                .flatMap(request -> request.candidate().filter(request::forces))
                 .filter(name -> !name.equals(s.me().name()))
                 .isPresent();
     }

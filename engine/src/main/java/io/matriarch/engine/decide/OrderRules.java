@@ -17,7 +17,7 @@ final class OrderRules {
     static final List<Rule> REINITIALIZE = List.of(
         rule(381, "there is nobody to copy from",
             OrderRules::copyLacksSource,
-            s -> refuse(s, "Cluster has no leader, can not reinitialize")),
+            OrderRules::refuseWithoutSource),
         rule(383, "the leader's data is the cluster's data",
             s -> s.ordered(Order.Reinitialize.class) && s.named(),
             s -> refuse(s, "I am the leader, can not reinitialize")),
@@ -52,6 +52,14 @@ final class OrderRules {
 
     private static boolean copyLacksSource(Situation s) {
         return s.ordered(Order.Reinitialize.class) && (s.unlocked() || noSource(s));
+    }
+
+    private static Move refuseWithoutSource(Situation s) {
+        return refuse(
+                s,
+                s.leaderMember().flatMap(Member::connUrl).isEmpty()
+                        ? "Cluster has no leader, can not reinitialize"
+                        : "The leader has not taken over the sync key yet, can not reinitialize");
     }
 
     private static Move refuseWithoutLease(Situation s) {

@@ -10,6 +10,7 @@ import io.matriarch.engine.port.StopMode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** 30x: the daemon was asked to end. */
 final class ShutdownRules {
@@ -22,6 +23,7 @@ final class ShutdownRules {
     /** The last of the WAL is on its way to those who streamed. */
     private static final Duration ARRIVING = Duration.ofMillis(500);
 
+    /** So old may the read be that shows nobody else, and so long is a new one waited for. */
     private static final Duration LATELY = Duration.ofSeconds(2);
 
     // spotless:off
@@ -102,8 +104,11 @@ final class ShutdownRules {
         if (nothingOfItsOwn || !s.othersMayLead() && wasReadLately(s)) {
             return new Race.Verdict.Yes();
         }
-        return s.view().isPresent() && s.othersMayLead()
-                ? Handovers.everythingIsElsewhere(s)
+        if (s.view().isPresent() && s.othersMayLead()) {
+            return Handovers.everythingIsElsewhere(s);
+        }
+        return s.view().isPresent() && s.now() - s.local().stateSince() < LATELY.toNanos()
+                ? new Race.Verdict.Ask(Set.of())
                 : Race.Verdict.No.because("DCS is not accessible");
     }
 

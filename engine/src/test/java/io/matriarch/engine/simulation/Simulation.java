@@ -22,8 +22,8 @@ final class Simulation {
     /** P1, beyond ttl and loop_wait: a race, a promotion, and what was slow when faults ended. */
     private static final Duration RECOVERY = Duration.ofSeconds(40);
 
-    /** So often an operator does what the manual says. */
-    private static final int HELPS = 3;
+    /** The number of the rule. */
+    private static final int FAILED_PROMOTION = 801;
 
     /** P2 and P4: copies, rewinds, and requests that wait for a candidate. */
     private static final Duration SETTLING = Duration.ofSeconds(120);
@@ -230,11 +230,14 @@ final class Simulation {
         faults.end();
         Duration bound = RECOVERY.plusSeconds(timing.ttl()).plusSeconds(timing.loopWait());
         BooleanSupplier serves = () -> cluster.servingPrimary().isPresent();
-        boolean served = world.runUntil(serves, bound);
-        // A script may refuse the promotion that an operator has asked for.
-        for (int i = 0; i < HELPS && !served && (helpPeer() || moved && removeOlderKeys()); i++) {
-            served = world.runUntil(serves, bound);
-        }
+        boolean served =
+                world.runUntil(serves, bound)
+                        || (helpPeer() || moved && removeOlderKeys())
+                                && world.runUntil(serves, bound)
+                        // A script may have refused the promotion that the operator asked for.
+                        || cluster.rules().get(FAILED_PROMOTION)
+                                && helpPeer()
+                                && world.runUntil(serves, bound);
         if (!served) {
             world.violated(
                     "P1",
