@@ -322,7 +322,7 @@ final class Race {
         int theirs = status.tags().failoverPriority();
         int own = s.me().tags().failoverPriority();
         boolean formerLeader = s.oldView().filter(v -> v.isLeader(peer.name())).isPresent();
-        if (equal && own < theirs && !formerLeader && !chosen) {
+        if (equal && own < theirs && !formerLeader && !chosen && new Votes(s).mayWin(peer.name())) {
             return Optional.of(
                     why.priority(
                             peer.name()

@@ -135,7 +135,21 @@ final class UnlockedRules {
     }
 
     private static boolean stale(Situation s) {
-        return s.myTimeline() > 0 && s.myTimeline() < s.cluster().timeline();
+        return s.myTimeline() > 0 && s.myTimeline() < s.cluster().timeline() || isSuperseded(s);
+    }
+
+    /** Another member has begun a timeline of the same number, and acknowledged commits on it. */
+    private static boolean isSuperseded(Situation s) {
+        Optional<String> other =
+                s.cluster().sync().leader().filter(name -> !name.equals(s.me().name()));
+        return !s.paused()
+                && SynchronousRules.isGuarded(s)
+                && other.isPresent()
+                && s.cluster().history().orElse(List.of()).stream()
+                        .anyMatch(
+                                line ->
+                                        line.timeline() == s.myTimeline() - 1
+                                                && line.newLeader().equals(other));
     }
 
     private static String backoff(FailedPromotion failed) {

@@ -1,5 +1,6 @@
 package io.matriarch.engine.decide;
 
+import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.PeerStatus;
@@ -112,16 +113,17 @@ final class Votes {
 
     /**
      * This member is not named and has more than one that is: perhaps on a timeline of its own,
-     * which no number tells. The named one can lead itself, and gets the time for that. A former
+     * which no number tells. The named one can lead itself, and gets the time for one try. A former
      * primary waits without end, as another member has written itself into the key since, and has
      * begun a timeline if it ever opened. Patroni would stand back in turn for the higher position.
      */
     private boolean mayBeOnAnotherTimeline(PeerStatus answer, Lsn mine) {
         boolean twin = s.memory().wasPrimary() && answer.timeline() == s.myTimeline();
+        boolean tried = s.oldView().flatMap(ClusterView::leader).filter(sync::isVoter).isPresent();
         return !isNamed(s.me().name())
                 && mine.after(answer.lsn())
                 && !answer.patroni()
-                && (twin || s.othersHaveTime() && !answer.tags().nofailover());
+                && (twin || s.othersHaveTime() && !tried && !answer.tags().nofailover());
     }
 
     /** How many others must have no more than this member. */

@@ -628,6 +628,15 @@ final class Situations {
         return this;
     }
 
+    /** The history knows who began it. */
+    Situations clusterTimeline(int timeline, String leader) {
+        HistoryLine line =
+                new HistoryLine(
+                        timeline - 1, new Lsn(500), "", Optional.empty(), Optional.of(leader));
+        history = Optional.of(List.of(line));
+        return this;
+    }
+
     Situations optime(long bytes) {
         optime = new Lsn(bytes);
         return this;

@@ -246,10 +246,37 @@ class SynchronousRulesTest {
         assertThat(ahead.peer("b", false, 900, Map.of("nofailover", true)).decide().effects())
                 .as("that one never leads")
                 .containsExactly(new Effect.Acquire());
-        ahead.peer("b", false, 900, Map.of()).readBefore(Duration.ofMinutes(2));
+        ahead.peer("b", false, 900, Map.of()).formerlyLedBy("b");
+        assertThat(ahead.decide().effects())
+                .as("it has tried")
+                .containsExactly(new Effect.Acquire());
+        ahead.formerlyLedBy("c").readBefore(Duration.ofMinutes(2));
         assertThat(ahead.decide().effects())
                 .as("it has had its time")
                 .containsExactly(new Effect.Acquire());
+    }
+
+    @Test
+    void thePriorityOfAMemberThatTheKeyLacksHoldsUpNoVoter() {
+        for (Object mode : List.of(true, "quorum")) {
+            Situations voter =
+                    heir(mode)
+                            .published("c", 0, "a")
+                            .peer("b", false, 1000, Map.of("failover_priority", 5));
+            assertThat(voter.decide().effects()).containsExactly(new Effect.Acquire());
+        }
+    }
+
+    /** It ran on without a daemon, and another member has begun a timeline of its number. */
+    @Test
+    void aPrimaryThatAnotherHasFollowedUnderTheSameNumberTakesNoLease() {
+        Situations twin =
+                member().primaryOnTimeline(2)
+                        .configured("synchronous_mode", true)
+                        .clusterTimeline(2, "b");
+        EveryRuleTest.assertLeads(703, twin.published("b", 0), Effect.Fence.class);
+        EveryRuleTest.assertLeads(705, twin.published("a", 0), Effect.Acquire.class);
+        EveryRuleTest.assertLeads(705, twin.published("b", 0).paused(), Effect.Acquire.class);
     }
 
     @Test
