@@ -208,7 +208,9 @@ final class LossChecks implements Observer, World.Watcher {
             return;
         }
         boolean free = operation.holderBefore().isEmpty();
-        if (operation.verb() == StoreCall.Verb.ACQUIRE && operation.applied() && free) {
+        // A request that was long on its way was judged by who could be seen when it was sent.
+        boolean prompt = world.nanos() - operation.sentAt() < STEADY;
+        if (operation.verb() == StoreCall.Verb.ACQUIRE && operation.applied() && free && prompt) {
             taken(node);
         }
         if (operation.verb() == StoreCall.Verb.RELEASE && operation.applied()) {

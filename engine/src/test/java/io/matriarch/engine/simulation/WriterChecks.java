@@ -35,7 +35,11 @@ final class WriterChecks implements Observer, World.Watcher {
             return;
         }
         if (cluster.fleet().writers() > 1) {
-            begunAfterPause = overlaps ? begunAfterPause : beginsAfterPause();
+            // Maintenance mode that begins anew leaves alone whatever it finds.
+            begunAfterPause =
+                    overlaps
+                            ? begunAfterPause && !cluster.store().pausedWithin(0)
+                            : beginsAfterPause();
             overlaps = true;
             overlap(span);
         } else {
