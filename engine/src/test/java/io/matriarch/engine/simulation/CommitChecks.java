@@ -21,6 +21,8 @@ final class CommitChecks implements Observer, World.Watcher {
     /** When a request of the operator, who named no leader, last stood for each candidate. */
     private final Map<String, Long> namedAt = new HashMap<>();
 
+    private long acknowledgedAt;
+
     // Few events change the store.
     private Snapshot read = Snapshot.empty(0);
     private boolean synchronous;
@@ -55,12 +57,22 @@ final class CommitChecks implements Observer, World.Watcher {
                                     || leadsWithoutStore(node));
             if (leads) {
                 if (judged.add(server.timeline())) {
+                    if (wroteOnInPause(node)) {
+                        acknowledged.clear();
+                    }
                     judge(server);
                 }
+                acknowledgedAt = world.nanos();
                 long position = server.acknowledged();
                 acknowledged.merge(server.timeline().writtenOn(position), position, Math::max);
             }
         }
+    }
+
+    /** Beside the last leader, which had slept through that mode: one of the two loses its rows. */
+    private boolean wroteOnInPause(Node node) {
+        return node.server().enteredAt() < acknowledgedAt
+                && node.sawPauseWithin(Checks.RESUME_GRACE);
     }
 
     /** By the word of all members: what it acknowledges counts as well. In pause it asks nobody. */

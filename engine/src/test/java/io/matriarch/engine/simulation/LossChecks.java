@@ -280,7 +280,8 @@ final class LossChecks implements Observer, World.Watcher {
         if (!planned
                 || inPause(node)
                 || cluster.store().isForced()
-                || others(node).stream().noneMatch(this::isKnown)) {
+                || others(node).stream()
+                        .noneMatch(other -> isKnown(other) && !isNewTo(node, other))) {
             return;
         }
         boolean safe =
@@ -299,6 +300,16 @@ final class LossChecks implements Observer, World.Watcher {
                     "R3",
                     node.name() + " gives the lease away though nobody has all that it wrote");
         }
+    }
+
+    /** It has shown itself between the last read of the store and the release. */
+    private boolean isNewTo(Node node, Node other) {
+        long now = node.lane().map(DaemonLane::nanos).orElse(0L);
+        return node.control()
+                .flatMap(c -> c.report().lastView())
+                .filter(view -> now - view.snapshot().sentAt() < STEADY)
+                .filter(view -> !view.members().containsKey(other.name()))
+                .isPresent();
     }
 
     /** The store shows its record, so that whoever releases can know of it. */
