@@ -40,6 +40,7 @@ import java.util.Set;
  * @param uselessSince since when this member has held the lease and taken no writes
  * @param wasPrimary the data here are those of whoever led last, as far as is known
  * @param strangeSince since when a process that has never seen a leader has seen no other member
+ * @param freeSince since when the store has shown, without a break, that nobody holds the lease
  * @param pausedLeaders who led in maintenance mode and has not been seen to hear of its end; an
  *     empty text stands for one whose name is not known
  * @param synchrony of the standbys that commits wait for
@@ -69,6 +70,7 @@ public record Memory(
         OptionalLong uselessSince,
         boolean wasPrimary,
         OptionalLong strangeSince,
+        OptionalLong freeSince,
         Set<String> pausedLeaders,
         Synchrony synchrony,
         Optional<Followed> followed,
@@ -320,6 +322,12 @@ public record Memory(
         return draft.done();
     }
 
+    Memory withFreeSince(OptionalLong value) {
+        Draft draft = new Draft(this);
+        draft.freeSince = value;
+        return draft.done();
+    }
+
     public Memory withPausedLeaders(Set<String> value) {
         Draft draft = new Draft(this);
         draft.pausedLeaders = value;
@@ -373,6 +381,7 @@ public record Memory(
         private OptionalLong uselessSince = OptionalLong.empty();
         private boolean wasPrimary;
         private OptionalLong strangeSince = OptionalLong.empty();
+        private OptionalLong freeSince = OptionalLong.empty();
         private Set<String> pausedLeaders = Set.of();
         private Synchrony synchrony = Synchrony.START;
         private Optional<Followed> followed = Optional.empty();
@@ -403,6 +412,7 @@ public record Memory(
             uselessSince = from.uselessSince;
             wasPrimary = from.wasPrimary;
             strangeSince = from.strangeSince;
+            freeSince = from.freeSince;
             pausedLeaders = from.pausedLeaders;
             synchrony = from.synchrony;
             followed = from.followed;
@@ -433,6 +443,7 @@ public record Memory(
                     uselessSince,
                     wasPrimary,
                     strangeSince,
+                    freeSince,
                     pausedLeaders,
                     synchrony,
                     followed,

@@ -52,6 +52,8 @@ final class Notices {
         }
         boolean strange = isStrange(s, memory.wasPrimary());
         memory = memory.withStrangeSince(since(memory.strangeSince(), strange, s.now()));
+        boolean free = s.view().filter(ClusterView::isUnlocked).isPresent();
+        memory = memory.withFreeSince(since(memory.freeSince(), free, s.now()));
         return memory.withUselessSince(useless(s, memory))
                 .withPausedLeaders(pausedLeaders(s))
                 .withFollowed(followed(s))

@@ -172,7 +172,7 @@ final class Race {
         }
         Verdict deferring =
                 Verdict.No.because("the failover is to " + candidate + ", i am " + s.me().name());
-        if (s.now() - s.ledAt() < HEAD_START.toNanos()) {
+        if (s.now() - ledAt() < HEAD_START.toNanos()) {
             return Optional.of(deferring);
         }
         Set<String> missing = answers.missing(Set.of(member));
@@ -190,7 +190,7 @@ final class Race {
      */
     private boolean isBehind(Member candidate, FailoverRequest request) {
         return request.leader().isPresent()
-                && s.now() - s.ledAt() > ON_ITS_WAY.toNanos()
+                && s.now() - ledAt() > ON_ITS_WAY.toNanos()
                 && answers.fresh(candidate)
                         .flatMap(PeerAnswer::status)
                         .filter(status -> s.myPosition().after(status.lsn()))
@@ -203,7 +203,7 @@ final class Race {
      */
     boolean isOverdueCandidate() {
         return !s.paused()
-                && s.now() - s.ledAt()
+                && s.now() - ledAt()
                         > s.settings().loopWait().plus(ON_ITS_WAY.multipliedBy(2)).toNanos()
                 && due().filter(request -> request.leader().isPresent())
                         .filter(this::isMeant)
@@ -216,6 +216,11 @@ final class Race {
         return request.candidate().equals(Optional.of(me))
                 || !request.leader().equals(Optional.of(me))
                         && (request.candidate().isEmpty() || deferToCandidate(request).isEmpty());
+    }
+
+    /** When somebody was last seen to lead. */
+    private long ledAt() {
+        return s.oldView().map(view -> view.snapshot().sentAt()).orElse(Long.MIN_VALUE / 2);
     }
 
     /** The member that gave the lease up on request takes it back if nobody has all that it has. */
@@ -309,7 +314,7 @@ final class Race {
         }
         Standing standing = Standing.of(s, status);
         // Patroni compares bare positions, and may stand back for this one in turn.
-        boolean awaited = !mine.position().after(standing.position()) || s.othersHaveTime();
+        boolean awaited = !mine.position().after(standing.position()) || othersHaveTime();
         if (standing.isAheadOf(mine) && awaited && mayHaveCommits(peer.name())) {
             return Optional.of(
                     why.behind(
@@ -357,7 +362,7 @@ final class Race {
                 .filter(m -> m.isRunning() && m.role().filter(r -> r == Role.REPLICA).isPresent())
                 .filter(m -> m.position().filter(lsn -> lsn.after(mine)).isPresent())
                 .filter(m -> m.timeline() == 0 || m.timeline() >= s.myTimeline())
-                .filter(m -> s.othersHaveTime())
+                .filter(m -> othersHaveTime())
                 .map(
                         m ->
                                 Reasons.mine(s)
@@ -366,5 +371,10 @@ final class Race {
                                                         + " does not answer, and has published that"
                                                         + " it is ahead of me",
                                                 name));
+    }
+
+    /** Two leases after somebody has led nobody else is waited for who could lead, and does not. */
+    private boolean othersHaveTime() {
+        return s.now() - ledAt() < s.settings().ttl().multipliedBy(2).toNanos();
     }
 }

@@ -162,16 +162,6 @@ public record Situation(
                 .anyMatch(m -> !m.name().equals(me.name()) && !m.tags().nofailover());
     }
 
-    /** When somebody was last seen to lead. */
-    long ledAt() {
-        return oldView.map(seen -> seen.snapshot().sentAt()).orElse(Long.MIN_VALUE / 2);
-    }
-
-    /** Two leases after somebody has led nobody else is waited for who could lead, and does not. */
-    boolean othersHaveTime() {
-        return now - ledAt() < settings.ttl().multipliedBy(2).toNanos();
-    }
-
     /** An action is under way that ends in a server that takes writes. */
     boolean opening() {
         return promoting() || startingAsPrimary();

@@ -192,6 +192,7 @@ final class Viewpoint {
         return Memory.START
                 .withLedOrFollowed(true)
                 .withStrangeSince(known.strangeSince())
+                .withFreeSince(known.freeSince())
                 .withPausedLeaders(resumed ? Set.of() : known.pausedLeaders());
     }
 

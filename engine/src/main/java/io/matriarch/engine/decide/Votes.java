@@ -95,7 +95,7 @@ final class Votes {
                         + " would have to";
         String doubt =
                 answers.stream().anyMatch(answer -> mayBeOnAnotherTimeline(answer, mine))
-                        ? "; one that has less may be on another timeline"
+                        ? "; those that are named go first, as I may be on another timeline"
                         : "";
         return Race.Verdict.No.because(
                 Reasons.mine(s).votes(words + doubt, given, needed(), names()));
@@ -112,18 +112,27 @@ final class Votes {
     }
 
     /**
-     * This member is not named and has more than one that is: perhaps on a timeline of its own,
-     * which no number tells. The named one can lead itself, and gets the time for one try. A former
-     * primary waits without end, as another member has written itself into the key since, and has
-     * begun a timeline if it ever opened. Patroni would stand back in turn for the higher position.
+     * This member is not named, and what it has may be on a timeline of its own, which no number
+     * tells. A named one can lead itself, and goes first. A former primary that has more waits
+     * without end: another member has written itself into the key since, and has begun a timeline
+     * if it ever opened. Patroni would stand back in turn for the higher position.
      */
     private boolean mayBeOnAnotherTimeline(PeerStatus answer, Lsn mine) {
-        boolean twin = s.memory().wasPrimary() && answer.timeline() == s.myTimeline();
-        boolean tried = s.oldView().flatMap(ClusterView::leader).filter(sync::isVoter).isPresent();
-        return !isNamed(s.me().name())
-                && mine.after(answer.lsn())
-                && !answer.patroni()
-                && (twin || s.othersHaveTime() && !tried && !answer.tags().nofailover());
+        if (isNamed(s.me().name()) || answer.patroni() || answer.lsn().after(mine)) {
+            return false;
+        }
+        boolean more = mine.after(answer.lsn());
+        return more && s.memory().wasPrimary() && answer.timeline() == s.myTimeline()
+                || (more || !LockedRules.namedCandidate(s))
+                        && !answer.tags().nofailover()
+                        && votersHaveTime();
+    }
+
+    /** Until one has tried, or the lease has been free for the time of two. */
+    private boolean votersHaveTime() {
+        long free = s.now() - s.memory().freeSince().orElse(s.now());
+        return free < s.settings().ttl().multipliedBy(2).toNanos()
+                && s.oldView().flatMap(ClusterView::leader).filter(sync::isVoter).isEmpty();
     }
 
     /** How many others must have no more than this member. */

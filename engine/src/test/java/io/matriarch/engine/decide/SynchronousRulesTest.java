@@ -22,6 +22,10 @@ class SynchronousRulesTest {
     private static final Duration FRESH = Duration.ofSeconds(1);
     private static final Optional<Version> KEY = Optional.of(new Version("s"));
 
+    private static final Memory LONG_FREE =
+            Memory.START.withFreeSince(
+                    OptionalLong.of(Situations.NOW - Duration.ofMinutes(2).toNanos()));
+
     private static Situations leader(Object mode) {
         return member().primary()
                 .ledBy("a")
@@ -229,7 +233,7 @@ class SynchronousRulesTest {
     @Test
     void aFormerPrimaryHasNoVoteOfALaterLeaderOnATimelineOfTheSameNumber() {
         Situations behind = heir("quorum").published("b", 0).peer("b", false, 900, Map.of());
-        behind.readBefore(Duration.ofMinutes(5)).remembering(Memory.START.withWasPrimary(true));
+        behind.remembering(LONG_FREE.withWasPrimary(true));
         assertThat(behind.decide().effects()).isEmpty();
         assertThat(behind.decide().message()).contains("on another timeline");
         assertThat(behind.peer("b", false, 1000, Map.of()).decide().effects())
@@ -238,9 +242,10 @@ class SynchronousRulesTest {
 
     /** It may have led long ago, or followed one who did. */
     @Test
-    void whomTheKeyLacksLeavesTheLeaseToAVoterThatHasLessForAWhile() {
+    void whomTheKeyLacksLeavesTheLeaseToAVoterForAWhile() {
         Situations ahead = heir("quorum").published("c", 0, "b").peer("b", false, 900, Map.of());
         assertThat(ahead.decide().effects()).isEmpty();
+        assertThat(ahead.standby(900).decide().effects()).isEmpty();
         assertThat(ahead.standbyOn(2, 1000).decide().effects()).isEmpty();
 
         assertThat(ahead.peer("b", false, 900, Map.of("nofailover", true)).decide().effects())
@@ -251,6 +256,8 @@ class SynchronousRulesTest {
                 .as("it has tried")
                 .containsExactly(new Effect.Acquire());
         ahead.formerlyLedBy("c").readBefore(Duration.ofMinutes(2));
+        assertThat(ahead.decide().effects()).as("the store was away").isEmpty();
+        ahead.remembering(LONG_FREE);
         assertThat(ahead.decide().effects())
                 .as("it has had its time")
                 .containsExactly(new Effect.Acquire());
