@@ -114,9 +114,9 @@ final class TimelineHistory {
         }
         busy = true;
         if (timeline == 1) {
-            put(timeline, List.of());
+            put(view, timeline, List.of());
         } else {
-            postgres.history(timeline, lines -> read(timeline, lines, told));
+            postgres.history(timeline, lines -> read(view, timeline, lines, told));
         }
     }
 
@@ -125,7 +125,7 @@ final class TimelineHistory {
         int timeline = last(lines).orElseThrow().timeline() + 1;
         if (!busy && !isTaken(view, timeline)) {
             busy = true;
-            put(timeline, merged(lines));
+            put(view, timeline, merged(lines));
         }
     }
 
@@ -148,14 +148,15 @@ final class TimelineHistory {
      *
      * @param told where the store says that a timeline of this number began
      */
-    private void read(int timeline, List<HistoryLine> lines, Optional<HistoryLine> told) {
+    private void read(
+            ClusterView view, int timeline, List<HistoryLine> lines, Optional<HistoryLine> told) {
         if (told.isPresent() && last(lines).map(own -> own.isSameSwitch(told.get())).orElse(true)) {
             compared = told;
             busy = false;
         } else if (lines.isEmpty()) {
             pause(UNREADABLE);
         } else {
-            put(timeline, merged(lines));
+            put(view, timeline, merged(lines));
         }
     }
 
@@ -173,9 +174,15 @@ final class TimelineHistory {
                 .orElse(line);
     }
 
-    private void put(int timeline, List<HistoryLine> lines) {
+    /** Only over what the view shows: a later line may know a time and a leader. */
+    private void put(ClusterView view, int timeline, List<HistoryLine> lines) {
         sent = lines;
-        write(lines, Guard.any(), answer -> answered(timeline, lines, answer));
+        Guard guard =
+                view.snapshot()
+                        .entry(EntryKind.HISTORY)
+                        .map(entry -> Guard.version(entry.version()))
+                        .orElse(Guard.absent());
+        write(lines, guard, answer -> answered(timeline, lines, answer));
     }
 
     private void write(

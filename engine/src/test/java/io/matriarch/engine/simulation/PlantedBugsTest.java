@@ -227,15 +227,15 @@ class PlantedBugsTest {
     void i19AHistoryThatGoesBack() {
         String twice =
                 "[[1,1,\"no recovery target specified\"],[1,2,\"no recovery target specified\"]]";
-        write("a", EntryKind.HISTORY, Optional.of(twice), Guard.any());
+        writeHistory("a", twice);
         assertCaught("I19");
     }
 
     @Test
     void i19AnOldLineLosesItsLeader() {
-        write("a", EntryKind.HISTORY, Optional.of("[[1,1,\"x\",\"noon\",\"a\"]]"), Guard.any());
+        writeHistory("a", "[[1,1,\"x\",\"noon\",\"a\"]]");
         script.pass(20);
-        write("b", EntryKind.HISTORY, Optional.of("[[1,1,\"x\"],[2,2,\"x\"]]"), Guard.any());
+        writeHistory("b", "[[1,1,\"x\"],[2,2,\"x\"]]");
         assertCaught("I19");
     }
 
@@ -331,11 +331,7 @@ class PlantedBugsTest {
     void i18StalePrimaryTakesTheLease() {
         script.makePrimary("a");
         script.makeStandby("b", "a");
-        write(
-                "b",
-                EntryKind.HISTORY,
-                Optional.of("[[1,16777336,\"x\"],[2,16777400,\"y\"]]"),
-                Guard.any());
+        writeHistory("b", "[[1,16777336,\"x\"],[2,16777400,\"y\"]]");
         script.node("a").guardian().remove();
         script.node("a").killDaemon();
         script.pass(32);
@@ -553,6 +549,17 @@ class PlantedBugsTest {
 
     private void write(String name, EntryKind kind, Optional<String> text, Guard guard) {
         script.ask(name, (dcs, d) -> dcs.write(kind, text.map(Value::of), guard, d));
+    }
+
+    private void writeHistory(String name, String text) {
+        Guard guard =
+                script.cluster()
+                        .store()
+                        .snapshot()
+                        .entry(EntryKind.HISTORY)
+                        .map(entry -> Guard.version(entry.version()))
+                        .orElse(Guard.absent());
+        write(name, EntryKind.HISTORY, Optional.of(text), guard);
     }
 
     private static PostgresAction stop() {

@@ -192,8 +192,11 @@ final class StoreChecks implements Observer {
 
     private void written(Node node, StoreCall.Operation operation) {
         boolean unconditional = operation.guard().filter(g -> g instanceof Guard.Any).isPresent();
-        if (unconditional
-                && (operation.writes(EntryKind.FAILOVER) || operation.writes(EntryKind.SYNC))) {
+        boolean shared =
+                operation.writes(EntryKind.FAILOVER)
+                        || operation.writes(EntryKind.SYNC)
+                        || operation.writes(EntryKind.HISTORY) && !node.isPeer();
+        if (unconditional && shared) {
             world.violated(
                     "I8",
                     node.name()
