@@ -168,9 +168,18 @@ final class ActionChecks implements Observer, World.Watcher {
                 && !node.hidesPause()
                 && !isRecordedWithoutPause(node)
                 && cluster.store().pausedWithin(0)
+                && !isConfiguredWithoutPause()
                 && !asked) {
             world.violated("I14", node.name() + " " + what + " in pause");
         }
+    }
+
+    /** A leader that had not heard of that mode has filled a store that had lost all keys. */
+    private boolean isConfiguredWithoutPause() {
+        return cluster.store()
+                .text(EntryKind.CONFIG)
+                .filter(text -> !text.contains("\"pause\":true"))
+                .isPresent();
     }
 
     /** As by a backup of the store; its report tells so only after the decision. */

@@ -162,7 +162,9 @@ final class LossChecks implements Observer, World.Watcher {
                                                         && others(h).stream()
                                                                 .anyMatch(o -> isReady(o, h)))
                                 .isPresent();
-        if (!idle || !cluster.store().serves()) {
+        // On a slow store each step of a handover may take as long as is allowed for all.
+        boolean slow = cluster.store().state() == StoreService.State.SLOW;
+        if (!idle || slow || !cluster.store().serves()) {
             useless = Optional.empty();
             return;
         }
