@@ -19,11 +19,11 @@ final class AbandonedPromotion {
     // spotless:off
     static final List<Rule> END = List.of(
         rule(110, "PostgreSQL still promotes itself, by the word of an earlier daemon",
-            s -> s.promotesUnattended() && !s.settings().pause(), AbandonedPromotion::end));
+            s -> s.hasAbandonedPromotion() && !s.settings().pause(), AbandonedPromotion::end));
 
     static final List<Rule> AWAIT = List.of(
         rule(660, "maintenance mode lets the promotion of an earlier daemon go on",
-            s -> s.promotesUnattended() && !isStillWanted(s), AbandonedPromotion::await));
+            s -> s.hasAbandonedPromotion() && !isStillWanted(s), AbandonedPromotion::await));
     // spotless:on
 
     /** The request may have been withdrawn in time, so the operator's candidate asks again. */

@@ -143,7 +143,7 @@ public record Situation(
     /** Out of recovery, on the way there, or perhaps so: what must not outlive the lease. */
     public boolean mayTakeWrites() {
         return opening()
-                || promotesUnattended()
+                || hasAbandonedPromotion()
                 || (!shutDownCleanly()
                         && (local.takesWrites()
                                 || (local.postmasterAlive() && !local.standbyConfigured())));
@@ -190,7 +190,7 @@ public record Situation(
     }
 
     /** PostgreSQL was told to end its recovery, and no action of this daemon waits for that. */
-    boolean promotesUnattended() {
+    boolean hasAbandonedPromotion() {
         return local.role() == Role.PROMOTED
                 && local.postmasterAlive()
                 && !primary()
