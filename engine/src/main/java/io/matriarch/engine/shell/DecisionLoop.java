@@ -27,7 +27,6 @@ import io.matriarch.engine.port.StorePort;
 import io.matriarch.engine.port.Upstream;
 import io.matriarch.spi.LeaderUpdate;
 import io.matriarch.spi.Snapshot;
-import io.matriarch.spi.Version;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -78,9 +77,6 @@ final class DecisionLoop implements Parts.Loop {
 
     /** Told only when what the last decision leaves to write was handed to the store's lane. */
     private Optional<Ended> ending = Optional.empty();
-
-    /** The last request for a switchover or failover that was seen. */
-    private Optional<Version> requested = Optional.empty();
 
     private Memory memory = Memory.START;
     private boolean fencing;
@@ -150,14 +146,7 @@ final class DecisionLoop implements Parts.Loop {
                 .current()
                 .ifPresent(
                         view -> {
-                            if (!view.failoverVersion().equals(requested)) {
-                                requested = view.failoverVersion();
-                                parts.peers.forgetSilence();
-                            }
-                            String me = parts.configuration.options().name();
-                            if (view.sync().leader().filter(name -> !name.equals(me)).isPresent()) {
-                                view.syncVersion().ifPresent(parts.peers::sawSyncKey);
-                            }
+                            parts.peers.viewed(view, parts.configuration.options().name());
                             parts.books.viewed(view);
                             parts.failsafe.see(view, keepsFailsafeKey());
                             parts.terms.look();

@@ -1,6 +1,7 @@
 package io.matriarch.engine.shell;
 
 import io.matriarch.engine.decide.PeerAnswer;
+import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.port.PeerPort;
 import io.matriarch.engine.port.Scheduler;
@@ -30,6 +31,9 @@ final class Peers {
     private final Map<String, PeerAnswer> answers = new HashMap<>();
     private Optional<Version> syncKey = Optional.empty();
 
+    /** The last request for a switchover or failover that was seen. */
+    private Optional<Version> requested = Optional.empty();
+
     Peers(Scheduler scheduler, PeerPort port, Runnable changed) {
         this.scheduler = scheduler;
         this.port = port;
@@ -57,8 +61,19 @@ final class Peers {
                 });
     }
 
+    /** Forgets the answers that this view makes void. */
+    void viewed(ClusterView view, String me) {
+        if (!view.failoverVersion().equals(requested)) {
+            requested = view.failoverVersion();
+            forgetSilence();
+        }
+        if (view.sync().leader().filter(name -> !name.equals(me)).isPresent()) {
+            view.syncVersion().ifPresent(this::sawSyncKey);
+        }
+    }
+
     /** Who did not answer is asked again before anything new is judged by that. */
-    void forgetSilence() {
+    private void forgetSilence() {
         answers.values().removeIf(answer -> !answer.pending() && answer.status().isEmpty());
     }
 
