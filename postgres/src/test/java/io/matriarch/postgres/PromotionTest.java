@@ -33,9 +33,7 @@ class PromotionTest {
     @Test
     void whatIsGivenUpOrLeftBehindPromotesNobody() throws Exception {
         try (Node node = new Node(base, "p1")) {
-            node.mustRun(new PostgresAction.Bootstrap());
-            node.mustRun(new PostgresAction.Stop(StopMode.FAST, false, Optional.empty(), "stop"));
-            node.mustRun(STANDBY);
+            becomeStandby(node);
             Path request = node.data().resolve("promote");
 
             // A daemon was killed between the file and the signal; any child's signal would do.
@@ -63,9 +61,7 @@ class PromotionTest {
             String hang = "touch %1$s; while test -e %1$s; do sleep 0.05; done".formatted(gate);
             node.recoveryConf = Map.of("recovery_end_command", hang);
             node.reopen();
-            node.mustRun(new PostgresAction.Bootstrap());
-            node.mustRun(new PostgresAction.Stop(StopMode.FAST, false, Optional.empty(), "stop"));
-            node.mustRun(STANDBY);
+            becomeStandby(node);
             LocalPostgres earlier = node.postgres;
             try {
                 CompletableFuture<ActionResult> promotion =
@@ -90,9 +86,7 @@ class PromotionTest {
     @Test
     void andCanAskForItAgain() throws Exception {
         try (Node node = new Node(base, "p3")) {
-            node.mustRun(new PostgresAction.Bootstrap());
-            node.mustRun(new PostgresAction.Stop(StopMode.FAST, false, Optional.empty(), "stop"));
-            node.mustRun(STANDBY);
+            becomeStandby(node);
             String pid =
                     node.sql("SELECT pid FROM pg_stat_activity WHERE backend_type = 'startup'");
             ServerProcess recovery = ServerProcess.of(Long.parseLong(pid)).orElseThrow();
@@ -113,6 +107,12 @@ class PromotionTest {
                 earlier.close();
             }
         }
+    }
+
+    private static void becomeStandby(Node node) {
+        node.mustRun(new PostgresAction.Bootstrap());
+        node.mustRun(new PostgresAction.Stop(StopMode.FAST, false, Optional.empty(), "stop"));
+        node.mustRun(STANDBY);
     }
 
     /** The postmaster stands still, so it hears the request only when nobody waits any more. */

@@ -84,6 +84,20 @@ class MaintenanceScenarioTest {
         return candidate;
     }
 
+    private Node candidateWhosePromotionHangs() {
+        stage.standby().server().tempo().stuck = true;
+        Node candidate = candidateInPause();
+        stage.pass(4);
+        return candidate;
+    }
+
+    private void resumeAndLaterLetItOpen(Node candidate) {
+        stage.pause(false);
+        stage.pass(60);
+        candidate.server().tempo().stuck = false;
+        stage.pass(10);
+    }
+
     @Test
     void aPromotionInMaintenanceModeIsCancelledWhenItsLeaseIsLost() {
         stage.standby().server().tempo().slowPrePromote = true;
@@ -115,33 +129,23 @@ class MaintenanceScenarioTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void norBesideOneWhosePromotionHangsWithoutTheStore(boolean leaseEndsEarly) {
-        stage.standby().server().tempo().stuck = true;
-        Node candidate = candidateInPause();
-        stage.pass(4);
+        Node candidate = candidateWhosePromotionHangs();
         candidate.storeLink().cutRequests();
         if (leaseEndsEarly) {
             stage.cluster().store().endLeaseEarly();
         }
-        stage.pause(false);
-        stage.pass(60);
-        candidate.server().tempo().stuck = false;
-        stage.pass(10);
+        resumeAndLaterLetItOpen(candidate);
 
         stage.assertOnlyWriter(candidate);
     }
 
     @Test
     void norWhenItsDaemonIsRestartedMeanwhile() {
-        stage.standby().server().tempo().stuck = true;
-        Node candidate = candidateInPause();
-        stage.pass(4);
+        Node candidate = candidateWhosePromotionHangs();
         candidate.killDaemon();
         candidate.storeLink().cutRequests();
         candidate.startDaemon();
-        stage.pause(false);
-        stage.pass(60);
-        candidate.server().tempo().stuck = false;
-        stage.pass(10);
+        resumeAndLaterLetItOpen(candidate);
 
         stage.assertOnlyWriter(candidate);
     }
@@ -149,9 +153,7 @@ class MaintenanceScenarioTest {
     /** Its request is gone with the start of the next daemon, if PostgreSQL has not taken it up. */
     @Test
     void aPromotionThatHasOutlivedItsDaemonIsAskedForAgain() {
-        stage.standby().server().tempo().stuck = true;
-        Node candidate = candidateInPause();
-        stage.pass(4);
+        Node candidate = candidateWhosePromotionHangs();
         candidate.killDaemon();
         candidate.server().tempo().stuckEarly = true;
         candidate.startDaemon();
@@ -164,9 +166,7 @@ class MaintenanceScenarioTest {
 
     @Test
     void andLeftAloneIfNobodyAsksForItAnyMore() {
-        stage.standby().server().tempo().stuck = true;
-        Node candidate = candidateInPause();
-        stage.pass(4);
+        Node candidate = candidateWhosePromotionHangs();
         candidate.killDaemon();
         stage.cluster().store().put(EntryKind.FAILOVER, "{}");
         candidate.startDaemon();
@@ -212,9 +212,7 @@ class MaintenanceScenarioTest {
 
     @Test
     void aPromotionThatHasLostItsLeaseMeanwhileEndsWithTheMode() {
-        stage.standby().server().tempo().stuck = true;
-        Node candidate = candidateInPause();
-        stage.pass(4);
+        Node candidate = candidateWhosePromotionHangs();
         candidate.storeLink().cutRequests();
         stage.pass(60);
         candidate.storeLink().mend();
