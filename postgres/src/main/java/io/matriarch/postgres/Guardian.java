@@ -211,8 +211,15 @@ final class Guardian {
     /** Whatever guards this directory for an earlier daemon has nothing more to do. */
     private void standAlone() {
         if (!alone) {
-            GuardianProcess.others(instance.processes().knownPath(), process)
-                    .forEach(GuardianProcess::retire);
+            for (ServerProcess other :
+                    GuardianProcess.others(instance.processes().knownPath(), process)) {
+                if (!GuardianProcess.retire(other)) {
+                    log.warn(
+                            "{} {} did not end and is killed",
+                            GuardianProcess.PROGRAM,
+                            other.pid());
+                }
+            }
             alone = true;
         }
     }

@@ -10,9 +10,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -134,27 +131,37 @@ final class GuardianProcess {
         }
     }
 
-    /** Ends it; a device that it has open lets the machine live. */
-    static void retire(ProcessHandle other) {
+    /**
+     * Ends it; a device that it has open lets the machine live.
+     *
+     * @return whether it went when it was asked to; else it was killed
+     */
+    static boolean retire(ServerProcess other) {
+        long last = System.nanoTime() + RETIREMENT.toNanos();
         try {
             // With the rights of this process, which the other one has too.
             new ProcessBuilder("/bin/sh", "-c", "kill -s USR1 " + other.pid()).start();
-            other.onExit().get(RETIREMENT.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (IOException | ExecutionException | TimeoutException e) {
-            log.warn("{} {} does not end and is killed", PROGRAM, other.pid());
-            other.destroyForcibly();
+            // Java looks at a process that is not its child only thrice a second, and takes one
+            // for alive that nobody has reaped, as in a container without an init.
+            Cancellation wait = new Cancellation();
+            while (other.alive() && System.nanoTime() - last < 0 && wait.tick()) {
+                // The next look is a tick later.
+            }
+        } catch (IOException e) {
+            log.debug("{} {} could not be asked to end", PROGRAM, other.pid(), e);
         }
+        boolean went = !other.alive();
+        other.kill();
+        return went;
     }
 
     /** Those of earlier daemons, which guard the same directory. */
-    static List<ProcessHandle> others(Path directory, Optional<GuardianProcess> own) {
+    static List<ServerProcess> others(Path directory, Optional<GuardianProcess> own) {
         return ProcFs.all().stream()
                 .filter(pid -> own.filter(o -> o.pid() == pid).isEmpty())
                 .filter(pid -> ProcFs.executable(pid).filter(PROGRAM::equals).isPresent())
                 .filter(pid -> ProcFs.words(pid).contains(directory.toString()))
-                .flatMap(pid -> ProcessHandle.of(pid).stream())
+                .flatMap(pid -> ServerProcess.of(pid).stream())
                 .toList();
     }
 }

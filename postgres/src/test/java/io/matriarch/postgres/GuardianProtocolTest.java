@@ -101,6 +101,29 @@ class GuardianProtocolTest {
         assertThat(guardian.waitFor(10, TimeUnit.SECONDS)).isTrue();
     }
 
+    /** Its daemon is dead, and whoever has inherited it does not look after its children. */
+    @Test
+    void oneThatNobodyReapsHasGoneAllTheSame() throws Exception {
+        String orphaning = "exec 3<&0; \"$0\" \"$1\" <&3 & exec sleep 60";
+        Process parent =
+                new ProcessBuilder(
+                                "/bin/sh",
+                                "-c",
+                                orphaning,
+                                Node.GUARDIAN.toString(),
+                                base.toString())
+                        .start();
+        try (BufferedReader said = parent.inputReader()) {
+            assertThat(said.readLine()).startsWith("ready");
+            long pid = parent.children().findFirst().orElseThrow().pid();
+
+            assertThat(GuardianProcess.retire(ServerProcess.of(pid).orElseThrow())).isTrue();
+            assertThat(ProcFs.exists(pid)).as("it is a zombie").isTrue();
+        } finally {
+            parent.destroyForcibly();
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"arm 7 1 2", "arm 7 -5 -1", "arm 7 0 0", "arm 7 9 9223372036854775807"})
     void aDateThatNobodyCanMeanIsRefused(String message) throws Exception {

@@ -46,7 +46,7 @@ class GuardianTest {
         TimeUnit.NANOSECONDS.sleep(end - System.nanoTime());
     }
 
-    private static List<ProcessHandle> guardians(Node node) {
+    private static List<ServerProcess> guardians(Node node) {
         return GuardianProcess.others(node.data(), Optional.empty());
     }
 
@@ -118,18 +118,18 @@ class GuardianTest {
             ServerProcess server = a.postmaster();
             prove(a, SOON);
             await().atMost(SOON).until(() -> guardians(a).size() == 1);
-            ProcessHandle first = guardians(a).get(0);
+            ServerProcess first = guardians(a).get(0);
             TimeUnit.SECONDS.sleep(1); // one that ends sooner is not started again at once
-            first.destroyForcibly();
+            first.kill();
             await().atMost(SOON)
                     .until(() -> guardians(a).stream().anyMatch(g -> g.pid() != first.pid()));
-            ProcessHandle second = guardians(a).get(0);
+            ServerProcess second = guardians(a).get(0);
             Programs.run(List.of("kill", "-STOP", Long.toString(second.pid())));
             await().atMost(SOON)
                     .until(
                             () -> {
                                 prove(a, SOON);
-                                return !second.isAlive();
+                                return !second.alive();
                             });
             long end = prove(a, SHORT);
             await().atMost(SHORT.dividedBy(2)).until(() -> guardians(a).size() == 1);
