@@ -39,7 +39,8 @@ import java.util.Set;
  * @param flushed the last sign that this primary's WAL reaches its disk
  * @param uselessSince since when this member has held the lease and taken no writes
  * @param wasPrimary the data here are those of whoever led last, as far as is known
- * @param strangeSince since when a process that has never seen a leader has seen no other member
+ * @param strangeSince since when a process that has never seen a leader misses other members; the
+ *     last look while it misses the store
  * @param freeSince since when the store has shown, without a break, that nobody holds the lease
  * @param pausedLeaders who led in maintenance mode and has not been seen to hear of its end; an
  *     empty text stands for one whose name is not known

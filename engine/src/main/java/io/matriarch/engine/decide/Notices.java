@@ -50,8 +50,7 @@ final class Notices {
         if (SynchronousRules.isOn(s) && primary(s).isPresent()) {
             memory = memory.withSynchrony(memory.synchrony().look(primary(s).get(), s.localAt()));
         }
-        boolean strange = isStrange(s, memory.wasPrimary());
-        memory = memory.withStrangeSince(since(memory.strangeSince(), strange, s.now()));
+        memory = memory.withStrangeSince(strangeSince(s, memory.wasPrimary()));
         boolean free = s.view().filter(ClusterView::isUnlocked).isPresent();
         memory = memory.withFreeSince(since(memory.freeSince(), free, s.now()));
         return memory.withUselessSince(useless(s, memory))
@@ -114,16 +113,23 @@ final class Notices {
 
     /**
      * After an outage of the store the others may not have published themselves again: a daemon
-     * that has begun since then does not know of them. Whoever led last needs nobody's rows; but
-     * where the leader goes on without the store, another one may have led since.
+     * that has begun since then does not know of them. Whoever led last needs nobody's rows. But
+     * another one may have led since where the leader goes on without the store; or where the store
+     * was silent a moment ago, and may be back with older data.
      */
-    private static boolean isStrange(Situation s, boolean wasPrimary) {
-        boolean unseen =
-                s.view().filter(v -> v.isUnlocked()).isPresent()
-                        && s.oldView().flatMap(ClusterView::leader).isEmpty();
-        return unseen
-                && (!wasPrimary && (others(s).isEmpty() || !slotsOfAbsent(s).isEmpty())
-                        || Failsafe.namesAbsent(s));
+    private static OptionalLong strangeSince(Situation s, boolean wasPrimary) {
+        OptionalLong last = s.memory().strangeSince();
+        if (s.oldView().flatMap(ClusterView::leader).isPresent()) {
+            return OptionalLong.empty();
+        }
+        if (s.view().isEmpty()) {
+            return OptionalLong.of(s.now());
+        }
+        boolean absent =
+                !wasPrimary && others(s).isEmpty()
+                        || (!wasPrimary || last.isPresent()) && !slotsOfAbsent(s).isEmpty()
+                        || Failsafe.namesAbsent(s);
+        return since(last, s.unlocked() && absent, s.now());
     }
 
     private static Set<String> others(Situation s) {

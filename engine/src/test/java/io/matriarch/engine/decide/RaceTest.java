@@ -172,6 +172,23 @@ class RaceTest {
         assertThat(Notices.look(back.failsafe("a", "b", "d").now()).strangeSince()).isPresent();
     }
 
+    /** The store may be back without a later leader's history, and before that one's record. */
+    @Test
+    void aFormerPrimaryThatFoundTheStoreSilentWaitsForItsStandbys() {
+        Memory led = Memory.START.withWasPrimary(true);
+        Memory unheard = Notices.look(Situations.member().storeDown().remembering(led).now());
+        Situations back = Situations.member().standby(1000).slotOf("d");
+
+        assertThat(back.remembering(unheard).decide().message())
+                .isEqualTo("waiting a moment for other members to show themselves");
+        assertThat(Notices.look(back.remembering(led).now()).strangeSince())
+                .as("the store answered from the start")
+                .isEmpty();
+        assertThat(Notices.look(back.slotOf("b").remembering(unheard).now()).strangeSince())
+                .as("all have shown themselves")
+                .isEmpty();
+    }
+
     /** It has lost the store, and others let it go on. */
     @Test
     void noWordOfAnOperatorMakesASecondPrimary() {

@@ -59,6 +59,7 @@ final class Situations {
     private Optional<FailoverRequest> failover = Optional.empty();
     private Optional<List<HistoryLine>> history = Optional.empty();
     private Lsn optime = Lsn.ZERO;
+    private Map<String, Lsn> slots = Map.of();
     private LeaseBelief lease = LeaseBelief.none(Duration.ofSeconds(30));
     private LocalState local = running(true, 1, 1000);
     private Optional<RunningAction> action = Optional.empty();
@@ -642,6 +643,12 @@ final class Situations {
         return this;
     }
 
+    /** The last leader has published that it keeps WAL for that member. */
+    Situations slotOf(String name) {
+        slots = Map.of(name, optime);
+        return this;
+    }
+
     Situations peer(String name, boolean primary, long position, Map<String, Object> peerTags) {
         peers.put(
                 name,
@@ -806,7 +813,7 @@ final class Situations {
                 sync,
                 sync.isEmpty() ? Optional.empty() : Optional.of(new Version("s")),
                 history,
-                new ClusterStatus(optime, Map.of(), List.of()),
+                new ClusterStatus(optime, slots, List.of()),
                 failsafe,
                 snapshot());
     }
