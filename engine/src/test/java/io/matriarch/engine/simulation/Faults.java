@@ -82,6 +82,21 @@ final class Faults {
         }
     }
 
+    /** From here on: in the moments after the lease was taken or given up. */
+    void strikeInEachChangeOfLeader() {
+        cluster.observe(
+                new Observer() {
+                    @Override
+                    public void atStore(Node node, StoreCall.Operation operation) {
+                        if (!operation.holderBefore().equals(operation.holderAfter())) {
+                            for (int i = world.pick(4); i > 0; i--) {
+                                lasting(0, i * i * 1_000L, Faults.this::strike);
+                            }
+                        }
+                    }
+                });
+    }
+
     /** Each standby restarts itself for it. */
     private void addLogicalSlot() {
         trace("somebody adds a logical slot");

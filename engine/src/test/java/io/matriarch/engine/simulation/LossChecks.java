@@ -250,7 +250,7 @@ final class LossChecks implements Observer, World.Watcher {
             Timeline own = node.server().timeline();
             boolean ended =
                     server.timeline() != own && own.descendsFrom(server.timeline())
-                            || server.timeline().number() < own.number() && isLatest(own);
+                            || isLeftFor(server.timeline(), own);
             if (could && !ended && server.position() > mine + underWay) {
                 world.violated(
                         "R2",
@@ -265,9 +265,10 @@ final class LossChecks implements Observer, World.Watcher {
         }
     }
 
-    /** The cluster has led on it last, if without some that were written beside its past. */
-    private boolean isLatest(Timeline timeline) {
-        return ClusterCodec.view(cluster.store().snapshot()).timeline() == timeline.number();
+    /** The cluster has led on a later one since, and not beyond that of the member that leads. */
+    private boolean isLeftFor(Timeline left, Timeline own) {
+        int latest = ClusterCodec.view(cluster.store().snapshot()).timeline();
+        return left.number() < latest && latest <= own.number();
     }
 
     // ---- R3: a planned step gives no acknowledged row away

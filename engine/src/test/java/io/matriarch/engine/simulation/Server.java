@@ -58,6 +58,7 @@ final class Server {
     private Optional<Timeline> checkpointed = Optional.empty();
     private long startedAt;
     private long enteredAt;
+    private long toldToStopAt;
     private boolean bootstrapping;
     private OptionalLong notedLease = OptionalLong.empty();
     private Optional<Agreement> agreement = Optional.empty();
@@ -323,6 +324,11 @@ final class Server {
     /** When the present phase began, of those that are announced. */
     long enteredAt() {
         return enteredAt;
+    }
+
+    /** Something happened to it within this time: it began to stop, too. */
+    boolean changedWithin(long nanos) {
+        return world.nanos() - Math.max(enteredAt, toldToStopAt) < nanos;
     }
 
     /** True nanoseconds until which a daemon had its lease proven. */
@@ -609,6 +615,7 @@ final class Server {
         if (!already) {
             sessions = phase == Phase.PRIMARY;
             phase = Phase.DRAINING;
+            toldToStopAt = world.nanos();
         }
         switch (mode) {
             case FAST -> drain(me);

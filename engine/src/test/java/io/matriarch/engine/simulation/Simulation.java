@@ -1,5 +1,6 @@
 package io.matriarch.engine.simulation;
 
+import io.matriarch.engine.codec.ClusterCodec;
 import io.matriarch.engine.model.Tags;
 import io.matriarch.spi.EntryKind;
 import java.time.Duration;
@@ -32,6 +33,9 @@ final class Simulation {
 
     /** Every run; else one in five. */
     private static final boolean FAILSAFE = Boolean.getBoolean("simulation.failsafe");
+
+    /** More faults come while the leader changes: what needs one just then shows in fewer seeds. */
+    private static final boolean CROWDED = Boolean.getBoolean("simulation.crowded");
 
     private final long seed;
     private final boolean failsafe;
@@ -208,6 +212,9 @@ final class Simulation {
     private void trouble() {
         long lasts = world.millis(30_000, 200_000);
         int strikes = 2 + world.pick(18);
+        if (CROWDED) {
+            faults.strikeInEachChangeOfLeader();
+        }
         for (int i = 0; i < strikes; i++) {
             world.after(world.millis(0, lasts / 1_000_000), faults::strike);
         }
@@ -232,8 +239,7 @@ final class Simulation {
         BooleanSupplier serves = () -> cluster.servingPrimary().isPresent();
         boolean served =
                 world.runUntil(serves, bound)
-                        || (helpPeer() || moved && removeOlderKeys())
-                                && world.runUntil(serves, bound)
+                        || (helpPeer() || removeOlderKeys(moved)) && world.runUntil(serves, bound)
                         // A script may have refused the promotion that the operator asked for.
                         || cluster.rules().get(FAILED_PROMOTION)
                                 && helpPeer()
@@ -285,11 +291,19 @@ final class Simulation {
 
     /**
      * After a move the sync key of a backup may name only members that have left the other site's
-     * timeline. The manual tells an operator to remove it then, and the leader key with it.
+     * timeline; at any time its leader may have lost its data since. The manual tells an operator
+     * to remove it then, and the leader key with it.
      */
-    private boolean removeOlderKeys() {
+    private boolean removeOlderKeys(boolean moved) {
         StoreService store = cluster.store();
-        if (!store.isSyncOutdated()) {
+        boolean emptied =
+                ClusterCodec.view(store.snapshot())
+                        .sync()
+                        .leader()
+                        .flatMap(cluster::find)
+                        .filter(node -> !node.server().hasData())
+                        .isPresent();
+        if (!store.isSyncOutdated() || !moved && !emptied) {
             return false;
         }
         faults.trace("operator removes the leader and sync keys of the backup");

@@ -123,7 +123,7 @@ final class StoreChecks implements Observer {
 
     /** By the history key, if it has been there long enough; else 0. */
     private int knownTimeline(long at) {
-        if (at - historyWrittenAt < HEARD) {
+        if (at - Math.max(historyWrittenAt, cluster.store().restoredAt()) < HEARD) {
             return 0;
         }
         int last = 0;
@@ -184,10 +184,10 @@ final class StoreChecks implements Observer {
         }
     }
 
-    /** It may have died since it answered. */
+    /** It may have died, or begun a restart, since it answered. */
     private boolean isOrWasStandby(Server server) {
         return server.phase() == Server.Phase.STANDBY
-                || world.nanos() - server.enteredAt() < UNTIL_RELEASE.toNanos();
+                || server.changedWithin(UNTIL_RELEASE.toNanos());
     }
 
     private void written(Node node, StoreCall.Operation operation) {
