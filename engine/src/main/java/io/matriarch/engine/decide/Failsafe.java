@@ -75,6 +75,11 @@ public final class Failsafe {
         return s.view().or(s::lastView).map(ClusterView::failsafe).orElse(Map.of());
     }
 
+    /** Where they answer. A key that nobody keeps up may name members that are long gone. */
+    static Map<String, String> members(Situation s) {
+        return isOn(s) ? named(s) : Map.of();
+    }
+
     /** Whoever led last has not asked that member, and would not hear of its leading either. */
     static boolean isUnnamed(Situation s, String member) {
         Map<String, String> named =
@@ -86,19 +91,17 @@ public final class Failsafe {
 
     /** The key names members whose records are not there. */
     static boolean namesAbsent(Situation s) {
-        return isOn(s)
-                && named(s).keySet().stream()
-                        .anyMatch(
-                                name ->
-                                        !name.equals(s.me().name())
-                                                && !s.cluster().members().containsKey(name));
+        return members(s).keySet().stream()
+                .anyMatch(
+                        name ->
+                                !name.equals(s.me().name())
+                                        && !s.cluster().members().containsKey(name));
     }
 
     /** This leader has not asked the members yet, or one of them answered a moment ago. */
     static boolean mayAsk(Situation s) {
         OptionalLong since = s.lease().consent().askedSince();
-        return isOn(s)
-                && named(s).containsKey(s.me().name())
+        return members(s).containsKey(s.me().name())
                 && (since.isEmpty() || s.now() - since.getAsLong() < ANSWER.toNanos());
     }
 
@@ -183,8 +186,7 @@ public final class Failsafe {
         Set<Member> others = new LinkedHashSet<>();
         for (String name : named(s).keySet()) {
             if (!name.equals(s.me().name())) {
-                Member known = s.oldView().map(view -> view.members().get(name)).orElse(null);
-                others.add(known == null ? Member.named(name) : known);
+                others.add(s.member(name));
             }
         }
         Set<String> missing = answers.missing(others);

@@ -3,12 +3,13 @@ package io.matriarch.engine.decide;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.PeerStatus;
 import io.matriarch.engine.model.Role;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /** Who else there is, and what has to be known of them before a lease is thought of. */
 final class Others {
@@ -25,10 +26,10 @@ final class Others {
 
     /** Everybody who may know better: also members whose keys vanished with the lease. */
     Collection<Member> all() {
-        Map<String, Member> all = new TreeMap<>();
-        s.oldView().ifPresent(old -> all.putAll(old.members()));
-        all.putAll(s.cluster().members());
-        return all.values();
+        Set<String> names = new TreeSet<>(s.cluster().members().keySet());
+        s.oldView().ifPresent(old -> names.addAll(old.members().keySet()));
+        names.addAll(Failsafe.members(s).keySet());
+        return names.stream().map(s::member).collect(Collectors.toCollection(ArrayList::new));
     }
 
     /**
@@ -62,20 +63,14 @@ final class Others {
      * Why that member may still take writes; empty text if it does not. Empty while it is asked.
      */
     Optional<String> threat(String name) {
-        Set<Member> asked = Set.of(known(name));
+        Set<Member> asked = Set.of(s.member(name));
         if (answers.pending(asked) || !answers.missing(asked).isEmpty()) {
             return Optional.empty();
         }
-        Optional<PeerStatus> status = answers.fresh(known(name)).flatMap(PeerAnswer::status);
+        Optional<PeerStatus> status = answers.fresh(s.member(name)).flatMap(PeerAnswer::status);
         if (status.isEmpty()) {
             return Optional.of("does not answer");
         }
         return Optional.of(status.get().runningAsPrimary() ? WRITES : "");
-    }
-
-    private Member known(String name) {
-        return Optional.ofNullable(s.cluster().members().get(name))
-                .or(() -> s.oldView().map(view -> view.members().get(name)))
-                .orElseGet(() -> Member.named(name));
     }
 }

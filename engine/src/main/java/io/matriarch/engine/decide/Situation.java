@@ -213,6 +213,23 @@ public record Situation(
         return local.status().map(status -> status.timeline()).orElse(0);
     }
 
+    /**
+     * The latest that is known of a member. Its record may be gone, or blank beside a lease that it
+     * has asked for; the failsafe key still tells where it answers.
+     */
+    public Member member(String name) {
+        return Stream.of(view, oldView)
+                .flatMap(Optional::stream)
+                .map(seen -> seen.members().get(name))
+                .filter(record -> record != null && !record.isBlank())
+                .findFirst()
+                .orElseGet(
+                        () ->
+                                Member.answeringAt(
+                                        name,
+                                        Optional.ofNullable(Failsafe.members(this).get(name))));
+    }
+
     Optional<Member> leaderMember() {
         return view.flatMap(ClusterView::leaderMember);
     }

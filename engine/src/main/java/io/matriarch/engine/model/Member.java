@@ -56,10 +56,15 @@ public record Member(
 
     /** A member of which nothing but the name is known. */
     public static Member named(String name) {
+        return answeringAt(name, Optional.empty());
+    }
+
+    /** The same, but for where it may be asked. */
+    public static Member answeringAt(String name, Optional<String> apiUrl) {
         return new Member(
                 name,
                 Optional.empty(),
-                Optional.empty(),
+                apiUrl,
                 "unknown",
                 Optional.empty(),
                 Optional.empty(),

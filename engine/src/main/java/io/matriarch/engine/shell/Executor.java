@@ -141,7 +141,7 @@ final class Executor {
         for (String name : probe.members()) {
             boolean led = s.oldView().filter(view -> view.isLeader(name)).isPresent();
             boolean listed = s.view().filter(view -> view.members().containsKey(name)).isPresent();
-            peers.ask(find(s, name), led || !listed);
+            peers.ask(s.member(name), led || !listed);
         }
     }
 
@@ -327,12 +327,5 @@ final class Executor {
                     }
                     views.invalidate();
                 });
-    }
-
-    private static io.matriarch.engine.model.Member find(Situation s, String name) {
-        return s.view()
-                .map(view -> view.members().get(name))
-                .or(() -> s.oldView().map(view -> view.members().get(name)))
-                .orElseGet(() -> io.matriarch.engine.model.Member.named(name));
     }
 }

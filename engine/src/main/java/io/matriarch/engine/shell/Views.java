@@ -29,6 +29,9 @@ final class Views {
     /** Who was seen within this time may have rows that nobody else has. */
     private static final Duration ACQUAINTED = Duration.ofMinutes(2);
 
+    /**
+     * @param at by {@link #readable}
+     */
     private record Seen(Member member, long at) {}
 
     private final Scheduler scheduler;
@@ -37,6 +40,9 @@ final class Views {
     private final Runnable changed;
 
     private final Map<String, Seen> acquaintances = new HashMap<>();
+
+    /** For how many nanoseconds the store has answered: in an outage no member can show itself. */
+    private long readable;
 
     private Optional<ClusterView> current = Optional.empty();
     private Optional<ClusterView> last = Optional.empty();
@@ -154,11 +160,15 @@ final class Views {
             LOG.info("the store answers again");
             lastFailure = "";
         }
+        readable +=
+                current.map(before -> view.snapshot().sentAt() - before.snapshot().sentAt())
+                        .orElse(0L);
         current = Optional.of(view);
         last = current;
-        long now = scheduler.nanos();
-        view.members().forEach((name, member) -> acquaintances.put(name, new Seen(member, now)));
-        acquaintances.values().removeIf(seen -> now - seen.at() > ACQUAINTED.toNanos());
+        view.members().values().stream()
+                .filter(member -> !member.isBlank())
+                .forEach(member -> acquaintances.put(member.name(), new Seen(member, readable)));
+        acquaintances.values().removeIf(seen -> readable - seen.at() > ACQUAINTED.toNanos());
         if (view.leader().isPresent() || withLeader.isEmpty()) {
             withLeader = Optional.of(withAcquaintances(view));
         }
@@ -166,13 +176,13 @@ final class Views {
     }
 
     /**
-     * After an outage of the store records come back one by one: who is missing in one view is not
-     * gone.
+     * After an outage of the store records come back one by one: who is missing in one view, or
+     * blank, is not gone.
      */
     private ClusterView withAcquaintances(ClusterView view) {
         SortedMap<String, Member> members = new TreeMap<>(view.members());
-        acquaintances.forEach((name, seen) -> members.putIfAbsent(name, seen.member()));
-        return members.size() == view.members().size() ? view : view.with(view.leader(), members);
+        acquaintances.forEach((name, seen) -> members.put(name, seen.member()));
+        return members.equals(view.members()) ? view : view.with(view.leader(), members);
     }
 
     private void fail(StoreAnswer.Failed<Snapshot> failed) {

@@ -172,6 +172,20 @@ class RaceTest {
         assertThat(Notices.look(back.failsafe("a", "b", "d").now()).strangeSince()).isPresent();
     }
 
+    /** Their records come back one by one after an outage of the store. */
+    @Test
+    void whomOnlyTheFailsafeKeyNamesIsAskedToo() {
+        Situations racing =
+                Situations.member().standby(1000).withoutRecord("c").failsafe("a", "b", "c", "d");
+
+        assertThat(new Race(racing.now()).healthiest())
+                .isEqualTo(new Race.Verdict.Ask(Set.of("b", "c", "d")));
+        assertThat(racing.now().member("d").apiUrl()).contains("http://d:8008/patroni");
+        assertThat(new Race(racing.configured("failsafe_mode", false).now()).healthiest())
+                .as("nobody keeps that key up")
+                .isEqualTo(new Race.Verdict.Ask(Set.of("b")));
+    }
+
     /** The store may be back without a later leader's history, and before that one's record. */
     @Test
     void aFormerPrimaryThatFoundTheStoreSilentWaitsForItsStandbys() {
