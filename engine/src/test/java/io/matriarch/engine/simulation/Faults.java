@@ -7,6 +7,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** What can happen to a cluster from outside: things that break, and operators. */
 final class Faults {
@@ -14,6 +16,7 @@ final class Faults {
     private final World world;
     private Timing timing;
     private final Mishaps mishaps;
+    private List<Integer> kinds = IntStream.range(0, 31).boxed().toList();
     private boolean ended;
 
     Faults(Cluster cluster, Timing timing) {
@@ -52,7 +55,7 @@ final class Faults {
             mishaps.changeSynchronousMode();
             return;
         }
-        switch (world.pick(31)) {
+        switch (world.pick(kinds)) {
             case 0, 1 -> cutFromStore(node);
             case 2 -> storeOutage();
             case 3, 4 -> crashPostgres(node);
@@ -82,8 +85,12 @@ final class Faults {
         }
     }
 
-    /** From here on: in the moments after the lease was taken or given up. */
-    void strikeInEachChangeOfLeader() {
+    /**
+     * From here on faults come also in the moments after the lease was taken or given up, and are
+     * of a few kinds: in a mixture of all, one keeps the next from showing.
+     */
+    void crowd() {
+        kinds = Stream.generate(() -> world.pick(kinds)).limit(5 + world.pick(10)).toList();
         cluster.observe(
                 new Observer() {
                     @Override

@@ -34,7 +34,7 @@ final class Simulation {
     /** Every run; else one in five. */
     private static final boolean FAILSAFE = Boolean.getBoolean("simulation.failsafe");
 
-    /** More faults come while the leader changes: what needs one just then shows in fewer seeds. */
+    /** More faults, of fewer kinds: what needs several at one time shows in fewer seeds. */
     private static final boolean CROWDED = Boolean.getBoolean("simulation.crowded");
 
     private final long seed;
@@ -211,9 +211,9 @@ final class Simulation {
 
     private void trouble() {
         long lasts = world.millis(30_000, 200_000);
-        int strikes = 2 + world.pick(18);
+        int strikes = (CROWDED ? 10 : 2) + world.pick(18);
         if (CROWDED) {
-            faults.strikeInEachChangeOfLeader();
+            faults.crowd();
         }
         for (int i = 0; i < strikes; i++) {
             world.after(world.millis(0, lasts / 1_000_000), faults::strike);
