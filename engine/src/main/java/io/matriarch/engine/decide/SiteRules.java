@@ -7,12 +7,14 @@ import io.matriarch.engine.decide.Memory.Divergence;
 import io.matriarch.engine.decide.Memory.FailedPromotion;
 import io.matriarch.engine.decide.Rule.Move;
 import io.matriarch.engine.model.HistoryLine;
+import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.StopMode;
 import io.matriarch.engine.port.Upstream;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -183,7 +185,18 @@ final class SiteRules {
      * more. Whoever has some would win each race, and fetch nothing.
      */
     private static Optional<List<HistoryLine>> unpublishedHistory(Situation s) {
-        List<HistoryLine> theirs = s.memory().followed().orElseThrow().history();
+        List<HistoryLine> theirs = new ArrayList<>(s.memory().followed().orElseThrow().history());
+        if (!theirs.isEmpty() && theirs.get(theirs.size() - 1).timeline() < s.myTimeline()) {
+            // Their timeline is a later one than this member's, and has skipped it.
+            Lsn skippedAt = theirs.get(theirs.size() - 1).switchedAt();
+            theirs.add(
+                    new HistoryLine(
+                            s.myTimeline(),
+                            skippedAt,
+                            "skipped by the other site",
+                            Optional.empty(),
+                            Optional.empty()));
+        }
         List<HistoryLine> ours = s.cluster().history().orElse(List.of());
         return Optional.of(theirs)
                 .filter(lines -> !lines.isEmpty())

@@ -139,7 +139,7 @@ public record ClusterView(
 
     /**
      * How far a server has what is the cluster's. What it wrote on after the cluster had left its
-     * timeline was given up then.
+     * timeline was given up then, and so was a timeline that the history skips.
      *
      * @param position the last that it has
      * @param replayed what was only received may belong to a later timeline than the server tells
@@ -147,10 +147,10 @@ public record ClusterView(
     public Lsn common(int timeline, Lsn position, Lsn replayed) {
         return history.stream()
                 .flatMap(List::stream)
-                .filter(line -> line.timeline() == timeline)
+                .filter(line -> line.timeline() <= timeline && timeline < timeline())
+                .reduce((earlier, later) -> later)
                 .map(HistoryLine::switchedAt)
                 .filter(replayed::after)
-                .findFirst()
                 .orElse(position);
     }
 

@@ -2,11 +2,15 @@ package io.matriarch.engine.decide;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.Lsn;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** How long an answer of a peer counts, and who is asked at all. */
@@ -170,6 +174,23 @@ class RaceTest {
 
         assertThat(Notices.look(back.now()).strangeSince()).isEmpty();
         assertThat(Notices.look(back.failsafe("a", "b", "d").now()).strangeSince()).isPresent();
+    }
+
+    /** A promotion takes the next number that is free, so a dead end lies between two lines. */
+    @Test
+    void whatIsOnATimelineThatTheHistorySkipsIsNotTheClusters() {
+        List<HistoryLine> lines = List.of(left(1, 500), left(3, 900));
+        ClusterView cluster = Situations.member().history(lines).now().cluster();
+        Lsn far = new Lsn(2000);
+
+        assertThat(
+                        IntStream.of(1, 2, 3, 4)
+                                .mapToObj(timeline -> cluster.common(timeline, far, far)))
+                .containsExactly(new Lsn(500), new Lsn(500), new Lsn(900), far);
+    }
+
+    private static HistoryLine left(int timeline, long at) {
+        return new HistoryLine(timeline, new Lsn(at), "", Optional.empty(), Optional.empty());
     }
 
     /** Their records come back one by one after an outage of the store. */

@@ -6,6 +6,7 @@ import static io.matriarch.engine.decide.Situations.member;
 import static io.matriarch.engine.decide.Situations.standbyLeader;
 import static io.matriarch.engine.decide.Situations.stopped;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.matriarch.engine.decide.Memory.Divergence;
 import io.matriarch.engine.model.HistoryLine;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.Test;
 
 /** What the members of a standby cluster do, and how it becomes and ceases to be one. */
@@ -225,6 +227,16 @@ class SiteRulesTest {
         assertThat(leaving.decide().effects()).isEmpty();
         assertThat(leaving.peerOn(2, "c", 900).decide().effects())
                 .containsExactly(new Effect.WriteHistory(history));
+
+        leaving.standbyOn(2, 1000).disconnected().peerOn(3, "c", 900);
+        assertThat(leaving.decide().effects())
+                .as("it has skipped this member's timeline")
+                .singleElement(InstanceOfAssertFactories.type(Effect.WriteHistory.class))
+                .extracting(
+                        Effect.WriteHistory::lines,
+                        InstanceOfAssertFactories.list(HistoryLine.class))
+                .extracting(HistoryLine::timeline, HistoryLine::switchedAt)
+                .containsExactly(tuple(1, new Lsn(800)), tuple(2, new Lsn(800)));
     }
 
     @Test

@@ -629,6 +629,11 @@ final class Situations {
         return this;
     }
 
+    Situations history(List<HistoryLine> lines) {
+        history = Optional.of(lines);
+        return this;
+    }
+
     /** The history knows who began it. */
     Situations clusterTimeline(int timeline, String leader) {
         HistoryLine line =
