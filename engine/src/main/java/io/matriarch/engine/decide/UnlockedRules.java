@@ -26,6 +26,9 @@ final class UnlockedRules {
 
     // spotless:off
     static final List<Rule> TABLE = List.of(
+        rule(700, "another member has led since this primary proved its lease",
+            s -> s.leading() && s.primary() && !s.paused() && wasReplaced(s),
+            UnlockedRules::fenceStalePrimary),
         rule(701, "the record vanished under a proven lease: renewing puts it back",
             s -> s.unlocked() && s.leading(), UnlockedRules::restoreRecord),
         rule(703, "a primary on an old timeline must not lead again",
@@ -138,18 +141,25 @@ final class UnlockedRules {
         return s.myTimeline() > 0 && s.myTimeline() < s.cluster().timeline() || isSuperseded(s);
     }
 
-    /** Another member has begun a timeline of the same number, and acknowledged commits on it. */
+    /** The store has ended its lease early, and it has not been refused a renewal since. */
+    private static boolean wasReplaced(Situation s) {
+        return s.unlocked() ? stale(s) : s.lease().found() && isSuperseded(s);
+    }
+
+    /**
+     * Another member has written itself into the sync key, and may have acknowledged commits. A key
+     * from before this member led comes with a history that lacks its timeline.
+     */
     private static boolean isSuperseded(Situation s) {
-        Optional<String> other =
-                s.cluster().sync().leader().filter(name -> !name.equals(s.me().name()));
         return !s.paused()
                 && SynchronousRules.isGuarded(s)
-                && other.isPresent()
-                && s.cluster().history().orElse(List.of()).stream()
-                        .anyMatch(
-                                line ->
-                                        line.timeline() == s.myTimeline() - 1
-                                                && line.newLeader().equals(other));
+                && s.cluster()
+                        .sync()
+                        .leader()
+                        .filter(name -> !name.equals(s.me().name()))
+                        .isPresent()
+                && s.myTimeline() > 0
+                && s.myTimeline() <= s.cluster().timeline();
     }
 
     private static String backoff(FailedPromotion failed) {

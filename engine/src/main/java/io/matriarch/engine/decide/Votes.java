@@ -112,20 +112,18 @@ final class Votes {
     }
 
     /**
-     * This member is not named, and what it has may be on a timeline of its own, which no number
-     * tells. A named one can lead itself, and goes first. A former primary that has more waits
-     * without end: another member has written itself into the key since, and has begun a timeline
-     * if it ever opened. Patroni would stand back in turn for the higher position.
+     * This member is not named, and what it has more may be on a timeline of its own, which no
+     * number tells. A named one can lead itself, and goes first: for a while if both have the same,
+     * else without end. Patroni would stand back in turn for the higher position.
      */
     private boolean mayBeOnAnotherTimeline(PeerStatus answer, Lsn mine) {
         if (isNamed(s.me().name()) || answer.patroni() || answer.lsn().after(mine)) {
             return false;
         }
-        boolean more = mine.after(answer.lsn());
-        return more && s.memory().wasPrimary() && answer.timeline() == s.myTimeline()
-                || (more || !LockedRules.namedCandidate(s))
-                        && !answer.tags().nofailover()
-                        && votersHaveTime();
+        boolean mayLead = !answer.tags().nofailover();
+        return mine.after(answer.lsn())
+                ? mayLead || s.memory().wasPrimary()
+                : mayLead && !LockedRules.namedCandidate(s) && votersHaveTime();
     }
 
     /** Until one has tried, or the lease has been free for the time of two. */

@@ -1054,6 +1054,11 @@ class DeciderTest {
     private static Stream<Arguments> unlocked() {
         return Stream.of(
                 row(
+                        700,
+                        "the record vanished, and the history knows a later timeline",
+                        member().primary().leaseProvenBefore(FRESH).clusterTimeline(2),
+                        Effect.Fence.class),
+                row(
                         701,
                         "the record vanished",
                         member().primary().leaseProvenBefore(FRESH),

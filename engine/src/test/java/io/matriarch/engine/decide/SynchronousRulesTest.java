@@ -251,7 +251,7 @@ class SynchronousRulesTest {
         assertThat(ahead.peer("b", false, 900, Map.of("nofailover", true)).decide().effects())
                 .as("that one never leads")
                 .containsExactly(new Effect.Acquire());
-        ahead.peer("b", false, 900, Map.of()).formerlyLedBy("b");
+        ahead.peer("b", false, 1000, Map.of()).formerlyLedBy("b");
         assertThat(ahead.decide().effects())
                 .as("it has tried")
                 .containsExactly(new Effect.Acquire());
@@ -261,6 +261,12 @@ class SynchronousRulesTest {
         assertThat(ahead.decide().effects())
                 .as("it has had its time")
                 .containsExactly(new Effect.Acquire());
+        assertThat(ahead.peerOn(2, "b", 900).decide().effects())
+                .as("what this one has more may be on a twin")
+                .isEmpty();
+        assertThat(ahead.standbyOn(3, 1000).decide().effects())
+                .as("or on a timeline that the last leader never heard of")
+                .isEmpty();
     }
 
     @Test
@@ -284,6 +290,22 @@ class SynchronousRulesTest {
         EveryRuleTest.assertLeads(703, twin.published("b", 0), Effect.Fence.class);
         EveryRuleTest.assertLeads(705, twin.published("a", 0), Effect.Acquire.class);
         EveryRuleTest.assertLeads(705, twin.published("b", 0).paused(), Effect.Acquire.class);
+    }
+
+    /** The store ended its lease early, and then that of the next leader. */
+    @Test
+    void norDoesOneThatStillHasAProof() {
+        Situations unaware =
+                member().primary()
+                        .leaseProvenBefore(FRESH)
+                        .configured("synchronous_mode", true)
+                        .clusterTimeline(1);
+        EveryRuleTest.assertLeads(701, unaware.published("a", 0, "b"), Effect.Renew.class);
+        EveryRuleTest.assertLeads(700, unaware.published("b", 0), Effect.Fence.class);
+        EveryRuleTest.assertLeads(700, unaware.ledBy("a").leaseFound(), Effect.Fence.class);
+        assertThat(unaware.primaryOnTimeline(2).decide().rule())
+                .as("the key is a backup's, from before it led")
+                .isEqualTo(804);
     }
 
     @Test
