@@ -1,6 +1,5 @@
 package io.matriarch.engine.simulation;
 
-import io.matriarch.engine.codec.ClusterCodec;
 import io.matriarch.engine.model.Tags;
 import io.matriarch.spi.EntryKind;
 import java.time.Duration;
@@ -142,7 +141,7 @@ final class Simulation {
         elsewhere.ifPresent(this::moveWrites);
         trouble();
         elsewhere.ifPresent(SecondSite::end);
-        recover(elsewhere.isPresent());
+        recover();
         checks.finish();
         return new Result(
                 seed,
@@ -227,10 +226,7 @@ final class Simulation {
         }
     }
 
-    /**
-     * @param moved writes were moved between two sites
-     */
-    private void recover(boolean moved) {
+    private void recover() {
         if (world.violation().isPresent()) {
             return;
         }
@@ -239,7 +235,7 @@ final class Simulation {
         BooleanSupplier serves = () -> cluster.servingPrimary().isPresent();
         boolean served =
                 world.runUntil(serves, bound)
-                        || (helpPeer() || removeOlderKeys(moved)) && world.runUntil(serves, bound)
+                        || (helpPeer() || removeOlderKeys()) && world.runUntil(serves, bound)
                         // A script may have refused the promotion that the operator asked for.
                         || cluster.rules().get(FAILED_PROMOTION)
                                 && helpPeer()
@@ -290,23 +286,16 @@ final class Simulation {
     }
 
     /**
-     * After a move the sync key of a backup may name only members that have left the other site's
-     * timeline; at any time its leader may have lost its data since. The manual tells an operator
-     * to remove it then, and the leader key with it.
+     * The sync key of a backup may name only members that cannot lead any more. The manual tells an
+     * operator to remove it, and two others with it.
      */
-    private boolean removeOlderKeys(boolean moved) {
+    private boolean removeOlderKeys() {
         StoreService store = cluster.store();
-        boolean emptied =
-                ClusterCodec.view(store.snapshot())
-                        .sync()
-                        .leader()
-                        .flatMap(cluster::find)
-                        .filter(node -> !node.server().hasData())
-                        .isPresent();
-        if (!store.isSyncOutdated() || !moved && !emptied) {
+        if (!store.isSyncOutdated()) {
             return false;
         }
-        faults.trace("operator removes the leader and sync keys of the backup");
+        faults.trace("operator removes the leader, sync and failsafe keys of the backup");
+        store.delete(EntryKind.FAILSAFE);
         store.endLeaseEarly();
         store.delete(EntryKind.SYNC);
         return true;

@@ -96,8 +96,11 @@ final class StoreChecks implements Observer {
             world.violated(
                     "I10", node.name() + " takes the lease though the failsafe key lacks it");
         }
-        // A history that a founder finds is another cluster's; whether it may found one is R4.
+        // A history that a founder finds is another cluster's; whether it may found one is R4. A
+        // renewal is sent without a look, and may put a record back that the store ended early.
         if (server.phase() == Server.Phase.PRIMARY
+                && (operation.verb() == StoreCall.Verb.ACQUIRE
+                        || leases.deceivedUntil(node) < world.nanos())
                 && !server.isBootstrapping()
                 && !cluster.store().pausedWithin(Checks.PAUSE_GRACE)) {
             int known = knownTimeline(operation.sentAt());
