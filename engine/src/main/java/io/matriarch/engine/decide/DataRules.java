@@ -41,7 +41,7 @@ final class DataRules {
         rule(411, "maintenance mode starts nothing",
             s -> directory(s, DataDirectory.EMPTY) && s.paused(),
             s -> Move.say(s, "running with empty data directory")),
-        maybe(412, "the store knows no cluster, but another member has the data of one",
+        maybe(412, "the store knows no cluster, but another member has the data of one, or may",
             DataRules::mayFound, DataRules::othersHaveData),
         rule(413, "nobody has initialised this cluster",
             s -> mayFound(s) && s.me().unkept().isEmpty(), DataRules::claimInitialize),
@@ -292,6 +292,9 @@ final class DataRules {
     }
 
     private static Optional<Move> othersHaveData(Situation s) {
+        if (s.memory().vacancy().isStoreJustBack(s)) {
+            return Optional.of(UnlockedRules.awaitAbsent(s));
+        }
         Race.Verdict verdict = new Others(s).anybodyHasData();
         if (verdict instanceof Race.Verdict.Ask ask) {
             return Optional.of(UnlockedRules.ask(s, ask));

@@ -86,7 +86,18 @@ public final class Failsafe {
                 named(s).isEmpty()
                         ? s.oldView().map(ClusterView::failsafe).orElse(Map.of())
                         : named(s);
-        return isOn(s) && !named.isEmpty() && !named.containsKey(member);
+        return isOn(s) && !named.isEmpty() && !named.containsKey(member) && !ledLast(s, member);
+    }
+
+    /**
+     * By an operator's word; it lost the store before it was named, and others lack its commits.
+     */
+    private static boolean ledLast(Situation s, String member) {
+        return SynchronousRules.isOn(s)
+                && s.view()
+                        .flatMap(view -> view.sync().leader())
+                        .filter(member::equals)
+                        .isPresent();
     }
 
     /** The key names members whose records are not there. */

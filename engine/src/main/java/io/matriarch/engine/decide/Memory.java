@@ -39,9 +39,7 @@ import java.util.Set;
  * @param flushed the last sign that this primary's WAL reaches its disk
  * @param uselessSince since when this member has held the lease and taken no writes
  * @param wasPrimary the data here are those of whoever led last, as far as is known
- * @param strangeSince since when a process that has never seen a leader misses other members; the
- *     last look while it misses the store
- * @param freeSince since when the store has shown, without a break, that nobody holds the lease
+ * @param vacancy while nobody leads
  * @param pausedLeaders who led in maintenance mode and has not been seen to hear of its end; an
  *     empty text stands for one whose name is not known
  * @param synchrony of the standbys that commits wait for
@@ -70,8 +68,7 @@ public record Memory(
         Optional<Reached> flushed,
         OptionalLong uselessSince,
         boolean wasPrimary,
-        OptionalLong strangeSince,
-        OptionalLong freeSince,
+        Vacancy vacancy,
         Set<String> pausedLeaders,
         Synchrony synchrony,
         Optional<Followed> followed,
@@ -317,15 +314,9 @@ public record Memory(
         return draft.done();
     }
 
-    Memory withStrangeSince(OptionalLong value) {
+    Memory withVacancy(Vacancy value) {
         Draft draft = new Draft(this);
-        draft.strangeSince = value;
-        return draft.done();
-    }
-
-    Memory withFreeSince(OptionalLong value) {
-        Draft draft = new Draft(this);
-        draft.freeSince = value;
+        draft.vacancy = value;
         return draft.done();
     }
 
@@ -381,8 +372,7 @@ public record Memory(
         private Optional<Reached> flushed = Optional.empty();
         private OptionalLong uselessSince = OptionalLong.empty();
         private boolean wasPrimary;
-        private OptionalLong strangeSince = OptionalLong.empty();
-        private OptionalLong freeSince = OptionalLong.empty();
+        private Vacancy vacancy = Vacancy.NONE;
         private Set<String> pausedLeaders = Set.of();
         private Synchrony synchrony = Synchrony.START;
         private Optional<Followed> followed = Optional.empty();
@@ -412,8 +402,7 @@ public record Memory(
             flushed = from.flushed;
             uselessSince = from.uselessSince;
             wasPrimary = from.wasPrimary;
-            strangeSince = from.strangeSince;
-            freeSince = from.freeSince;
+            vacancy = from.vacancy;
             pausedLeaders = from.pausedLeaders;
             synchrony = from.synchrony;
             followed = from.followed;
@@ -443,8 +432,7 @@ public record Memory(
                     flushed,
                     uselessSince,
                     wasPrimary,
-                    strangeSince,
-                    freeSince,
+                    vacancy,
                     pausedLeaders,
                     synchrony,
                     followed,

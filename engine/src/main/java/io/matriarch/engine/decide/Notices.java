@@ -8,8 +8,6 @@ import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.model.Role;
-import io.matriarch.engine.model.SlotName;
-import io.matriarch.engine.model.SlotSettings;
 import io.matriarch.engine.port.ControlData;
 import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.PostgresStatus;
@@ -50,10 +48,8 @@ final class Notices {
         if (SynchronousRules.isOn(s) && primary(s).isPresent()) {
             memory = memory.withSynchrony(memory.synchrony().look(primary(s).get(), s.localAt()));
         }
-        memory = memory.withStrangeSince(strangeSince(s, memory.wasPrimary()));
-        boolean free = s.view().filter(ClusterView::isUnlocked).isPresent();
-        memory = memory.withFreeSince(since(memory.freeSince(), free, s.now()));
         return memory.withUselessSince(useless(s, memory))
+                .withVacancy(memory.vacancy().look(s, memory.wasPrimary()))
                 .withPausedLeaders(pausedLeaders(s))
                 .withFollowed(followed(s))
                 .withArrivals(memory.arrivals().look(s));
@@ -100,7 +96,7 @@ final class Notices {
                         || !LockedRules.receivesNothing(s));
     }
 
-    private static OptionalLong since(OptionalLong last, boolean holds, long now) {
+    static OptionalLong since(OptionalLong last, boolean holds, long now) {
         return holds ? OptionalLong.of(last.orElse(now)) : OptionalLong.empty();
     }
 
@@ -109,41 +105,6 @@ final class Notices {
                 && !s.paused()
                 && s.lease().lease().isEmpty()
                 && memory.initializing() == Initializing.NO;
-    }
-
-    /**
-     * After an outage of the store the others may not have published themselves again: a daemon
-     * that has begun since then does not know of them. Whoever led last needs nobody's rows. But
-     * another one may have led since where the leader goes on without the store; or where the store
-     * was silent a moment ago, and may be back with older data.
-     */
-    private static OptionalLong strangeSince(Situation s, boolean wasPrimary) {
-        OptionalLong last = s.memory().strangeSince();
-        if (s.oldView().flatMap(ClusterView::leader).isPresent()) {
-            return OptionalLong.empty();
-        }
-        if (s.view().isEmpty()) {
-            return OptionalLong.of(s.now());
-        }
-        boolean absent =
-                !wasPrimary && others(s).isEmpty()
-                        || (!wasPrimary || last.isPresent()) && !slotsOfAbsent(s).isEmpty()
-                        || Failsafe.namesAbsent(s);
-        return since(last, s.unlocked() && absent, s.now());
-    }
-
-    private static Set<String> others(Situation s) {
-        Set<String> others = new TreeSet<>(s.cluster().members().keySet());
-        others.remove(s.me().name());
-        return others;
-    }
-
-    /** The last leader had standbys that are not to be seen. */
-    private static Set<String> slotsOfAbsent(Situation s) {
-        Set<String> slots = new TreeSet<>(s.cluster().status().slots().keySet());
-        s.cluster().members().keySet().forEach(member -> slots.remove(SlotName.of(member)));
-        slots.removeAll(SlotSettings.of(s.settings().document()).permanent().keySet());
-        return slots;
     }
 
     /** A directory that is not set up as a standby is a primary's, also for the next daemon. */
@@ -161,13 +122,13 @@ final class Notices {
 
     /** Others have led since, on later timelines. */
     private static boolean isSurpassed(Situation s) {
-        int mine =
-                s.local()
-                        .control()
-                        .map(ControlData::timeline)
-                        .orElseGet(
-                                () -> s.local().status().map(PostgresStatus::timeline).orElse(0));
+        int mine = timeline(s);
         return mine > 0 && s.view().filter(view -> view.timeline() > mine).isPresent();
+    }
+
+    /** Also of a stopped server; 0 if unknown. */
+    private static int timeline(Situation s) {
+        return s.local().control().map(ControlData::timeline).orElseGet(s::myTimeline);
     }
 
     /** An own bootstrap is over when the store knows it; it failed if its server died before. */
@@ -284,11 +245,15 @@ final class Notices {
         return view.leader().filter(name -> !harmless);
     }
 
-    /** Who began a later timeline than that of this member, which may have slept meanwhile. */
+    /**
+     * Who began a later timeline than that of this member, which may have slept meanwhile; or one
+     * of the same number as this member began.
+     */
     private static Optional<String> unseenLeader(Situation s) {
+        boolean twin = s.memory().wasPrimary() && timeline(s) == s.cluster().timeline();
         return s.cluster()
                 .history()
-                .filter(lines -> !lines.isEmpty() && isSurpassed(s))
+                .filter(lines -> !lines.isEmpty() && (twin || isSurpassed(s)))
                 .flatMap(lines -> lines.get(lines.size() - 1).newLeader());
     }
 

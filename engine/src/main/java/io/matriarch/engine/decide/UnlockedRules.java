@@ -264,12 +264,14 @@ final class UnlockedRules {
         return ask.members().isEmpty() ? asking : asking.then(new Effect.Probe(ask.members()));
     }
 
+    static Move awaitAbsent(Situation s) {
+        return Move.say(s, "waiting a moment for other members to show themselves")
+                .lookAgainAfter(LEADERLESS);
+    }
+
     private static Move race(Situation s) {
-        if (s.memory().strangeSince().isPresent()
-                && s.now() - s.memory().strangeSince().getAsLong()
-                        < s.settings().loopWait().plus(s.settings().retryTimeout()).toNanos()) {
-            return Move.say(s, "waiting a moment for other members to show themselves")
-                    .lookAgainAfter(LEADERLESS);
+        if (s.memory().vacancy().awaitsAbsent(s)) {
+            return awaitAbsent(s);
         }
         Race.Verdict verdict = new Race(s).healthiest();
         if (verdict instanceof Race.Verdict.Yes) {

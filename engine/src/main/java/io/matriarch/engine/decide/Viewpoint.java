@@ -191,8 +191,7 @@ final class Viewpoint {
         }
         return Memory.START
                 .withLedOrFollowed(true)
-                .withStrangeSince(known.strangeSince())
-                .withFreeSince(known.freeSince())
+                .withVacancy(known.vacancy())
                 .withPausedLeaders(resumed ? Set.of() : known.pausedLeaders());
     }
 

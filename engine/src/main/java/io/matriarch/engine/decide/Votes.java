@@ -128,7 +128,7 @@ final class Votes {
 
     /** Until one has tried, or the lease has been free for the time of two. */
     private boolean votersHaveTime() {
-        long free = s.now() - s.memory().freeSince().orElse(s.now());
+        long free = s.now() - s.memory().vacancy().freeSince().orElse(s.now());
         return free < s.settings().ttl().multipliedBy(2).toNanos()
                 && s.oldView().flatMap(ClusterView::leader).filter(sync::isVoter).isEmpty();
     }

@@ -421,6 +421,33 @@ class LossRulesTest {
                 .isEmpty();
     }
 
+    /** An empty one was started under its addresses, and the others are about to fill it. */
+    @Test
+    void nobodyFoundsAClusterInTheMomentInWhichTheStoreIsBack() {
+        Memory unheard = Notices.look(member().local(empty()).storeDown().now());
+        Situations alone =
+                member().local(empty())
+                        .initialize(Optional.empty())
+                        .withoutRecord("b")
+                        .withoutRecord("c");
+
+        assertThat(alone.decide().effects()).containsExactly(new Effect.ClaimInitialize());
+        assertThat(alone.remembering(unheard).decide().effects()).isEmpty();
+    }
+
+    /** It was cut off while the other one led, and both were promoted from one timeline. */
+    @Test
+    void aFormerPrimaryLearnsFromTheHistoryWhoLedOnATwinInMaintenanceMode() {
+        Situations back = member().standbyOn(2, 1000).paused().clusterTimeline(2, "b");
+
+        assertThat(
+                        back.remembering(Memory.START.withWasPrimary(true))
+                                .decide()
+                                .memory()
+                                .pausedLeaders())
+                .contains("b");
+    }
+
     /** Or its promotion, however much later, would wait for a member that is long gone. */
     @Test
     void aStandbyLeaderOfMaintenanceModeIsNotRememberedAsOneThatWrites() {

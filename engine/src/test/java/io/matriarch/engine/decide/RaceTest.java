@@ -172,8 +172,9 @@ class RaceTest {
         Memory led = Memory.START.withWasPrimary(true);
         Situations back = Situations.member().failsafe("a", "b").remembering(led);
 
-        assertThat(Notices.look(back.now()).strangeSince()).isEmpty();
-        assertThat(Notices.look(back.failsafe("a", "b", "d").now()).strangeSince()).isPresent();
+        assertThat(Notices.look(back.now()).vacancy().strangeSince()).isEmpty();
+        assertThat(Notices.look(back.failsafe("a", "b", "d").now()).vacancy().strangeSince())
+                .isPresent();
     }
 
     /** A promotion takes the next number that is free, so a dead end lies between two lines. */
@@ -191,6 +192,19 @@ class RaceTest {
 
     private static HistoryLine left(int timeline, long at) {
         return new HistoryLine(timeline, new Lsn(at), "", Optional.empty(), Optional.empty());
+    }
+
+    /** An operator named it, and it lost the store before it had written the failsafe key. */
+    @Test
+    void whoLedLastInSynchronousModeLeadsAgainThoughTheFailsafeKeyLacksIt() {
+        Situations unnamed =
+                Situations.member()
+                        .standby(1000)
+                        .failsafe("b", "c")
+                        .configured("synchronous_mode", true);
+
+        assertThat(unnamed.published("b", 0, "a").decide().rule()).isEqualTo(706);
+        assertThat(unnamed.published("a", 0).decide().rule()).isEqualTo(713);
     }
 
     /** Their records come back one by one after an outage of the store. */
@@ -216,10 +230,13 @@ class RaceTest {
 
         assertThat(back.remembering(unheard).decide().message())
                 .isEqualTo("waiting a moment for other members to show themselves");
-        assertThat(Notices.look(back.remembering(led).now()).strangeSince())
+        assertThat(Notices.look(back.remembering(led).now()).vacancy().strangeSince())
                 .as("the store answered from the start")
                 .isEmpty();
-        assertThat(Notices.look(back.slotOf("b").remembering(unheard).now()).strangeSince())
+        assertThat(
+                        Notices.look(back.slotOf("b").remembering(unheard).now())
+                                .vacancy()
+                                .strangeSince())
                 .as("all have shown themselves")
                 .isEmpty();
     }

@@ -23,8 +23,11 @@ class SynchronousRulesTest {
     private static final Optional<Version> KEY = Optional.of(new Version("s"));
 
     private static final Memory LONG_FREE =
-            Memory.START.withFreeSince(
-                    OptionalLong.of(Situations.NOW - Duration.ofMinutes(2).toNanos()));
+            Memory.START.withVacancy(
+                    new Vacancy(
+                            OptionalLong.of(Situations.NOW - Duration.ofMinutes(2).toNanos()),
+                            OptionalLong.empty(),
+                            OptionalLong.empty()));
 
     private static Situations leader(Object mode) {
         return member().primary()
