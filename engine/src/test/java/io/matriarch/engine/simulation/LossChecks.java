@@ -31,9 +31,6 @@ final class LossChecks implements Observer, World.Watcher {
     /** Since it answered the one that releases, a standby may have been taken away by hand. */
     private static final long ANSWER = Duration.ofMillis(250).toNanos();
 
-    /** A daemon that has just started knows only the members that the store shows. */
-    private static final long ACQUAINTANCE = Duration.ofSeconds(60).toNanos();
-
     private static final long USELESS = Duration.ofSeconds(40).toNanos();
 
     private static final long SAMPLE = Duration.ofMillis(500).toNanos();
@@ -241,7 +238,8 @@ final class LossChecks implements Observer, World.Watcher {
                             // From a former leader that is back and serves reads.
                             && !server.connectedWithin(STEADY)
                             && !other.isHelpless(STEADY, STEADY)
-                            && (isKnown(other) || !node.isHelpless(0, ACQUAINTANCE))
+                            && (node.hasMet(other)
+                                    || cluster.store().failsafe().contains(other.name()))
                             && !cluster.isForeign(other)
                             && isNamed(other)
                             && other.storeLink().isWhole()
@@ -343,12 +341,17 @@ final class LossChecks implements Observer, World.Watcher {
     @Override
     public void starts(Node node, PostgresAction action, boolean busy) {
         // For a moment after all keys were lost nobody can know of the others.
-        if (!(action instanceof PostgresAction.Bootstrap) || cluster.store().forgotWithin(ANSWER)) {
+        if (!(action instanceof PostgresAction.Bootstrap) || cluster.store().wipedWithin(ANSWER)) {
             return;
         }
         for (Node other : cluster.nodes()) {
             // Its record is still on the way, and nothing else tells a new daemon where to ask.
-            boolean unheard = other.storeLink().isSlow() && !isKnown(other);
+            boolean unheard =
+                    !isKnown(other)
+                            && (other.storeLink().isSlow()
+                                    || cluster.store()
+                                            .recoveredWithin(
+                                                    other.setting("retry_timeout") + STEADY));
             boolean lives =
                     other != node
                             && other.server().isUp()

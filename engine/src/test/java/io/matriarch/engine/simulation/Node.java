@@ -8,9 +8,11 @@ import io.matriarch.engine.port.MemberReport;
 import io.matriarch.engine.port.PostgresPort;
 import io.matriarch.engine.port.StorePort;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** A machine: a server, a daemon that may die and come back, and cables that may be cut. */
@@ -24,6 +26,7 @@ final class Node {
     private final ModelGuardian guardian;
     private final StoreLink storeLink = new StoreLink();
     private final Cluster cluster;
+    private final Set<String> met = new HashSet<>();
     private MemberOptions options;
     private Optional<Life> life = Optional.empty();
     private long changedAt = NEVER;
@@ -153,6 +156,7 @@ final class Node {
         leaving = false;
         bootedAt = world.nanos();
         toldPauseAt = NEVER;
+        met.clear();
         world.trace(name, "daemon starts");
         double rate = cluster.isDrifting() ? world.fraction(0.99, 1.01) : 1.0;
         DaemonLane lane = new DaemonLane(world, name, rate, world.millis(0, 1_000_000));
@@ -212,6 +216,12 @@ final class Node {
     private void traceMessage(MemberControl control) {
         MemberReport report = control.report();
         cluster.rules().set(report.rule());
+        if (met.size() < cluster.nodes().size()) {
+            report.view().stream()
+                    .flatMap(view -> view.members().values().stream())
+                    .filter(record -> !record.isBlank())
+                    .forEach(record -> met.add(record.name()));
+        }
         if (report.rule() != lastRule || !report.message().equals(lastMessage)) {
             lastRule = report.rule();
             lastMessage = report.message();
@@ -300,6 +310,11 @@ final class Node {
         return !isDaemonRunning()
                 || world.nanos() - changedAt < graceNanos
                 || world.nanos() - bootedAt < bootGraceNanos;
+    }
+
+    /** This process has read the other's record, however long ago. */
+    boolean hasMet(Node other) {
+        return met.contains(other.name());
     }
 
     /** This process began before that moment. */

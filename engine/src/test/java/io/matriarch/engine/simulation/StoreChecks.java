@@ -42,7 +42,9 @@ final class StoreChecks implements Observer {
 
     @Override
     public void atStore(Node node, StoreCall.Operation operation) {
-        if (cluster.voters().contains(node.name()) || cluster.store().isForced(node.name())) {
+        if (cluster.voters().contains(node.name())
+                || cluster.store().isForced(node.name())
+                || ledLastInSynchronousMode(node)) {
             namedAt.put(node.name(), world.nanos());
         }
         switch (operation.verb()) {
@@ -58,6 +60,11 @@ final class StoreChecks implements Observer {
                 // Reading and the own member record harm nobody.
             }
         }
+    }
+
+    private boolean ledLastInSynchronousMode(Node node) {
+        String key = cluster.store().text(EntryKind.SYNC).orElse("");
+        return key.contains("\"leader\":\"" + node.name() + "\"");
     }
 
     private void granted(Node node, StoreCall.Operation operation) {

@@ -29,9 +29,6 @@ import java.util.regex.Pattern;
 
 /** The store as a whole, on true time, and an operator's own way to it, which never fails. */
 final class StoreService {
-    /** A member that saw it silent has looked again and written its record. */
-    private static final long HEARD_AGAIN = Duration.ofSeconds(5).toNanos();
-
     private static final Pattern SYSTEM_ID = Pattern.compile("[0-9]{10,}");
 
     static final Scope SCOPE = new Scope("/service/", "sim");
@@ -64,7 +61,6 @@ final class StoreService {
     private long forcedAt = Long.MIN_VALUE / 2;
     private Optional<String> forcedBy = Optional.empty();
     private long wipedAt = Long.MIN_VALUE / 2;
-    private long silentAt = Long.MIN_VALUE / 4;
     private long recoveredAt = Long.MIN_VALUE / 4;
 
     StoreService(World world) {
@@ -172,11 +168,8 @@ final class StoreService {
 
     void set(State next) {
         boolean recovered = !serves() && (next == State.HEALTHY || next == State.SLOW);
-        if (serves() && (next == State.STOPPED || next == State.FROZEN)) {
-            silentAt = world.nanos();
-            if (kind.restsInAnOutage()) {
-                clock.rest(Duration.ofDays(1));
-            }
+        if (serves() && (next == State.STOPPED || next == State.FROZEN) && kind.restsInAnOutage()) {
+            clock.rest(Duration.ofDays(1));
         }
         state = next;
         if (recovered) {
@@ -380,14 +373,9 @@ final class StoreService {
         return world.nanos() - wipedAt < nanos;
     }
 
-    /**
-     * It lost all keys, and others could hardly write theirs again.
-     *
-     * @param nanos how long that takes a member which is told of it at once
-     */
-    boolean forgotWithin(long nanos) {
-        boolean lostInSilence = wipedAt > silentAt - HEARD_AGAIN && wipedAt <= recoveredAt;
-        return wipedWithin(nanos) || lostInSilence && world.nanos() - recoveredAt < HEARD_AGAIN;
+    /** A call that was sent while it was silent may still hang. */
+    boolean recoveredWithin(long nanos) {
+        return world.nanos() - recoveredAt < nanos;
     }
 
     void delete(EntryKind kind) {
