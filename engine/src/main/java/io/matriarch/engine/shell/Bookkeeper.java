@@ -148,7 +148,9 @@ final class Bookkeeper {
         } else {
             publisher.publish(record(entry), s.me().proxyUrl(), s.settings().loopWait());
         }
-        if (entry.leading() && idle && s.local().takesWrites()) {
+        // A proof may outlive a lease that the store has ended early.
+        boolean named = s.view().get().isLeader(s.me().name());
+        if (entry.leading() && named && idle && s.local().takesWrites()) {
             history.keep(
                     s.view().get(), s.local().status().map(PostgresStatus::timeline).orElse(0));
         }

@@ -78,7 +78,7 @@ final class CommitChecks implements Observer, World.Watcher {
     /** By the word of all members: what it acknowledges counts as well. In pause it asks nobody. */
     private boolean leadsWithoutStore(Node node) {
         return cluster.store().holder().isEmpty()
-                && cluster.store().failsafe().contains(node.name())
+                && node.control().filter(c -> c.report().failsafe().active()).isPresent()
                 && node.isDaemonRunning()
                 && !node.seesPause();
     }

@@ -6,6 +6,7 @@ import io.matriarch.engine.model.ScheduledRestart;
 import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.MemberControl;
 import io.matriarch.engine.port.MemberControl.Reply;
+import io.matriarch.spi.Entry;
 import io.matriarch.spi.EntryKind;
 import java.time.Duration;
 import java.time.Instant;
@@ -180,6 +181,27 @@ class RareRulesTest {
         stage.pass(15);
 
         assertThat(store.text(EntryKind.HISTORY).orElseThrow()).contains("[[1," + begins + ",");
+    }
+
+    /** It reads that another one leads, and its renewal is long on the way. */
+    @Test
+    void aPrimaryWhoseLeaseHasEndedEarlyLeavesTheNextHistoryAlone() {
+        StoreService store = stage.cluster().store();
+        old.storeLink().delayLease(Duration.ofSeconds(8));
+        stage.cluster().nodes().stream()
+                .filter(node -> node != old)
+                .forEach(node -> stage.cluster().network().cutBoth(old.name(), node.name()));
+        store.endLeaseEarly();
+        stage.awaitOtherLeader(old, Duration.ofSeconds(5));
+        Node next = stage.leader();
+        stage.await(
+                Duration.ofSeconds(1),
+                "its history",
+                () -> store.text(EntryKind.HISTORY).orElseThrow().contains(next.name() + "\"]"));
+        Optional<Entry> written = store.snapshot().entry(EntryKind.HISTORY);
+        stage.pass(3);
+
+        assertThat(store.snapshot().entry(EntryKind.HISTORY)).isEqualTo(written);
     }
 
     /**
