@@ -198,24 +198,28 @@ final class Race {
     }
 
     /**
-     * This member is a candidate of a switchover whose leader has been gone for longer than the end
-     * of its WAL is on the way. The last look at that leader may be a cycle older.
+     * Is this member a candidate of a switchover whose leader has been gone for longer than the end
+     * of its WAL is on the way? The last look at that leader may be a cycle older.
      */
-    boolean isOverdueCandidate() {
-        return !s.paused()
-                && s.now() - ledAt()
-                        > s.settings().loopWait().plus(ON_ITS_WAY.multipliedBy(2)).toNanos()
-                && due().filter(request -> request.leader().isPresent())
-                        .filter(this::isMeant)
-                        .isPresent();
+    Verdict overdueCandidate() {
+        Duration overdue = s.settings().loopWait().plus(ON_ITS_WAY.multipliedBy(2));
+        return due().filter(request -> request.leader().isPresent())
+                .filter(request -> !s.paused() && s.now() - ledAt() > overdue.toNanos())
+                .map(this::meant)
+                .orElseGet(() -> Verdict.No.because("no switchover is overdue"));
     }
 
     /** A switchover that names no candidate, or one that is not able, means all but its leader. */
-    private boolean isMeant(FailoverRequest request) {
-        String me = s.me().name();
-        return request.candidate().equals(Optional.of(me))
-                || !request.leader().equals(Optional.of(me))
-                        && (request.candidate().isEmpty() || deferToCandidate(request).isEmpty());
+    private Verdict meant(FailoverRequest request) {
+        Optional<String> me = Optional.of(s.me().name());
+        if (request.candidate().equals(me)) {
+            return new Verdict.Yes();
+        }
+        return request.leader().equals(me)
+                ? Verdict.No.because("the switchover is from me")
+                : request.candidate()
+                        .flatMap(other -> deferToCandidate(request))
+                        .orElseGet(Verdict.Yes::new);
     }
 
     /** When somebody was last seen to lead. */
@@ -313,8 +317,11 @@ final class Race {
             return Optional.empty();
         }
         Standing standing = Standing.of(s, status);
-        // Patroni compares bare positions, and may stand back for this one in turn.
-        boolean awaited = !mine.position().after(standing.position()) || othersHaveTime();
+        // Patroni compares bare positions, and may stand back for this one in turn. It has had its
+        // time when this member finds that its own request for the lease was granted.
+        boolean awaited =
+                !mine.position().after(standing.position())
+                        || othersHaveTime() && !(status.patroni() && s.leading());
         if (standing.isAheadOf(mine) && awaited && mayHaveCommits(peer.name())) {
             return Optional.of(
                     why.behind(

@@ -303,9 +303,13 @@ final class UnlockedRules {
 
     /** Patroni waits for the candidate whatever that lacks, and would be waited for in turn. */
     private static Move declining(Situation s, Move standingBack) {
+        Race.Verdict meant = new Race(s).overdueCandidate();
+        if (meant instanceof Race.Verdict.Ask ask && !ask.members().isEmpty()) {
+            return standingBack.then(new Effect.Probe(ask.members()));
+        }
         return s.cluster()
                 .failoverVersion()
-                .filter(version -> new Race(s).isOverdueCandidate())
+                .filter(version -> meant instanceof Race.Verdict.Yes)
                 .map(version -> standingBack.then(new Effect.ClearFailover(version)))
                 .orElse(standingBack);
     }

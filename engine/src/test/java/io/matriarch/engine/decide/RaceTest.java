@@ -166,6 +166,42 @@ class RaceTest {
                 .isInstanceOf(Race.Verdict.Yes.class);
     }
 
+    /** The answer to its request came late. Else the wait would begin anew with each such one. */
+    @Test
+    void aLeaseThatWasFoundIsNotGivenUpForAPatroniThatStandsBack() {
+        Situations finder =
+                Situations.member()
+                        .standby(1100)
+                        .clusterLeft(1, 1000)
+                        .ledBy("a")
+                        .formerlyLedBy("a")
+                        .leaseProvenBefore(Duration.ZERO)
+                        .leaseFound()
+                        .peerOn(1, "c", 990);
+
+        assertThat(new Race(finder.patroniOn(2, "b", 1050).now()).nobodyHasMore())
+                .isInstanceOf(Race.Verdict.Yes.class);
+        assertThat(new Race(finder.patroniOn(2, "b", 1100).now()).nobodyHasMore())
+                .isInstanceOf(Race.Verdict.No.class);
+        assertThat(new Race(finder.peerOn(2, "b", 1050).now()).nobodyHasMore())
+                .isInstanceOf(Race.Verdict.No.class);
+    }
+
+    /** Patroni, as the request's leader, waits for this member in place of that candidate. */
+    @Test
+    void whoMayNotRaceAsksWhetherAnOverdueSwitchoverIsLeftToIt() {
+        Situations unnamed =
+                Situations.member()
+                        .standby(1000)
+                        .failsafe("b", "c")
+                        .requested(Optional.of("b"), Optional.of("c"));
+
+        assertThat(unnamed.decide().effects()).containsExactly(new Effect.Probe(Set.of("c")));
+        assertThat(unnamed.peerOn(1, "c", 1000).decide().effects()).isEmpty();
+        assertThat(unnamed.stoppedPeer("c").decide().effects())
+                .hasExactlyElementsOfTypes(Effect.ClearFailover.class);
+    }
+
     /** Its daemon began while the store was away; others agreed meanwhile that somebody leads. */
     @Test
     void aFormerPrimaryWaitsForThoseWhoMayHaveLedWithoutTheStore() {

@@ -680,6 +680,15 @@ final class Situations {
 
     /** It has received more than it has replayed. */
     Situations peerReplaying(int timeline, String name, long position, long replayed) {
+        return standbyPeer(timeline, name, position, replayed, false);
+    }
+
+    Situations patroniOn(int timeline, String name, long position) {
+        return standbyPeer(timeline, name, position, position, true);
+    }
+
+    private Situations standbyPeer(
+            int timeline, String name, long position, long replayed, boolean patroni) {
         PeerStatus status =
                 new PeerStatus(
                         true,
@@ -689,7 +698,7 @@ final class Situations {
                         timeline,
                         Tags.NONE,
                         false,
-                        false);
+                        patroni);
         peers.put(name, new PeerAnswer(NOW, false, Optional.of(status)));
         return this;
     }
