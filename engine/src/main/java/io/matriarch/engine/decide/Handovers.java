@@ -9,10 +9,10 @@ final class Handovers {
 
     /**
      * Whether somebody has all that this member wrote, so that the lease may go; an operator's
-     * manual failover accepts a loss.
+     * manual failover accepts a loss, but for the one that made this member lead.
      */
     static Race.Verdict everythingIsElsewhere(Situation s) {
-        if (SwitchoverRule.acceptsLoss(s)) {
+        if (SwitchoverRule.acceptsLoss(s) && !s.isForced(s.me().name())) {
             return new Race.Verdict.Yes();
         }
         return position(s)

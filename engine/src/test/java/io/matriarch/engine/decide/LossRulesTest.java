@@ -508,6 +508,23 @@ class LossRulesTest {
         assertThat(decision.memory().handover()).isPresent();
     }
 
+    /** It has not been removed yet, or the store has not shown that. */
+    @Test
+    void theFailoverThatMadeAMemberLeadAcceptsNoLossOfItsOwnRows() {
+        Situations ending =
+                member().local(stopped(Role.PRIMARY, false, "shut down"))
+                        .ledBy("a")
+                        .leaseProvenBefore(Duration.ZERO)
+                        .ordered(new Order.Shutdown())
+                        .silentPeer("b")
+                        .silentPeer("c");
+
+        assertThat(ending.requested(Optional.empty(), Optional.of("a")).decide().effects())
+                .isEmpty();
+        assertThat(ending.requested(Optional.empty(), Optional.of("b")).decide().effects())
+                .hasExactlyElementsOfTypes(Effect.Release.class);
+    }
+
     @Test
     void aStoreThatWasRebuiltGetsBackWhatWasInForce() {
         Situations rebuilt = member().primary().ledBy("a").leaseProvenBefore(FRESH).paused();
