@@ -55,7 +55,7 @@ import java.util.function.Consumer;
  */
 final class ModelPatroni implements ManagedMember {
     private static final Duration ANSWER = Duration.ofSeconds(2);
-    private static final Duration SAFETY_MARGIN = Duration.ofSeconds(5);
+    static final Duration SAFETY_MARGIN = Duration.ofSeconds(5);
     private static final Duration START = Duration.ofSeconds(300);
 
     private final MemberOptions me;

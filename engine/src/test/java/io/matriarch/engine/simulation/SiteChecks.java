@@ -1,5 +1,6 @@
 package io.matriarch.engine.simulation;
 
+import io.matriarch.engine.port.PostgresAction;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -21,6 +22,7 @@ final class SiteChecks implements Observer, World.Watcher {
     private final Cluster cluster;
     private final World world;
     private final Map<Node, Long> writesSince = new HashMap<>();
+    private final Map<Node, Long> askedAt = new HashMap<>();
     private long sampledAt;
 
     /** For how long the store has served since the cluster was told to follow. */
@@ -99,19 +101,33 @@ final class SiteChecks implements Observer, World.Watcher {
         }
         followed = false;
         written = false;
+        askedAt.clear();
     }
 
     // ---- T2: a planned move gives no acknowledged row away
 
+    @Override
+    public void starts(Node node, PostgresAction action, boolean busy) {
+        if (action instanceof PostgresAction.CatchUp) {
+            askedAt.put(node, world.nanos());
+        }
+    }
+
     private void checkAll(Node node) {
+        // One that did not answer the last question of this move may be back before the promotion.
+        long steady =
+                STEADY
+                        + Math.min(
+                                world.nanos() - askedAt.getOrDefault(node, world.nanos()),
+                                node.setting("ttl"));
         Optional<Server> other = cluster.fleet().elsewhere();
         boolean more =
                 other.filter(o -> o.phase() == Server.Phase.STANDBY)
-                        .filter(o -> world.nanos() - o.enteredAt() > STEADY)
+                        .filter(o -> world.nanos() - o.enteredAt() > steady)
                         .filter(
                                 o ->
                                         cluster.network()
-                                                .talksFor(node.name(), SecondSite.NAME, STEADY))
+                                                .talksFor(node.name(), SecondSite.NAME, steady))
                         .filter(o -> o.position() > node.server().position())
                         .isPresent();
         if (more) {

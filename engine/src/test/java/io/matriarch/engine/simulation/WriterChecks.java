@@ -126,13 +126,14 @@ final class WriterChecks implements Observer, World.Watcher {
     }
 
     /**
-     * It opened after its lease. The peer lets a promotion that hangs go on, and finds the primary
-     * that comes of it in its next cycle, which takes up to a ttl while the store is silent.
+     * It opened after its watchdog had its turn. The peer lets a promotion that hangs go on, and
+     * finds the primary that comes of it in its next cycle, which takes up to a ttl while the store
+     * is silent.
      */
     private boolean isLatePeer(Node node) {
         long opened = node.server().enteredAt();
         return node.isPeer()
-                && opened > leases.toldUntil(node)
+                && opened > leases.toldUntil(node) - ModelPatroni.SAFETY_MARGIN.toNanos()
                 && world.nanos() - opened < node.setting("ttl");
     }
 
