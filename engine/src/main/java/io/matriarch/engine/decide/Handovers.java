@@ -9,10 +9,11 @@ final class Handovers {
 
     /**
      * Whether somebody has all that this member wrote, so that the lease may go; an operator's
-     * manual failover accepts a loss, but for the one that made this member lead.
+     * manual failover accepts a loss. Not so when the daemon ends: the request that it sees may
+     * have been carried out or refused.
      */
     static Race.Verdict everythingIsElsewhere(Situation s) {
-        if (SwitchoverRule.acceptsLoss(s) && !s.isForced(s.me().name())) {
+        if (SwitchoverRule.acceptsLoss(s) && !s.ordered(Order.Shutdown.class)) {
             return new Race.Verdict.Yes();
         }
         return position(s)

@@ -57,7 +57,8 @@ final class Notices {
 
     /**
      * What the other site has more may be missed here until a member takes writes. The record of a
-     * leader that died, or that cannot write it anew, may still say that it does.
+     * leader that died, or that cannot write it anew, may still say that it does; so may this
+     * member's own, out of a backup of the store.
      */
     private static Optional<Followed> followed(Situation s) {
         if (s.followsOtherSite()) {
@@ -89,6 +90,7 @@ final class Notices {
 
     private static boolean writes(Situation s, Member leader) {
         return isPrimary(leader)
+                && !s.named()
                 && s.running()
                 && s.myTimeline() > 0
                 && (leader.timeline() > s.myTimeline()

@@ -510,7 +510,7 @@ class LossRulesTest {
 
     /** It has not been removed yet, or the store has not shown that. */
     @Test
-    void theFailoverThatMadeAMemberLeadAcceptsNoLossOfItsOwnRows() {
+    void aFailoverThatIsDoneWithAcceptsNoLossWhenTheDaemonEnds() {
         Situations ending =
                 member().local(stopped(Role.PRIMARY, false, "shut down"))
                         .ledBy("a")
@@ -522,7 +522,7 @@ class LossRulesTest {
         assertThat(ending.requested(Optional.empty(), Optional.of("a")).decide().effects())
                 .isEmpty();
         assertThat(ending.requested(Optional.empty(), Optional.of("b")).decide().effects())
-                .hasExactlyElementsOfTypes(Effect.Release.class);
+                .isEmpty();
     }
 
     @Test

@@ -183,6 +183,18 @@ class SiteRulesTest {
         assertThat(site(Notices.look(after.now()))).isEmpty();
     }
 
+    @Test
+    void norIsItsOwnRecordOutOfABackupOfTheStore() {
+        Memory followed = Notices.look(member().following().ledBy("b").now());
+        Situations restored =
+                member().standby(1000)
+                        .ledBy("a")
+                        .publishing("a", Role.PRIMARY, 1)
+                        .remembering(followed);
+
+        assertThat(site(Notices.look(restored.now()))).contains(SITE);
+    }
+
     private static Optional<Upstream> site(Memory memory) {
         return memory.followed().map(Memory.Followed::site);
     }
