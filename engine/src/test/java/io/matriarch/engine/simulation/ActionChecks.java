@@ -166,8 +166,8 @@ final class ActionChecks implements Observer, World.Watcher {
                 && lasts
                 && !node.isPeer()
                 && !node.hidesPause()
-                && !isRecordedWithoutPause(node)
                 && cluster.store().pausedWithin(0)
+                && !isRecordedWithoutPause(node)
                 && !isConfiguredWithoutPause()
                 && !asked) {
             world.violated("I14", node.name() + " " + what + " in pause");
@@ -182,15 +182,15 @@ final class ActionChecks implements Observer, World.Watcher {
                 .isPresent();
     }
 
-    /** As by a backup of the store; its report tells so only after the decision. */
+    /**
+     * As by a backup of the store, or a write that was long on its way; its report tells so only
+     * after the decision.
+     */
     private boolean isRecordedWithoutPause(Node node) {
-        return cluster.store().restoredAt() > world.nanos() - HEARD
-                && Optional.ofNullable(
-                                ClusterCodec.view(cluster.store().snapshot())
-                                        .members()
-                                        .get(node.name()))
-                        .filter(record -> !record.pause())
-                        .isPresent();
+        return Optional.ofNullable(
+                        ClusterCodec.view(cluster.store().snapshot()).members().get(node.name()))
+                .filter(record -> !record.pause())
+                .isPresent();
     }
 
     private boolean remembersPause(Node node) {
