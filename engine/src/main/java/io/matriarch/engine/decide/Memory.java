@@ -44,6 +44,7 @@ import java.util.Set;
  *     empty text stands for one whose name is not known
  * @param synchrony of the standbys that commits wait for
  * @param followed the other site that this cluster has followed, until a member takes writes
+ * @param streamedFrom the primary on whose timeline this standby was last seen to stream
  * @param arrivals what a standby receives, by which it knows that the last leader still writes
  */
 public record Memory(
@@ -72,6 +73,7 @@ public record Memory(
         Set<String> pausedLeaders,
         Synchrony synchrony,
         Optional<Followed> followed,
+        Optional<String> streamedFrom,
         Arrivals arrivals) {
     /** An own bootstrap. */
     public enum Initializing {
@@ -343,6 +345,12 @@ public record Memory(
         return draft.done();
     }
 
+    Memory withStreamedFrom(Optional<String> value) {
+        Draft draft = new Draft(this);
+        draft.streamedFrom = value;
+        return draft.done();
+    }
+
     Memory withArrivals(Arrivals value) {
         Draft draft = new Draft(this);
         draft.arrivals = value;
@@ -376,6 +384,7 @@ public record Memory(
         private Set<String> pausedLeaders = Set.of();
         private Synchrony synchrony = Synchrony.START;
         private Optional<Followed> followed = Optional.empty();
+        private Optional<String> streamedFrom = Optional.empty();
         private Arrivals arrivals = Arrivals.NONE;
 
         private Draft() {}
@@ -406,6 +415,7 @@ public record Memory(
             pausedLeaders = from.pausedLeaders;
             synchrony = from.synchrony;
             followed = from.followed;
+            streamedFrom = from.streamedFrom;
             arrivals = from.arrivals;
         }
 
@@ -436,6 +446,7 @@ public record Memory(
                     pausedLeaders,
                     synchrony,
                     followed,
+                    streamedFrom,
                     arrivals);
         }
     }

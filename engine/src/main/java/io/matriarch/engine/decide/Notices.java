@@ -52,6 +52,7 @@ final class Notices {
                 .withVacancy(memory.vacancy().look(s, memory.wasPrimary()))
                 .withPausedLeaders(pausedLeaders(s))
                 .withFollowed(followed(s))
+                .withStreamedFrom(streamedFrom(s))
                 .withArrivals(memory.arrivals().look(s));
     }
 
@@ -78,6 +79,20 @@ final class Notices {
                 .followed()
                 .map(site -> site.withFetched(site.fetched() && s.leading()))
                 .or(() -> followedUnseen(s));
+    }
+
+    private static Optional<String> streamedFrom(Situation s) {
+        if (s.mayTakeWrites()) {
+            return Optional.empty();
+        }
+        return s.leaderMember()
+                .filter(
+                        leader ->
+                                isPrimary(leader)
+                                        && leader.timeline() == s.myTimeline()
+                                        && !LockedRules.receivesNothing(s))
+                .map(Member::name)
+                .or(s.memory()::streamedFrom);
     }
 
     /** The status tells one that may lead next of a move that it has slept through. */

@@ -113,17 +113,20 @@ final class Votes {
 
     /**
      * This member is not named, and what it has more may be on a timeline of its own, which no
-     * number tells. A named one can lead itself, and goes first: for a while if both have the same,
-     * else without end. Patroni would stand back in turn for the higher position.
+     * number tells. A named one can lead itself, and goes first: for a while, or without end if
+     * nothing speaks against such a timeline. Patroni would stand back in turn for the higher
+     * position.
      */
     private boolean mayBeOnAnotherTimeline(PeerStatus answer, Lsn mine) {
         if (isNamed(s.me().name()) || answer.patroni() || answer.lsn().after(mine)) {
             return false;
         }
+        boolean more = mine.after(answer.lsn());
         boolean mayLead = !answer.tags().nofailover();
-        return mine.after(answer.lsn())
-                ? mayLead || s.memory().wasPrimary()
-                : mayLead && !LockedRules.namedCandidate(s) && votersHaveTime();
+        boolean followed =
+                s.myTimeline() == 1 || s.memory().streamedFrom().filter(this::led).isPresent();
+        return more && (s.memory().wasPrimary() || mayLead && !followed)
+                || mayLead && (more || !LockedRules.namedCandidate(s)) && votersHaveTime();
     }
 
     /** Until one has tried, or the lease has been free for the time of two. */

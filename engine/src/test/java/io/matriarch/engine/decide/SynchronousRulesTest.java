@@ -254,7 +254,7 @@ class SynchronousRulesTest {
         assertThat(ahead.peer("b", false, 900, Map.of("nofailover", true)).decide().effects())
                 .as("that one never leads")
                 .containsExactly(new Effect.Acquire());
-        ahead.peer("b", false, 1000, Map.of()).formerlyLedBy("b");
+        ahead.standby(1000).peer("b", false, 900, Map.of()).formerlyLedBy("b");
         assertThat(ahead.decide().effects())
                 .as("it has tried")
                 .containsExactly(new Effect.Acquire());
@@ -264,12 +264,36 @@ class SynchronousRulesTest {
         assertThat(ahead.decide().effects())
                 .as("it has had its time")
                 .containsExactly(new Effect.Acquire());
-        assertThat(ahead.peerOn(2, "b", 900).decide().effects())
+        ahead.standbyOn(2, 1000).peerOn(2, "b", 900);
+        assertThat(ahead.decide().effects())
                 .as("what this one has more may be on a twin")
                 .isEmpty();
         assertThat(ahead.standbyOn(3, 1000).decide().effects())
                 .as("or on a timeline that the last leader never heard of")
                 .isEmpty();
+    }
+
+    /** The voter may be unable to lead: its script refuses, or another voter has more. */
+    @Test
+    void butNotForEverIfItIsOnTheLastLeadersTimeline() {
+        Situations streaming =
+                member().standbyOn(2, 900)
+                        .ledBy("c")
+                        .publishing("c", Role.PRIMARY, 2)
+                        .remembering(LONG_FREE);
+        Memory followed = Notices.look(streaming.now()).withVacancy(LONG_FREE.vacancy());
+        Situations ahead = heir("quorum").published("c", 0, "b").peer("b", false, 900, Map.of());
+
+        assertThat(ahead.remembering(LONG_FREE).decide().effects())
+                .as("the first has no twin")
+                .containsExactly(new Effect.Acquire());
+        assertThat(
+                        ahead.standbyOn(2, 1000)
+                                .peerOn(2, "b", 900)
+                                .remembering(followed)
+                                .decide()
+                                .effects())
+                .containsExactly(new Effect.Acquire());
     }
 
     @Test
