@@ -187,10 +187,15 @@ final class ActionChecks implements Observer, World.Watcher {
      * after the decision.
      */
     private boolean isRecordedWithoutPause(Node node) {
-        return Optional.ofNullable(
-                        ClusterCodec.view(cluster.store().snapshot()).members().get(node.name()))
-                .filter(record -> !record.pause())
-                .isPresent();
+        boolean counts =
+                node.server().takesWrites() || cluster.store().restoredAt() > world.nanos() - HEARD;
+        return counts
+                && Optional.ofNullable(
+                                ClusterCodec.view(cluster.store().snapshot())
+                                        .members()
+                                        .get(node.name()))
+                        .filter(record -> !record.pause())
+                        .isPresent();
     }
 
     private boolean remembersPause(Node node) {

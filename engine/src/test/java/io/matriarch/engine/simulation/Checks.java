@@ -29,7 +29,7 @@ final class Checks {
         WriterChecks writers = new WriterChecks(cluster, leases);
         ActionChecks actions = new ActionChecks(cluster);
         LossChecks losses = new LossChecks(cluster);
-        CommitChecks commits = new CommitChecks(cluster);
+        CommitChecks commits = new CommitChecks(cluster, leases);
         SiteChecks sites = new SiteChecks(cluster);
         // The checks of the store judge an operation by the leases as they were before it.
         cluster.observe(new StoreChecks(cluster, leases));

@@ -15,6 +15,7 @@ import java.util.Set;
 final class CommitChecks implements Observer, World.Watcher {
     private final Cluster cluster;
     private final World world;
+    private final Leases leases;
     private final Map<Timeline, Long> acknowledged = new IdentityHashMap<>();
     private final Set<Timeline> judged = Collections.newSetFromMap(new IdentityHashMap<>());
 
@@ -27,7 +28,8 @@ final class CommitChecks implements Observer, World.Watcher {
     private Snapshot read = Snapshot.empty(0);
     private boolean synchronous;
 
-    CommitChecks(Cluster cluster) {
+    CommitChecks(Cluster cluster, Leases leases) {
+        this.leases = leases;
         this.cluster = cluster;
         this.world = cluster.world();
     }
@@ -78,7 +80,7 @@ final class CommitChecks implements Observer, World.Watcher {
     /** By the word of all members: what it acknowledges counts as well. In pause it asks nobody. */
     private boolean leadsWithoutStore(Node node) {
         return cluster.store().holder().isEmpty()
-                && node.control().filter(c -> c.report().failsafe().active()).isPresent()
+                && leases.agreedUntil(node, cluster.store().failsafe()) > world.nanos()
                 && node.isDaemonRunning()
                 && !node.seesPause();
     }

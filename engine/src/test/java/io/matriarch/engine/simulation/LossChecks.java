@@ -347,11 +347,7 @@ final class LossChecks implements Observer, World.Watcher {
         for (Node other : cluster.nodes()) {
             // Its record is still on the way, and nothing else tells a new daemon where to ask.
             boolean unheard =
-                    !isKnown(other)
-                            && (other.storeLink().isSlow()
-                                    || cluster.store()
-                                            .recoveredWithin(
-                                                    other.setting("retry_timeout") + STEADY));
+                    !isKnown(other) && !node.hasMet(other) && other.mayNotReachStore(STEADY);
             boolean lives =
                     other != node
                             && other.server().isUp()

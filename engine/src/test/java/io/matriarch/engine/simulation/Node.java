@@ -38,6 +38,7 @@ final class Node {
     private long toldPauseAt = NEVER;
     private String lastMessage = "";
     private int lastRule;
+    private long reconnectedAt = NEVER;
     private long orderedAt = NEVER;
     private long lostDiskAt = NEVER;
     private boolean reinitializeOrdered;
@@ -293,7 +294,15 @@ final class Node {
         life.filter(l -> !l.lane().isDead()).ifPresent(l -> l.member().failsafe(question, to));
     }
 
+    /** Its way to the store is not well, or a call of such a time may still hang. */
+    boolean mayNotReachStore(long graceNanos) {
+        return !storeLink.isWhole()
+                || storeLink.isSlow()
+                || world.nanos() - reconnectedAt < setting("retry_timeout") + graceNanos;
+    }
+
     void storeReconnected() {
+        reconnectedAt = world.nanos();
         life.filter(l -> !l.lane().isDead()).ifPresent(l -> l.store().reconnected());
     }
 

@@ -183,6 +183,32 @@ class RareRulesTest {
         assertThat(store.text(EntryKind.HISTORY).orElseThrow()).contains("[[1," + begins + ",");
     }
 
+    /** The store ends two leases early; only the second leader has acknowledged commits since. */
+    @Test
+    void aPrimaryThatFindsAnotherLeaderInTheSyncKeyLeavesTheClusterToIt() {
+        Timing timing = TIMING.with(Map.of("synchronous_mode", true));
+        Stage twice = new Stage(9, timing);
+        Faults faults = new Faults(twice.cluster(), timing);
+        Node first = twice.leader();
+        faults.cutOff(first);
+        twice.cluster().store().endLeaseEarly();
+        twice.awaitOtherLeader(first, Duration.ofSeconds(5));
+        Node second = twice.leader();
+        twice.pass(0.3);
+        faults.cutOff(second);
+        twice.cluster().store().endLeaseEarly();
+        first.storeLink().mend();
+        first.storeReconnected();
+        twice.awaitRules(700);
+        twice.pass(40);
+        assertThat(twice.cluster().store().holder()).isNotEqualTo(Optional.of(first.name()));
+
+        faults.end();
+        twice.awaitStandby(first, Duration.ofSeconds(120));
+        assertThat(twice.leader().server().timeline().descendsFrom(second.server().timeline()))
+                .isTrue();
+    }
+
     /** It reads that another one leads, and its renewal is long on the way. */
     @Test
     void aPrimaryWhoseLeaseHasEndedEarlyLeavesTheNextHistoryAlone() {

@@ -1,5 +1,6 @@
 package io.matriarch.engine.simulation;
 
+import io.matriarch.engine.codec.ClusterCodec;
 import io.matriarch.engine.model.Tags;
 import io.matriarch.spi.EntryKind;
 import java.time.Duration;
@@ -141,7 +142,7 @@ final class Simulation {
         elsewhere.ifPresent(this::moveWrites);
         trouble();
         elsewhere.ifPresent(SecondSite::end);
-        recover();
+        recover(elsewhere.isPresent());
         checks.finish();
         return new Result(
                 seed,
@@ -226,7 +227,10 @@ final class Simulation {
         }
     }
 
-    private void recover() {
+    /**
+     * @param moved writes were moved between two sites
+     */
+    private void recover(boolean moved) {
         if (world.violation().isPresent()) {
             return;
         }
@@ -235,7 +239,7 @@ final class Simulation {
         BooleanSupplier serves = () -> cluster.servingPrimary().isPresent();
         boolean served =
                 world.runUntil(serves, bound)
-                        || (helpPeer() || removeOlderKeys()) && world.runUntil(serves, bound)
+                        || (helpPeer() || removeOlderKeys(moved)) && world.runUntil(serves, bound)
                         // A script may have refused the promotion that the operator asked for.
                         || cluster.rules().get(FAILED_PROMOTION)
                                 && helpPeer()
@@ -286,12 +290,20 @@ final class Simulation {
     }
 
     /**
-     * The sync key of a backup may name only members that cannot lead any more. The manual tells an
-     * operator to remove it, and two others with it.
+     * After a move the sync key of a backup may name only members that have left the other site's
+     * timeline; at any time its leader may have lost its data since. The manual tells an operator
+     * to remove it then, and two others with it.
      */
-    private boolean removeOlderKeys() {
+    private boolean removeOlderKeys(boolean moved) {
         StoreService store = cluster.store();
-        if (!store.isSyncOutdated()) {
+        boolean emptied =
+                ClusterCodec.view(store.snapshot())
+                        .sync()
+                        .leader()
+                        .flatMap(cluster::find)
+                        .filter(node -> !node.server().hasData())
+                        .isPresent();
+        if (!store.isSyncOutdated() || !moved && !emptied) {
             return false;
         }
         faults.trace("operator removes the leader, sync and failsafe keys of the backup");

@@ -61,7 +61,6 @@ final class StoreService {
     private long forcedAt = Long.MIN_VALUE / 2;
     private Optional<String> forcedBy = Optional.empty();
     private long wipedAt = Long.MIN_VALUE / 2;
-    private long recoveredAt = Long.MIN_VALUE / 4;
 
     StoreService(World world) {
         this.world = world;
@@ -173,7 +172,6 @@ final class StoreService {
         }
         state = next;
         if (recovered) {
-            recoveredAt = world.nanos();
             prolongLeases(Duration.ZERO);
             List.copyOf(onRecovery).forEach(Runnable::run);
         }
@@ -371,11 +369,6 @@ final class StoreService {
     /** Leases that it granted before are worth nothing, and nobody has heard of that yet. */
     boolean wipedWithin(long nanos) {
         return world.nanos() - wipedAt < nanos;
-    }
-
-    /** A call that was sent while it was silent may still hang. */
-    boolean recoveredWithin(long nanos) {
-        return world.nanos() - recoveredAt < nanos;
     }
 
     void delete(EntryKind kind) {
