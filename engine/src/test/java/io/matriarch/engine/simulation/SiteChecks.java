@@ -47,7 +47,9 @@ final class SiteChecks implements Observer, World.Watcher {
             return;
         }
         long served = cluster.store().serves() ? time - sampledAt : 0;
-        readable = cluster.store().followsFor(0) ? readable + served : 0;
+        // It may have been told otherwise, and so again, between two samples.
+        boolean unbroken = cluster.store().followsFor(Math.max(0, world.nanos() - sampledAt));
+        readable = unbroken ? readable + served : 0;
         sampledAt = time;
         boolean writes =
                 cluster.nodes().stream()
