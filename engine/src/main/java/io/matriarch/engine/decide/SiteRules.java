@@ -98,15 +98,18 @@ final class SiteRules {
         return s.followsOtherSite() && s.primary() && !s.paused();
     }
 
+    /** No lease bounds the stop of a primary that has come out of maintenance mode without one. */
     static Move stop(Situation s) {
         return Move.say(s, "cannot be a real primary in a standby cluster")
                 .then(
-                        new Effect.Start(
-                                new PostgresAction.Stop(
-                                        StopMode.FAST,
-                                        true,
-                                        Optional.empty(),
-                                        "demoting to a standby cluster")));
+                        s.lease().lease().isEmpty()
+                                ? new Effect.Fence(StopMode.FAST, s.lease().stopBudget())
+                                : new Effect.Start(
+                                        new PostgresAction.Stop(
+                                                StopMode.FAST,
+                                                true,
+                                                Optional.empty(),
+                                                "demoting to a standby cluster")));
     }
 
     /** Holds the lease, which the store shows, and takes no writes. */

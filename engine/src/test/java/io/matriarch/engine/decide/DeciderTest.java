@@ -392,9 +392,9 @@ class DeciderTest {
                 row(681, "the primary stops", leading().following(), Effect.Start.class),
                 row(
                         681,
-                        "also without a lease",
+                        "without a lease it has only the time of a fence",
                         member().following().primary(),
-                        Effect.Start.class),
+                        Effect.Fence.class),
                 row(
                         683,
                         "the sync key goes",
