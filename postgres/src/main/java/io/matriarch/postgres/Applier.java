@@ -30,6 +30,7 @@ final class Applier {
     private final Reconnector reconnector;
     private final OwnDatabase database;
     private final StalledReplay replay;
+    private final StalledReceiver receiver;
     private final BooleanSupplier busy;
     private final AtomicBoolean asked = new AtomicBoolean();
     private final AtomicReference<Optional<Wish>> wish = new AtomicReference<>(Optional.empty());
@@ -66,6 +67,7 @@ final class Applier {
         this.reconnector = new Reconnector(instance, exits, lane, reloader::upstream, streams);
         this.database = new OwnDatabase(instance);
         this.replay = new StalledReplay(instance);
+        this.receiver = new StalledReceiver(instance);
         this.busy = busy;
         this.unheard = instance.postmaster();
     }
@@ -137,6 +139,7 @@ final class Applier {
         next.view().ifPresent(reconnector::see);
         reloadIfChanged();
         replay.letGo(next.settings());
+        receiver.end(reconnector.receiver().filter(ServerProcess::alive), next.settings());
         next.view().ifPresent(view -> slots.keep(next.settings(), view));
     }
 

@@ -186,7 +186,7 @@ final class ProcFs {
                 .orElse(-1);
     }
 
-    private static Optional<Path> link(long pid, String name) {
+    static Optional<Path> link(long pid, String name) {
         Path file = of(pid, name);
         try {
             return Optional.of(Files.readSymbolicLink(file));

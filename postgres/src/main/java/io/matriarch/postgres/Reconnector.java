@@ -91,6 +91,11 @@ final class Reconnector {
         }
     }
 
+    /** The WAL receiver that was found last; it may have ended since. */
+    Optional<ServerProcess> receiver() {
+        return receiver;
+    }
+
     private void again() {
         lookingAgain = false;
         try {

@@ -6,8 +6,15 @@ import static org.awaitility.Awaitility.await;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.StopMode;
+import io.matriarch.engine.port.Upstream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
@@ -38,6 +45,60 @@ class ReconnectorTest {
             // Likewise when nobody looks at it all the time any more.
             Wakes.awaitRest("postgres-apply-");
             restart(a, b);
+        }
+    }
+
+    /** The first of two hosts takes the connection, and is then gone without a word. */
+    @Test
+    void aReceiverThatGetsNoAnswerIsStartedAgain() throws Exception {
+        try (Node a = new Node(base, "a");
+                Node b = new Node(base, "b")) {
+            b.useSlots = false;
+            b.reopen();
+            a.mustRun(new PostgresAction.Bootstrap());
+            b.mustRun(new PostgresAction.Clone(a.member(Role.PRIMARY), true, a.upstream()));
+            try (Socket unanswered = followThroughMuteHost(a, b)) {
+                await().atMost(LIMIT)
+                        .pollInterval(Duration.ofMillis(500))
+                        .until(
+                                () -> {
+                                    new Cluster(a)
+                                            .with(b)
+                                            .with("a")
+                                            .apply(b, Map.of("retry_timeout", 3));
+                                    return streams(b);
+                                });
+                assertThat(unanswered.getInputStream().readAllBytes())
+                        .as("it has asked, and hung up")
+                        .isNotEmpty();
+            }
+        }
+    }
+
+    private static Socket followThroughMuteHost(Node a, Node b) throws IOException {
+        try (ServerSocket mute = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            String hosts = "127.0.0.1:" + mute.getLocalPort() + ",127.0.0.1:" + a.port;
+            Upstream both = new Upstream("a", "postgres://" + hosts + "/postgres");
+            b.mustRun(new PostgresAction.Follow(Optional.of(both)));
+            return mute.accept();
+        }
+    }
+
+    /**
+     * Such a receiver is left alone. A listener whose queue is full answers as a lost host does.
+     */
+    @Test
+    void aCallThatNobodyHasTakenIsToldFromOneThatWas() throws IOException {
+        long me = ProcessHandle.current().pid();
+        try (ServerSocket busy = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                SocketChannel first = SocketChannel.open(busy.getLocalSocketAddress());
+                SocketChannel second = SocketChannel.open(busy.getLocalSocketAddress());
+                SocketChannel third = SocketChannel.open()) {
+            assertThat(List.of(first, second)).allMatch(SocketChannel::isConnected);
+            assertThat(Sockets.awaitsAccept(me)).isFalse();
+            third.configureBlocking(false);
+            third.connect(busy.getLocalSocketAddress());
+            assertThat(Sockets.awaitsAccept(me)).isTrue();
         }
     }
 
