@@ -317,12 +317,7 @@ final class Race {
             return Optional.empty();
         }
         Standing standing = Standing.of(s, status);
-        // Patroni compares bare positions, and may stand back for this one in turn. It has had its
-        // time when this member finds that its own request for the lease was granted.
-        boolean awaited =
-                !mine.position().after(standing.position())
-                        || othersHaveTime() && !(status.patroni() && s.leading());
-        if (standing.isAheadOf(mine) && awaited && mayHaveCommits(peer.name())) {
+        if (standing.isAheadOf(mine) && isAwaited(status, mine) && mayHaveCommits(peer.name())) {
             return Optional.of(
                     why.behind(
                             "Wal position of " + peer.name() + " is ahead of my wal position",
@@ -346,6 +341,20 @@ final class Race {
                             peer.name()));
         }
         return Optional.empty();
+    }
+
+    /**
+     * One that is ahead may stand back for this member in turn, and then has only its time. Patroni
+     * compares bare positions; it has had its time when this member finds that its own request for
+     * the lease was granted. A voter gets no vote from a later timeline, which the history of a
+     * backup may lack.
+     */
+    private boolean isAwaited(PeerStatus ahead, Standing mine) {
+        if (mine.position().after(ahead.lsn())) {
+            return othersHaveTime() && !(ahead.patroni() && s.leading());
+        }
+        boolean earlier = ahead.timeline() > 0 && ahead.timeline() < mine.timeline();
+        return !earlier || !SynchronousRules.isGuarded(s) || othersHaveTime();
     }
 
     /**

@@ -230,6 +230,13 @@ public record Situation(
                                         Optional.ofNullable(Failsafe.members(this).get(name))));
     }
 
+    /** Its lease has ended, or its record while it could have written that. */
+    public boolean seemsGone(String name) {
+        boolean listed = view.filter(seen -> seen.members().containsKey(name)).isPresent();
+        return oldView.filter(seen -> seen.isLeader(name)).isPresent()
+                || !listed && !memory.vacancy().isStoreJustBack(this);
+    }
+
     Optional<Member> leaderMember() {
         return view.flatMap(ClusterView::leaderMember);
     }

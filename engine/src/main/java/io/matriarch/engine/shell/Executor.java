@@ -139,9 +139,7 @@ final class Executor {
     private void probe(Effect.Probe probe, Situation s) {
         locals.refresh();
         for (String name : probe.members()) {
-            boolean led = s.oldView().filter(view -> view.isLeader(name)).isPresent();
-            boolean listed = s.view().filter(view -> view.members().containsKey(name)).isPresent();
-            peers.ask(s.member(name), led || !listed);
+            peers.ask(s.member(name), s.seemsGone(name));
         }
     }
 

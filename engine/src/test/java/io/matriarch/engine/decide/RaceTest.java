@@ -243,6 +243,32 @@ class RaceTest {
         assertThat(unnamed.published("a", 0).decide().rule()).isEqualTo(713);
     }
 
+    /** Who seems gone gets less time for its answer. */
+    @Test
+    void aRecordThatEndedInAnOutageOfTheStoreSaysNothing() {
+        Memory unheard = Notices.look(Situations.member().storeDown().now());
+
+        assertThat(Situations.member().now().seemsGone("d")).isTrue();
+        assertThat(Situations.member().remembering(unheard).now().seemsGone("d")).isFalse();
+    }
+
+    /** The store is back with the keys of before the last promotion. */
+    @Test
+    void aVoterWithMoreOnAnEarlierTimelineIsNotAwaitedForEver() {
+        Situations later =
+                Situations.member()
+                        .standbyOn(2, 1000)
+                        .configured("synchronous_mode", "quorum")
+                        .published("c", 1, "a", "b")
+                        .peerOn(1, "b", 1100)
+                        .peerOn(2, "c", 1000)
+                        .formerlyLedBy("c");
+
+        assertThat(new Race(later.now()).healthiest()).isInstanceOf(Race.Verdict.No.class);
+        assertThat(new Race(later.readBefore(Duration.ofMinutes(2)).now()).healthiest())
+                .isInstanceOf(Race.Verdict.Yes.class);
+    }
+
     /** Their records come back one by one after an outage of the store. */
     @Test
     void whomOnlyTheFailsafeKeyNamesIsAskedToo() {
