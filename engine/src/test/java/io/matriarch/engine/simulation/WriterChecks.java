@@ -183,10 +183,7 @@ final class WriterChecks implements Observer, World.Watcher {
 
     @Override
     public void promotes(Node node) {
-        long until =
-                Math.max(
-                        leases.toldUntil(node),
-                        leases.backedUntil(node, cluster.store().failsafe()));
+        long until = Math.max(leases.toldUntil(node), leases.backedUntil(node, cluster.voters()));
         if (world.nanos() > until && !Checks.helpless(node)) {
             world.violated(
                     "I2",
