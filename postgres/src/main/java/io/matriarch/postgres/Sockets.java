@@ -12,29 +12,31 @@ final class Sockets {
     // Columns of net/tcp, and the kernel's number for that state.
     private static final int STATE = 3;
     private static final int INODE = 9;
-    private static final String SYN_SENT = "02";
+    private static final String ESTABLISHED = "01";
 
     private Sockets() {}
 
     /**
-     * It has called a host that has not answered at all.
+     * The names of those that the other end has accepted; each names one connection.
      *
      * @throws ProcFs.Unreadable if that cannot be told
      */
-    static boolean awaitsAccept(long pid) {
-        Set<Path> calling =
+    static Set<Path> established(long pid) {
+        Set<Path> all =
                 Stream.of("net/tcp", "net/tcp6")
                         .flatMap(table -> ProcFs.text(ProcFs.of(pid, table)).orElse("").lines())
                         .map(line -> line.trim().split(" +"))
                         .filter(
                                 columns ->
-                                        columns.length > INODE && columns[STATE].equals(SYN_SENT))
+                                        columns.length > INODE
+                                                && columns[STATE].equals(ESTABLISHED))
                         .map(columns -> Path.of("socket:[" + columns[INODE] + "]"))
                         .collect(Collectors.toSet());
         Path open = ProcFs.of(pid, "fd");
         try (Stream<Path> files = Files.list(open)) {
             return files.flatMap(file -> ProcFs.link(pid, "fd/" + file.getFileName()).stream())
-                    .anyMatch(calling::contains);
+                    .filter(all::contains)
+                    .collect(Collectors.toSet());
         } catch (IOException e) {
             throw new ProcFs.Unreadable(open, e);
         }

@@ -1,26 +1,35 @@
 package io.matriarch.postgres;
 
 import io.matriarch.engine.model.Settings;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Optional;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A WAL receiver knows no timeout until it has logged in: one whose connection was accepted and is
- * not answered waits for ever. When it is ended the server starts another one. Used by one lane.
+ * A WAL receiver knows no timeout before it streams: one whose connection was accepted and whose
+ * login is not answered waits for ever. When it is ended the server starts another one. One that
+ * waits for a name or for a host that is off is left alone: that ends by itself, and only then is
+ * the next host tried. Used by one lane.
  */
 final class StalledReceiver {
     private static final Logger log = LoggerFactory.getLogger(StalledReceiver.class);
 
     private final Instance instance;
     private Optional<ServerProcess> watched = Optional.empty();
-    private long since;
+    private long lookedAt;
     private boolean loggedIn;
+    private Set<Path> unanswered = Set.of();
+
+    /** Since one has logged in. Each next one gets more time: logins may only be slow. */
+    private int ended;
 
     StalledReceiver(Instance instance) {
         this.instance = instance;
@@ -31,30 +40,38 @@ final class StalledReceiver {
         long now = System.nanoTime();
         if (!receiver.equals(watched)) {
             watched = receiver;
-            since = now;
+            lookedAt = now;
             loggedIn = false;
         }
-        Duration patience = settings.retryTimeout().multipliedBy(2);
+        Duration patience = settings.retryTimeout().multipliedBy(1L + ended);
         if (receiver.isEmpty()
                 || loggedIn
                 || instance.paused()
-                || now - since < patience.toNanos()) {
+                || now - lookedAt < patience.toNanos()) {
             return;
         }
-        since = now;
+        lookedAt = now;
         try {
-            loggedIn = hasLoggedIn();
-            // The kernel gives up on a host that is off, and only then is the next one tried.
-            if (!loggedIn
-                    && !Sockets.awaitsAccept(receiver.get().pid())
-                    && receiver.get().alive()) {
-                log.warn(
-                        "The WAL receiver has had no answer to its connection for {} s, and is started again",
-                        patience.toSeconds());
-                instance.commands().signal("TERM", receiver.get().pid());
-            }
+            look(receiver.get(), patience);
         } catch (SQLException | ProcFs.Unreadable e) {
             log.warn("Whether the WAL receiver hangs could not be seen: {}", e.getMessage());
+        }
+    }
+
+    private void look(ServerProcess receiver, Duration patience) throws SQLException {
+        loggedIn = hasLoggedIn();
+        if (loggedIn) {
+            ended = 0;
+            return;
+        }
+        Set<Path> before = unanswered;
+        unanswered = Sockets.established(receiver.pid());
+        if (!Collections.disjoint(before, unanswered) && receiver.alive()) {
+            log.warn(
+                    "The WAL receiver has had no answer to its login for {} s, and is started again",
+                    patience.toSeconds());
+            instance.commands().signal("TERM", receiver.pid());
+            ended++;
         }
     }
 

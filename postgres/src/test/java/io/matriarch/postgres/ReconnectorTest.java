@@ -17,6 +17,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,20 +60,19 @@ class ReconnectorTest {
             b.reopen();
             a.mustRun(new PostgresAction.Bootstrap());
             b.mustRun(new PostgresAction.Clone(a.member(Role.PRIMARY), true, a.upstream()));
+            Callable<String> receiver =
+                    () -> {
+                        new Cluster(a).with(b).with("a").apply(b, Map.of("retry_timeout", 3));
+                        return b.sql("SELECT coalesce(max(pid), 0) FROM pg_stat_wal_receiver");
+                    };
+            ConditionFactory patiently = await().atMost(LIMIT).pollInterval(Duration.ofMillis(500));
             try (Socket unanswered = followThroughMuteHost(a, b)) {
-                await().atMost(LIMIT)
-                        .pollInterval(Duration.ofMillis(500))
-                        .until(
-                                () -> {
-                                    new Cluster(a)
-                                            .with(b)
-                                            .with("a")
-                                            .apply(b, Map.of("retry_timeout", 3));
-                                    return streams(b);
-                                });
+                String next = patiently.until(receiver, pid -> !pid.equals("0"));
                 assertThat(unanswered.getInputStream().readAllBytes())
                         .as("it has asked, and hung up")
                         .isNotEmpty();
+                // The next one has logged in, and outlives two looks.
+                patiently.during(Duration.ofSeconds(14)).until(receiver, next::equals);
             }
         }
     }
@@ -95,10 +97,11 @@ class ReconnectorTest {
                 SocketChannel second = SocketChannel.open(busy.getLocalSocketAddress());
                 SocketChannel third = SocketChannel.open()) {
             assertThat(List.of(first, second)).allMatch(SocketChannel::isConnected);
-            assertThat(Sockets.awaitsAccept(me)).isFalse();
+            Set<Path> taken = Sockets.established(me);
+            assertThat(taken).hasSizeGreaterThanOrEqualTo(2);
             third.configureBlocking(false);
             third.connect(busy.getLocalSocketAddress());
-            assertThat(Sockets.awaitsAccept(me)).isTrue();
+            assertThat(Sockets.established(me)).isSubsetOf(taken);
         }
     }
 
