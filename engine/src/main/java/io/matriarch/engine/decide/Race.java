@@ -354,7 +354,8 @@ final class Race {
             return othersHaveTime() && !(ahead.patroni() && s.leading());
         }
         boolean earlier = ahead.timeline() > 0 && ahead.timeline() < mine.timeline();
-        return !earlier || !SynchronousRules.isGuarded(s) || othersHaveTime();
+        boolean needsVotes = SynchronousRules.isGuarded(s) && s.cluster().sync().quorum() > 0;
+        return !earlier || !needsVotes || !s.memory().vacancy().hasLasted(s);
     }
 
     /**

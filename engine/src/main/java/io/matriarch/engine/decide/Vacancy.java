@@ -63,6 +63,11 @@ public record Vacancy(
         return isWithin(strangeSince, cycle, s);
     }
 
+    /** The lease has been free for the time of two: whoever could lead has done so. */
+    boolean hasLasted(Situation s) {
+        return freeSince.isPresent() && !isWithin(freeSince, s.settings().ttl().multipliedBy(2), s);
+    }
+
     /** That the store shows no member says nothing yet. */
     boolean isStoreJustBack(Situation s) {
         return isWithin(storeMissedAt, PUBLISHED, s);

@@ -131,8 +131,7 @@ final class Votes {
 
     /** Until one has tried, or the lease has been free for the time of two. */
     private boolean votersHaveTime() {
-        long free = s.now() - s.memory().vacancy().freeSince().orElse(s.now());
-        return free < s.settings().ttl().multipliedBy(2).toNanos()
+        return !s.memory().vacancy().hasLasted(s)
                 && s.oldView().flatMap(ClusterView::leader).filter(sync::isVoter).isEmpty();
     }
 

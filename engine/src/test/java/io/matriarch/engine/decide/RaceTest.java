@@ -264,9 +264,14 @@ class RaceTest {
                         .peerOn(2, "c", 1000)
                         .formerlyLedBy("c");
 
-        assertThat(new Race(later.now()).healthiest()).isInstanceOf(Race.Verdict.No.class);
         assertThat(new Race(later.readBefore(Duration.ofMinutes(2)).now()).healthiest())
-                .isInstanceOf(Race.Verdict.Yes.class);
+                .as("the store was away")
+                .isInstanceOf(Race.Verdict.No.class);
+        later.remembering(SynchronousRulesTest.LONG_FREE);
+        assertThat(new Race(later.now()).healthiest()).isInstanceOf(Race.Verdict.Yes.class);
+        assertThat(new Race(later.published("c", 0, "a", "b").now()).healthiest())
+                .as("it needs no vote")
+                .isInstanceOf(Race.Verdict.No.class);
     }
 
     /** Their records come back one by one after an outage of the store. */

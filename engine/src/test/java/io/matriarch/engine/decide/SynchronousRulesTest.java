@@ -22,7 +22,7 @@ class SynchronousRulesTest {
     private static final Duration FRESH = Duration.ofSeconds(1);
     private static final Optional<Version> KEY = Optional.of(new Version("s"));
 
-    private static final Memory LONG_FREE =
+    static final Memory LONG_FREE =
             Memory.START.withVacancy(
                     new Vacancy(
                             OptionalLong.of(Situations.NOW - Duration.ofMinutes(2).toNanos()),
