@@ -27,6 +27,7 @@ final class ActionChecks implements Observer, World.Watcher {
     private final Set<String> demoted = new HashSet<>();
     private Optional<String> initializer = Optional.empty();
     private Optional<Refusal> refused = Optional.empty();
+    private long lateRecordAt = Long.MIN_VALUE / 2;
 
     private record Refusal(Node node, long at, long startedAt) {}
 
@@ -99,6 +100,10 @@ final class ActionChecks implements Observer, World.Watcher {
 
     @Override
     public void atStore(Node node, StoreCall.Operation operation) {
+        if (operation.verb() == StoreCall.Verb.TOUCH
+                && world.nanos() - operation.sentAt() > PROMPT) {
+            lateRecordAt = world.nanos();
+        }
         if (operation.writes(EntryKind.INITIALIZE) && operation.applied()) {
             initializer = Optional.of(node.name());
         }
@@ -187,9 +192,7 @@ final class ActionChecks implements Observer, World.Watcher {
      * after the decision.
      */
     private boolean isRecordedWithoutPause(Node node) {
-        boolean counts =
-                node.server().takesWrites() || cluster.store().restoredAt() > world.nanos() - HEARD;
-        return counts
+        return Math.max(cluster.store().restoredAt(), lateRecordAt) > world.nanos() - HEARD
                 && Optional.ofNullable(
                                 ClusterCodec.view(cluster.store().snapshot())
                                         .members()
