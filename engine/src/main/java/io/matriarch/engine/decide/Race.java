@@ -355,7 +355,7 @@ final class Race {
         }
         boolean earlier = ahead.timeline() > 0 && ahead.timeline() < mine.timeline();
         boolean needsVotes = SynchronousRules.isGuarded(s) && s.cluster().sync().quorum() > 0;
-        return !earlier || !needsVotes || !s.memory().vacancy().hasLasted(s);
+        return !earlier || !needsVotes || !s.memory().vacancy().hasLastedTwoLeases(s);
     }
 
     /**

@@ -188,24 +188,31 @@ final class SiteRules {
      * more. Whoever has some would win each race, and fetch nothing.
      */
     private static Optional<List<HistoryLine>> unpublishedHistory(Situation s) {
-        List<HistoryLine> theirs = new ArrayList<>(s.memory().followed().orElseThrow().history());
-        if (!theirs.isEmpty() && theirs.get(theirs.size() - 1).timeline() < s.myTimeline()) {
-            // Their timeline is a later one than this member's, and has skipped it.
-            Lsn skippedAt = theirs.get(theirs.size() - 1).switchedAt();
-            theirs.add(
-                    new HistoryLine(
-                            s.myTimeline(),
-                            skippedAt,
-                            "skipped by the other site",
-                            Optional.empty(),
-                            Optional.empty()));
-        }
+        List<HistoryLine> theirs =
+                withSkipped(s.memory().followed().orElseThrow().history(), s.myTimeline());
         List<HistoryLine> ours = s.cluster().history().orElse(List.of());
         return Optional.of(theirs)
                 .filter(lines -> !lines.isEmpty())
                 .filter(
                         lines ->
                                 ours.stream().noneMatch(lines.get(lines.size() - 1)::isSameSwitch));
+    }
+
+    /** The other site is on a later timeline than this one, and may have skipped it. */
+    private static List<HistoryLine> withSkipped(List<HistoryLine> theirs, int timeline) {
+        if (theirs.isEmpty() || theirs.get(theirs.size() - 1).timeline() >= timeline) {
+            return theirs;
+        }
+        Lsn at = theirs.get(theirs.size() - 1).switchedAt();
+        List<HistoryLine> lines = new ArrayList<>(theirs);
+        lines.add(
+                new HistoryLine(
+                        timeline,
+                        at,
+                        "skipped by the other site",
+                        Optional.empty(),
+                        Optional.empty()));
+        return lines;
     }
 
     /**

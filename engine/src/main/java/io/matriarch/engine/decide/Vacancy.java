@@ -63,8 +63,8 @@ public record Vacancy(
         return isWithin(strangeSince, cycle, s);
     }
 
-    /** The lease has been free for the time of two: whoever could lead has done so. */
-    boolean hasLasted(Situation s) {
+    /** Whoever could lead would have done so. */
+    boolean hasLastedTwoLeases(Situation s) {
         return freeSince.isPresent() && !isWithin(freeSince, s.settings().ttl().multipliedBy(2), s);
     }
 

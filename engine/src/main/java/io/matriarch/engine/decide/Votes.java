@@ -131,7 +131,7 @@ final class Votes {
 
     /** Until one has tried, or the lease has been free for the time of two. */
     private boolean votersHaveTime() {
-        return !s.memory().vacancy().hasLasted(s)
+        return !s.memory().vacancy().hasLastedTwoLeases(s)
                 && s.oldView().flatMap(ClusterView::leader).filter(sync::isVoter).isEmpty();
     }
 
