@@ -11,17 +11,17 @@
   <description>High availability for PostgreSQL</description>
 
   <modules>
-    <module>bom</module>
+    <module>distribution/bom</module>
     <module>spi</module>
     <module>conformance-tests</module>
-    <module>peer-keys</module>
-    <module>backend-parts</module>
+    <module>conformance-tests/peer-keys</module>
+    <module>dcs-common</module>
     <module>dcs-etcd</module>
     <module>dcs-raft</module>
     <module>dcs-kubernetes</module>
     <module>dcs-consul</module>
     <module>dcs-zookeeper</module>
-    <module>conformance-containers</module>
+    <module>conformance-tests/containers</module>
     <module>engine</module>
     <module>late-tests</module>
     <module>postgres</module>
@@ -91,7 +91,7 @@
       <dependency><groupId>io.matriarch</groupId><artifactId>matriarch-conformance-tests</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.matriarch</groupId><artifactId>matriarch-conformance-containers</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.matriarch</groupId><artifactId>matriarch-peer-keys</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>io.matriarch</groupId><artifactId>matriarch-backend-parts</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.matriarch</groupId><artifactId>matriarch-dcs-common</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.testcontainers</groupId><artifactId>testcontainers</artifactId><version>${testcontainers.version}</version></dependency>
       <dependency><groupId>io.matriarch</groupId><artifactId>matriarch-dcs-etcd</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.matriarch</groupId><artifactId>matriarch-dcs-raft</artifactId><version>${project.version}</version></dependency>

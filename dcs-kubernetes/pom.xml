@@ -15,7 +15,7 @@
   </properties>
   <dependencies>
     <dependency><groupId>io.matriarch</groupId><artifactId>matriarch-spi</artifactId></dependency>
-    <dependency><groupId>io.matriarch</groupId><artifactId>matriarch-backend-parts</artifactId></dependency>
+    <dependency><groupId>io.matriarch</groupId><artifactId>matriarch-dcs-common</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <!-- The client's typed half wants a jar for each API group; what is used here, its configuration, credentials, TLS
          and HTTP, needs the core group only. -->

@@ -12,7 +12,7 @@
   <name>Matriarch ZooKeeper backend</name>
   <dependencies>
     <dependency><groupId>io.matriarch</groupId><artifactId>matriarch-spi</artifactId></dependency>
-    <dependency><groupId>io.matriarch</groupId><artifactId>matriarch-backend-parts</artifactId></dependency>
+    <dependency><groupId>io.matriarch</groupId><artifactId>matriarch-dcs-common</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <!-- Curator carries the Guava that it uses inside its own jar; ZooKeeper's native and annotation jars are not needed. -->
     <dependency>

@@ -7,6 +7,7 @@
     <groupId>io.matriarch</groupId>
     <artifactId>matriarch-parent</artifactId>
     <version>0.1.0</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>matriarch-peer-keys</artifactId>
   <name>Matriarch tests of the keys shared with the peer</name>
@@ -20,7 +21,7 @@
     <resources>
       <!-- What the peer writes, kept once, where it is parsed. -->
       <resource>
-        <directory>${project.basedir}/../engine/src/test/resources</directory>
+        <directory>${project.basedir}/../../engine/src/test/resources</directory>
         <includes><include>io/matriarch/engine/codec/golden/*</include></includes>
       </resource>
     </resources>
