@@ -31,7 +31,7 @@ final class MeantDifferences {
                             "\\+ matriarch\\..*",
                             "Status documents also have `matriarch`: the version, and the rule and"
                                     + " message of the latest decision; `matriarch_copy` while the"
-                                    + " member is copied ([copies.md](copies.md)); and"
+                                    + " member is copied ([replica-creation.md](replica-creation.md)); and"
                                     + " `wal_held_by_slots` while slots hold back much WAL"
                                     + " ([slots.md](slots.md))."),
                     general(

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A running guardian, as its daemon speaks to it; {@code docs/guardian.md} has the messages. */
+/** A running guardian, as its daemon speaks to it; {@code docs/fencing.md} has the messages. */
 final class GuardianProcess {
     private static final Logger log = LoggerFactory.getLogger(GuardianProcess.class);
     static final String PROGRAM = "matriarch-guardian";

@@ -2,7 +2,7 @@ package io.matriarch.engine.simulation;
 
 import java.time.Duration;
 
-/** How the leases of each store end, as {@code docs/stores.md} tells it. */
+/** How the leases of each store end, as {@code docs/dcs.md} tells it. */
 enum StoreKind {
     /** On the dot, also while it does not serve: the least that the contract allows. */
     EXACT(0, 0, false),

@@ -31,7 +31,7 @@ final class DynamicTables {
             permanent_slots | mapping | | once | older name of the same
             permanent_replication_slots | mapping | | once | likewise
             ignore_slots | list | | once | slots that are left alone
-            standby_cluster | section | | each | the cluster follows another one and takes no writes ([two-sites.md](two-sites.md))
+            standby_cluster | section | | each | the cluster follows another one and takes no writes ([standby-cluster.md](standby-cluster.md))
             postgresql | section | | each | what all members have in common; `postgresql` of a member's file wins
             """;
 
@@ -40,7 +40,7 @@ final class DynamicTables {
             host | texts | | once | members of the other cluster; whichever takes writes is followed
             port | texts | 5432 | once | one for all of them, or one for each
             primary_slot_name | text | | once | a slot that the other cluster keeps for the leader of this one
-            create_replica_methods | texts | basebackup | copy | ways to copy a member of this cluster, in order ([copies.md](copies.md))
+            create_replica_methods | texts | basebackup | copy | ways to copy a member of this cluster, in order ([replica-creation.md](replica-creation.md))
             restore_command | text | | once | where all members of this cluster find archived WAL; enough by itself, without `host`
             archive_cleanup_command | text | | once | likewise, what is done with WAL that nobody needs
             recovery_min_apply_delay | text | | once | the leader applies what it has received only after this time

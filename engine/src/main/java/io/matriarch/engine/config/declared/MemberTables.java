@@ -24,7 +24,7 @@ final class MemberTables {
             zookeeper | store | | restart | the store: [ZooKeeper](zookeeper.md)
             citus | section | | each | not supported: a member with this section does not start
             postgresql | section | required | each | the PostgreSQL of this member
-            watchdog | section | | each | the [device](guardian.md#the-watchdog-device) that resets the machine
+            watchdog | section | | each | the [device](fencing.md#the-watchdog-device) that resets the machine
             tags | section | | each | wishes of this member, shown to all; any other name may be added
             """;
 

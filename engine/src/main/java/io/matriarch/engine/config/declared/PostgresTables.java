@@ -41,7 +41,7 @@ final class PostgresTables {
             rewind | options | | reload | options of `pg_rewind`
             remove_data_directory_on_rewind_failure | boolean | off | reload | copy it anew if the rewind fails
             remove_data_directory_on_diverged_timelines | boolean | off | reload | copy it anew instead of a rewind
-            create_replica_methods | texts | basebackup | copy | ways to copy a member, in order ([copies.md](copies.md))
+            create_replica_methods | texts | basebackup | copy | ways to copy a member, in order ([replica-creation.md](replica-creation.md))
             create_replica_method | texts | | copy | older name of the same
             basebackup | options | | copy | options of `pg_basebackup`
             callbacks | section | | each | commands that are run at an event, with its name, the role and the cluster
