@@ -1,7 +1,5 @@
 package io.matriarch.cli;
 
-import io.matriarch.engine.config.ConfigException;
-import io.matriarch.spi.DcsException;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -147,31 +145,11 @@ public final class Ctl {
             console.errorLine("Aborted!");
             return ERROR;
         }
-        console.errorLine("Error: " + sentence(thrown));
+        console.errorLine("Error: " + CtlError.sentence(thrown));
         if (root.options().debug()) {
             console.trace(thrown);
         }
         return ERROR;
-    }
-
-    /** One sentence for the operator. */
-    static String sentence(Exception thrown) {
-        if (thrown instanceof CtlError || thrown instanceof ConfigException) {
-            return thrown.getMessage();
-        }
-        if (thrown instanceof DcsException.OutcomeUnknown) {
-            return "The store did not answer, so the change may or may not be there: "
-                    + thrown.getMessage();
-        }
-        if (thrown instanceof DcsException.NotApplied) {
-            return "The store gave no answer: "
-                    + thrown.getMessage()
-                    + "; check that it runs and that its address in the configuration is right";
-        }
-        if (thrown instanceof DcsException) {
-            return thrown.getMessage();
-        }
-        return "Unexpected " + thrown + "; --debug shows the trace";
     }
 
     /** Looks the zone up when somebody asks for it: most commands show no local time. */

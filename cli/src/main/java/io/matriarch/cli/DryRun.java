@@ -33,7 +33,7 @@ final class DryRun {
         Map<String, Object> told =
                 new MemberInsight(session, console)
                         .first(
-                                FlushCommand.leaderFirst(view),
+                                view.leaderFirst(),
                                 "POST",
                                 wish.switchover() ? "/explain" : "/explain?failover=true",
                                 Optional.of(body),

@@ -64,7 +64,7 @@ final class ExplainCommand extends CtlCommand {
 
     /** A member knows best about itself, and the leader about all. */
     private Verdict explain(MemberInsight insight, ClusterView view, Optional<String> member) {
-        List<Member> asked = new ArrayList<>(FlushCommand.leaderFirst(view));
+        List<Member> asked = new ArrayList<>(view.leaderFirst());
         member.map(view.members()::get)
                 .ifPresent(
                         named -> {

@@ -4,7 +4,6 @@ import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Member;
 import io.matriarch.spi.Guard;
 import io.matriarch.spi.Outcome;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -85,7 +84,7 @@ final class FlushCommand extends CtlCommand {
             console().line("No pending scheduled switchover");
             return Verdict.DONE;
         }
-        for (Member member : leaderFirst(view)) {
+        for (Member member : view.leaderFirst()) {
             try {
                 ApiAnswer answer =
                         session.api()
@@ -118,15 +117,6 @@ final class FlushCommand extends CtlCommand {
             }
         }
         return throughStore(session, view);
-    }
-
-    static List<Member> leaderFirst(ClusterView view) {
-        List<Member> members = new ArrayList<>();
-        view.leaderMember().ifPresent(members::add);
-        view.members().values().stream()
-                .filter(member -> !view.isLeader(member.name()))
-                .forEach(members::add);
-        return members;
     }
 
     /** Guarded: a request that was made since is not discarded with the old one. */

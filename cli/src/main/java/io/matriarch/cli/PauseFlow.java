@@ -53,7 +53,7 @@ final class PauseFlow {
     private ApiAnswer patch(ClusterPicture picture) {
         Optional<Map<String, Object>> body =
                 Optional.of(Collections.singletonMap("pause", pause ? true : null));
-        for (Member member : FlushCommand.leaderFirst(picture.view())) {
+        for (Member member : picture.view().leaderFirst()) {
             try {
                 return session.api().send(member, "PATCH", "/config", body, MemberApi.SHORT);
             } catch (ApiException e) {

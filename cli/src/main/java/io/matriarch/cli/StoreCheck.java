@@ -126,7 +126,7 @@ final class StoreCheck {
             timing = new DcsSettings(settings.ttl(), settings.loopWait(), settings.retryTimeout());
             return true;
         } catch (DcsException e) {
-            findings.problem(Ctl.sentence(e));
+            findings.problem(CtlError.sentence(e));
             return false;
         }
     }
@@ -136,7 +136,7 @@ final class StoreCheck {
         try {
             report = reader.report(within(CtlSession.PATIENCE));
         } catch (DcsException e) {
-            findings.problem(Ctl.sentence(e));
+            findings.problem(CtlError.sentence(e));
             return;
         }
         for (StoreReport.Server server : report.servers()) {
@@ -164,7 +164,7 @@ final class StoreCheck {
             takeLease(member, own, whole);
             measureWrites(member, whole);
         } catch (DcsException e) {
-            findings.problem(Ctl.sentence(e));
+            findings.problem(CtlError.sentence(e));
         } finally {
             remove(member, own);
         }

@@ -52,7 +52,7 @@ final class Watching {
         try {
             look.get();
         } catch (CtlError | ConfigException | DcsException e) {
-            console.errorLine("Error: " + Ctl.sentence(e));
+            console.errorLine("Error: " + CtlError.sentence(e));
         }
     }
 }

@@ -18,8 +18,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.Executor;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,7 +26,6 @@ final class Bootstrapper {
     private static final Logger log = LoggerFactory.getLogger(Bootstrapper.class);
     private static final Duration LIMIT = Duration.ofDays(7);
     private static final Duration FIRST_START = Duration.ofMinutes(10);
-    private static final Pattern MAJOR = Pattern.compile("PostgreSQL\\)? (\\d+)");
 
     private final Instance instance;
     private final ConfigFiles files;
@@ -106,7 +103,7 @@ final class Bootstrapper {
         }
         try {
             Commands.Result version = instance.runTool("postgres", List.of("--version"));
-            OptionalInt major = major(version.output());
+            OptionalInt major = DataDirectory.majorIn(version.output());
             if (major.isEmpty()) {
                 return Optional.of("The version of PostgreSQL is unknown: " + version.lastLine());
             }
@@ -116,14 +113,6 @@ final class Bootstrapper {
         } catch (IOException e) {
             return Optional.of("PostgreSQL cannot be run: " + e.getMessage());
         }
-    }
-
-    /** The major version in what {@code postgres --version} says. */
-    static OptionalInt major(String version) {
-        Matcher matcher = MAJOR.matcher(version);
-        return matcher.find()
-                ? OptionalInt.of(Integer.parseInt(matcher.group(1)))
-                : OptionalInt.empty();
     }
 
     private void create(BootstrapConfig config, Cancellation cancellation)

@@ -12,6 +12,9 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,6 +22,7 @@ import org.slf4j.LoggerFactory;
 /** The data directory as a thing on disk. It is removed only on order, never by guess. */
 record DataDirectory(Path path) {
     private static final Logger log = LoggerFactory.getLogger(DataDirectory.class);
+    private static final Pattern VERSION_OUTPUT = Pattern.compile("PostgreSQL\\)? (\\d+)");
 
     /** Begins the name of a file in the directory that {@link UnfinishedCopy} puts there. */
     static final String TOKEN = "matriarch.unfinished.";
@@ -225,6 +229,14 @@ record DataDirectory(Path path) {
         } catch (IOException | NumberFormatException e) {
             return 0; // absent or garbage: unknown either way
         }
+    }
+
+    /** The major version in what {@code postgres --version} says. */
+    static OptionalInt majorIn(String version) {
+        Matcher matcher = VERSION_OUTPUT.matcher(version);
+        return matcher.find()
+                ? OptionalInt.of(Integer.parseInt(matcher.group(1)))
+                : OptionalInt.empty();
     }
 
     /** Whether this is a base backup that was never started, which only a start can recover. */

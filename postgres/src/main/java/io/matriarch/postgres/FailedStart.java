@@ -78,7 +78,8 @@ final class FailedStart {
         int data = instance.directory().major();
         try {
             OptionalInt program =
-                    Bootstrapper.major(instance.runTool("postgres", List.of("--version")).output());
+                    DataDirectory.majorIn(
+                            instance.runTool("postgres", List.of("--version")).output());
             return program.isPresent() && program.getAsInt() != data
                     ? Optional.of(
                             "%s holds data of PostgreSQL %d, and %s is of version %d; set postgresql.bin_dir to the programs of %d, or let pg_upgrade convert the data"

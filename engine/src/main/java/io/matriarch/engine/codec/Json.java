@@ -119,7 +119,7 @@ public final class Json {
     }
 
     /** The same map with its keys as text, in the same order. */
-    static Map<String, Object> keyed(Map<?, ?> map) {
+    public static Map<String, Object> keyed(Map<?, ?> map) {
         Map<String, Object> keyed = new LinkedHashMap<>();
         map.forEach((key, value) -> keyed.put(String.valueOf(key), value));
         return keyed;

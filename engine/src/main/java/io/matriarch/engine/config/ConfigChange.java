@@ -1,5 +1,6 @@
 package io.matriarch.engine.config;
 
+import io.matriarch.engine.codec.Json;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -87,7 +88,7 @@ public final class ConfigChange {
                 (key, values) -> {
                     if (String.valueOf(key).startsWith("parameters")
                             && values instanceof Map<?, ?> parameters) {
-                        names.addAll(DynamicConfig.keyed(parameters).keySet());
+                        names.addAll(Json.keyed(parameters).keySet());
                     }
                 });
         names.removeIf(ConfigChange::isWritable);

@@ -1,5 +1,6 @@
 package io.matriarch.engine.config;
 
+import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.config.Problem.Grade;
 import io.matriarch.engine.config.declared.Declarations;
 import io.matriarch.engine.config.declared.Setting;
@@ -99,10 +100,10 @@ final class ConfigSchema {
             Kind kind = setting.type().kind();
             boolean hidden =
                     kind == Kind.SECRET || kind == Kind.MAPPING || setting.type().isSection();
-            String shown = hidden ? ConfigText.HIDDEN : Problem.shown(value);
+            String shown = hidden ? Secrets.HIDDEN : Problem.shown(value);
             problems.add(Problem.wrong(path, shown, objection.get(), places.nearest(path)));
         } else if (value instanceof Map<?, ?> map && !Declarations.section(path).isEmpty()) {
-            check(path, DynamicConfig.keyed(map));
+            check(path, Json.keyed(map));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.matriarch.engine.config;
 
+import io.matriarch.engine.codec.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -132,7 +133,7 @@ record ConfigSources(Map<String, Object> values, Places places, List<String> war
             throw new ConfigException(
                     "invalid config file " + source + ": it does not hold a mapping of keys");
         }
-        return merged(DynamicConfig.keyed(map), yaml.places(), yaml.warnings());
+        return merged(Json.keyed(map), yaml.places(), yaml.warnings());
     }
 
     private ConfigSources with(EnvironmentVariables.Document environment) {

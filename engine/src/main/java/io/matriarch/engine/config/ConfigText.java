@@ -1,5 +1,6 @@
 package io.matriarch.engine.config;
 
+import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.config.declared.Declarations;
 import io.matriarch.engine.config.declared.Type.Kind;
 import java.util.ArrayList;
@@ -16,16 +17,9 @@ import org.yaml.snakeyaml.representer.Representer;
 
 /** A document as YAML for people, and what of it nobody may see. */
 public final class ConfigText {
-    /** What stands where nobody may see the value. */
-    static final String HIDDEN = "******";
 
     /** Of settings that are not declared: those of plug-ins. */
     private static final Pattern SECRET = Pattern.compile("(?i).*(passw|secret|token).*");
-
-    /** In a URL, and in a connection string. */
-    private static final Pattern PASSWORD =
-            Pattern.compile(
-                    "(?<=://[^:@/\\s]{0,200}:)[^@/\\s]+(?=@)|(?<=\\bpassword=)('[^']*'|\\S+)");
 
     private ConfigText() {}
 
@@ -72,13 +66,13 @@ public final class ConfigText {
 
     private static Map<String, Object> shownMap(String at, Map<?, ?> map) {
         Map<String, Object> shown = new TreeMap<>();
-        DynamicConfig.keyed(map)
+        Json.keyed(map)
                 .forEach(
                         (key, value) ->
                                 shown.put(
                                         key,
                                         isSecret(at + key, key) && value != null
-                                                ? HIDDEN
+                                                ? Secrets.HIDDEN
                                                 : shownValue(at + key, value)));
         return shown;
     }
@@ -92,12 +86,7 @@ public final class ConfigText {
             items.forEach(item -> shown.add(shownValue(path, item)));
             return shown;
         }
-        return value instanceof String text ? masked(text) : value;
-    }
-
-    /** Without the password of a URL or of a connection string. */
-    static String masked(String text) {
-        return PASSWORD.matcher(text).replaceAll(HIDDEN);
+        return value instanceof String text ? Secrets.masked(text) : value;
     }
 
     private static boolean isSecret(String path, String key) {

@@ -1,5 +1,6 @@
 package io.matriarch.engine.config;
 
+import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.config.declared.Declarations;
 import io.matriarch.spi.Section;
 import java.util.LinkedHashMap;
@@ -105,7 +106,7 @@ final class DcsSection {
         values.forEach(
                 (key, value) -> {
                     if (value instanceof Map<?, ?> map) {
-                        kept.put(key, withoutNulls(DynamicConfig.keyed(map)));
+                        kept.put(key, withoutNulls(Json.keyed(map)));
                     } else if (value != null) {
                         kept.put(key, value);
                     }

@@ -1,5 +1,6 @@
 package io.matriarch.engine.config;
 
+import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.config.declared.Declarations;
 import io.matriarch.engine.config.declared.Setting;
 import io.matriarch.engine.model.OtherSite;
@@ -267,19 +268,12 @@ public final class DynamicConfig {
 
     private static Object patched(Object old, Object value) {
         if (old instanceof Map<?, ?> base && value instanceof Map<?, ?> patch) {
-            return patch(keyed(base), keyed(patch));
+            return patch(Json.keyed(base), Json.keyed(patch));
         }
         boolean unchanged =
                 Words.isScalar(old)
                         && Words.isScalar(value)
                         && Words.text(old).equals(Words.text(value));
         return unchanged ? old : value;
-    }
-
-    /** The same map, with its keys as text. */
-    static Map<String, Object> keyed(Map<?, ?> map) {
-        Map<String, Object> keyed = new LinkedHashMap<>();
-        map.forEach((key, value) -> keyed.put(String.valueOf(key), value));
-        return keyed;
     }
 }

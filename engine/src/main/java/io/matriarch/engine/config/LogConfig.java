@@ -60,6 +60,6 @@ public record LogConfig(
                 OptionalInt.empty(),
                 OptionalInt.empty(),
                 false,
-                new Look(json, LogSection.usualFormat(), Optional.empty(), Map.of(), false));
+                new Look(json, LogFormat.usual(), Optional.empty(), Map.of(), false));
     }
 }

@@ -1,5 +1,6 @@
 package io.matriarch.engine.config;
 
+import io.matriarch.engine.config.declared.Declarations;
 import java.util.ArrayList;
 import java.util.IllegalFormatException;
 import java.util.List;
@@ -104,6 +105,11 @@ public record LogFormat(List<Part> parts) {
         }
         parts.add(new Part(before + text.substring(end), "", "", ""));
         return new LogFormat(parts);
+    }
+
+    /** The default of {@code log.format}. */
+    static LogFormat usual() {
+        return parse(Declarations.at("log.format").orElseThrow().usual());
     }
 
     private static Part field(Object item) {

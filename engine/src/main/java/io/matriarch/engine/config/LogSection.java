@@ -1,6 +1,6 @@
 package io.matriarch.engine.config;
 
-import io.matriarch.engine.config.declared.Declarations;
+import io.matriarch.engine.codec.Json;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -48,18 +48,14 @@ final class LogSection {
         }
         return new LogConfig.Look(
                 json,
-                format.map(LogFormat::parse).orElseGet(LogSection::usualFormat),
+                format.map(LogFormat::parse).orElseGet(LogFormat::usual),
                 section.allowed("dateformat").map(Object::toString).filter(text -> !text.isEmpty()),
                 section.allowed("static_fields")
-                        .map(fields -> DynamicConfig.keyed((Map<?, ?>) fields))
+                        .map(fields -> Json.keyed((Map<?, ?>) fields))
                         .orElse(Map.of()),
                 section.allowed("traceback_level")
                         .filter(level -> level.toString().equalsIgnoreCase("DEBUG"))
                         .isPresent());
-    }
-
-    static LogFormat usualFormat() {
-        return LogFormat.parse(Declarations.at("log.format").orElseThrow().usual());
     }
 
     private static String level(YamlSection section, String key) {

@@ -1,5 +1,6 @@
 package io.matriarch.engine.config;
 
+import io.matriarch.engine.codec.Json;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -15,7 +16,7 @@ final class OldShapes {
             renewed.putIfAbsent("exhibitor", zookeeper.get("exhibitor"));
         }
         if (renewed.get("postgresql") instanceof Map<?, ?> section) {
-            Map<String, Object> postgresql = DynamicConfig.keyed(section);
+            Map<String, Object> postgresql = Json.keyed(section);
             Object name = postgresql.remove("name");
             if (name != null) {
                 renewed.putIfAbsent("name", name);

@@ -107,12 +107,25 @@ public record PostgresConfig(
 
     /** Lines for a server in this role; empty = leave the file alone. */
     public List<String> pgHba(Role role) {
-        return rolePgHba.getOrDefault(PostgresParameters.suffix(role), pgHba);
+        return rolePgHba.getOrDefault(suffix(role), pgHba);
     }
 
     /** Likewise. */
     public List<String> pgIdent(Role role) {
-        return rolePgIdent.getOrDefault(PostgresParameters.suffix(role), pgIdent);
+        return rolePgIdent.getOrDefault(suffix(role), pgIdent);
+    }
+
+    /** Of the settings for one role; a demoted primary counts as a replica. */
+    static String suffix(Role role) {
+        switch (role) {
+            case PRIMARY:
+            case PROMOTED:
+                return "primary";
+            case STANDBY_LEADER:
+                return "standby_leader";
+            default:
+                return "replica";
+        }
     }
 
     /** {@code postgres://host:port/database}. */

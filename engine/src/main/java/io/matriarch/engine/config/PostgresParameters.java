@@ -90,21 +90,9 @@ public final class PostgresParameters {
     private static Map<String, String> merged(PostgresConfig config, Role role) {
         Map<String, String> parameters = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         parameters.putAll(config.parameters());
-        parameters.putAll(config.roleParameters().getOrDefault(suffix(role), Map.of()));
+        parameters.putAll(
+                config.roleParameters().getOrDefault(PostgresConfig.suffix(role), Map.of()));
         return parameters;
-    }
-
-    /** Of the settings for one role; a demoted primary counts as a replica. */
-    static String suffix(Role role) {
-        switch (role) {
-            case PRIMARY:
-            case PROMOTED:
-                return "primary";
-            case STANDBY_LEADER:
-                return "standby_leader";
-            default:
-                return "replica";
-        }
     }
 
     /** The way of each version to keep WAL, converted from the other if only that is set. */

@@ -1,5 +1,6 @@
 package io.matriarch.engine.config;
 
+import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.config.declared.Declarations;
 import io.matriarch.engine.model.OtherSite;
 import io.matriarch.engine.model.SlotSettings;
@@ -116,7 +117,7 @@ public final class PostgresSettings {
             return Map.of();
         }
         if (value instanceof Map<?, ?> map) {
-            return DynamicConfig.keyed(map);
+            return Json.keyed(map);
         }
         throw new ConfigException(path + " must be a mapping of keys; correct it");
     }

@@ -40,7 +40,7 @@ public record Problem(Grade grade, String path, String text, String place) {
                     .collect(Collectors.joining(", ", "[", "]"));
         }
         // What stands in a mapping may be a secret.
-        return value instanceof Map ? "{...}" : ConfigText.masked(Words.text(value));
+        return value instanceof Map ? "{...}" : Secrets.masked(Words.text(value));
     }
 
     /** Whether a sentence is about the same setting. */

@@ -1,5 +1,6 @@
 package io.matriarch.engine.config;
 
+import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.config.declared.Declarations;
 import io.matriarch.engine.config.declared.Setting;
 import java.util.ArrayList;
@@ -79,7 +80,7 @@ public final class SettingsWithoutEffect {
                     found.add(new Found(setting, at + setting.key()));
                 }
             } else if (setting.type().isSection() && value instanceof Map<?, ?> inner) {
-                look(path, DynamicConfig.keyed(inner), at + setting.key() + ".", found);
+                look(path, Json.keyed(inner), at + setting.key() + ".", found);
             }
         }
     }

@@ -1,5 +1,6 @@
 package io.matriarch.engine.config;
 
+import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.config.declared.Declarations;
 import io.matriarch.engine.config.declared.Setting;
 import java.util.ArrayList;
@@ -114,7 +115,7 @@ final class YamlSection {
         if (!(value instanceof Map<?, ?> map)) {
             throw wrong(key, "a mapping of keys");
         }
-        return new YamlSection(pathOf(key), DynamicConfig.keyed(map), places);
+        return new YamlSection(pathOf(key), Json.keyed(map), places);
     }
 
     /** A mapping of scalars as text, in file order, without those that have no value. */

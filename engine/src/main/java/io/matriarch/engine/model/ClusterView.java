@@ -4,6 +4,7 @@ import io.matriarch.spi.Entry;
 import io.matriarch.spi.EntryKind;
 import io.matriarch.spi.Snapshot;
 import io.matriarch.spi.Version;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -115,6 +116,14 @@ public record ClusterView(
     /** The leader's member record, with no data if it published none. */
     public Optional<Member> leaderMember() {
         return leader.map(name -> members.getOrDefault(name, Member.named(name)));
+    }
+
+    /** All members, the leader first. */
+    public List<Member> leaderFirst() {
+        List<Member> ordered = new ArrayList<>();
+        leaderMember().ifPresent(ordered::add);
+        members.values().stream().filter(member -> !isLeader(member.name())).forEach(ordered::add);
+        return ordered;
     }
 
     /** Valid = at least 10 decimal digits. */
