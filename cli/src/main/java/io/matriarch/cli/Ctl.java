@@ -1,5 +1,11 @@
 package io.matriarch.cli;
 
+import io.matriarch.cli.client.ConfiguredSessions;
+import io.matriarch.cli.client.Surroundings;
+import io.matriarch.cli.command.RootCommand;
+import io.matriarch.cli.terminal.Aborted;
+import io.matriarch.cli.terminal.Console;
+import io.matriarch.cli.terminal.CtlError;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;

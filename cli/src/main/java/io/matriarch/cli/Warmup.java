@@ -1,5 +1,6 @@
 package io.matriarch.cli;
 
+import io.matriarch.cli.client.Surroundings;
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.rest.SnapshotDocument;
 import java.io.BufferedReader;

@@ -1,7 +1,10 @@
 /**
- * The operator's tool. It reads the cluster from the store, asks members over REST for what they do
- * themselves, and writes the store directly only where the compatible tool does: the dynamic
- * configuration, and a failover request that no member could take. Prompts, words and formats are
- * an interface that scripts depend on.
+ * {@code matriarchctl}. It reads the cluster from the DCS and sends requests to the members' REST
+ * API. It writes to the DCS only where {@code patronictl} does. Scripts depend on its prompts,
+ * output formats and exit codes.
+ *
+ * <p>{@link io.matriarch.cli.Ctl} is the entry point. The subpackages, from the bottom, are
+ * terminal, client, view, generate, option, flow and command. Each uses only those before it. Their
+ * public classes are not an API.
  */
 package io.matriarch.cli;

@@ -2,6 +2,10 @@ package io.matriarch.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.cli.client.ConfiguredSessions;
+import io.matriarch.cli.client.Surroundings;
+import io.matriarch.cli.command.RootCommand;
+import io.matriarch.cli.terminal.Console;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -1,6 +1,17 @@
 package io.matriarch.cli;
 
 import com.sun.net.httpserver.HttpServer;
+import io.matriarch.cli.client.ApiAnswer;
+import io.matriarch.cli.client.CtlSession;
+import io.matriarch.cli.client.GlobalOptions;
+import io.matriarch.cli.client.MemberApi;
+import io.matriarch.cli.client.MemberSnapshots;
+import io.matriarch.cli.client.RestMemberApi;
+import io.matriarch.cli.client.RoutedMember;
+import io.matriarch.cli.client.Sessions;
+import io.matriarch.cli.client.StoreAccess;
+import io.matriarch.cli.client.Surroundings;
+import io.matriarch.cli.terminal.Console;
 import io.matriarch.conformance.memory.MemoryDcsProvider;
 import io.matriarch.conformance.memory.MemoryStore;
 import io.matriarch.engine.codec.ClusterStore;

@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Level;
+import io.matriarch.cli.client.CtlLogging;
+import io.matriarch.cli.client.StoreUrl;
+import io.matriarch.cli.terminal.CtlError;
+import io.matriarch.cli.terminal.OperatorTime;
 import io.matriarch.conformance.memory.MemoryGate;
 import java.io.IOException;
 import java.time.Clock;

@@ -2,6 +2,11 @@ package io.matriarch.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.cli.client.ConfiguredSessions;
+import io.matriarch.cli.client.Surroundings;
+import io.matriarch.cli.generate.PrimaryFollower;
+import io.matriarch.cli.generate.SystemdUnit;
+import io.matriarch.cli.terminal.Console;
 import io.matriarch.conformance.server.Programs;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

@@ -3,6 +3,9 @@ package io.matriarch.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.matriarch.cli.client.ConfiguredSessions;
+import io.matriarch.cli.client.Surroundings;
+import io.matriarch.cli.terminal.Console;
 import io.matriarch.conformance.server.LoopbackPorts;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

@@ -1,9 +1,9 @@
 package io.matriarch.daemon;
 
 import io.matriarch.daemon.logging.Logs;
-import io.matriarch.engine.config.ConfigException;
-import io.matriarch.engine.config.ConfigLoader;
 import io.matriarch.engine.config.LogConfig;
+import io.matriarch.engine.config.load.ConfigLoader;
+import io.matriarch.engine.config.value.ConfigException;
 import io.matriarch.engine.plugin.ConformanceKit;
 import io.matriarch.engine.plugin.DcsProviders;
 import io.matriarch.spi.DcsException;

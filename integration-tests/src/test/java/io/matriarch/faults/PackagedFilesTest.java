@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 class PackagedFilesTest {
     private static final Path SOURCES = Path.of("../distribution/src/main/packages");
     private static final Path UNIT =
-            Path.of("../cli/src/main/resources/io/matriarch/cli/matriarch.service");
+            Path.of("../cli/src/main/resources/io/matriarch/cli/generate/matriarch.service");
 
     @TempDir private Path folder;
 

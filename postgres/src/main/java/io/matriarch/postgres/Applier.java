@@ -1,13 +1,24 @@
 package io.matriarch.postgres;
 
-import io.matriarch.engine.config.ConfigException;
 import io.matriarch.engine.config.PostgresConfig;
+import io.matriarch.engine.config.value.ConfigException;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.model.Settings.SynchronousMode;
 import io.matriarch.engine.model.StandbyNames;
+import io.matriarch.postgres.conf.Reloader;
+import io.matriarch.postgres.os.Exits;
+import io.matriarch.postgres.os.ServerProcess;
+import io.matriarch.postgres.replication.Reconnector;
+import io.matriarch.postgres.replication.StalledReceiver;
+import io.matriarch.postgres.replication.StalledReplay;
+import io.matriarch.postgres.server.Callbacks;
+import io.matriarch.postgres.server.DynamicCache;
+import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.OwnDatabase;
+import io.matriarch.postgres.slots.SlotKeeper;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;

@@ -1,7 +1,9 @@
 /**
- * The local PostgreSQL instance: its processes, its files, its SQL.
+ * Manages the local PostgreSQL server: its processes, files and SQL sessions. The engine decides
+ * what to do; this module does it and reports the server's state.
  *
- * <p>{@link io.matriarch.postgres.LocalPostgres} is the only entry; everything else is its parts.
- * Nothing here decides: the engine says what to do, this package does it and tells what it sees.
+ * <p>{@link io.matriarch.postgres.LocalPostgres} is the entry point. The subpackages, from the
+ * bottom, are os, sql, server, conf, slots, lifecycle, rewind, replication, clone, bootstrap and
+ * monitor. Each uses only those before it. Their public classes are not an API.
  */
 package io.matriarch.postgres;

@@ -2,6 +2,7 @@ package io.matriarch.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.postgres.clone.UnfinishedCopyTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +19,7 @@ import java.util.List;
  * @param whole with the WAL that it needs
  * @param restorePoint where the restore point lies
  */
-record Backup(Path archive, Path bare, Path whole, String restorePoint) {
+public record Backup(Path archive, Path bare, Path whole, String restorePoint) {
     private static final String SCRIPT =
             """
             set -e
@@ -38,7 +39,7 @@ record Backup(Path archive, Path bare, Path whole, String restorePoint) {
             pg_ctl -D data -w stop
             """;
 
-    static Backup make(Path base) throws IOException, InterruptedException {
+    public static Backup make(Path base) throws IOException, InterruptedException {
         Path place = UnfinishedCopyTest.own(Files.createDirectory(base.resolve("backup")));
         List<String> words = new ArrayList<>(Node.PREFIX);
         words.addAll(List.of("sh", "-c", SCRIPT, "sh", place.toString()));
@@ -67,7 +68,7 @@ record Backup(Path archive, Path bare, Path whole, String restorePoint) {
     }
 
     /** As it stands in a configuration. */
-    String restoreCommand() {
+    public String restoreCommand() {
         return "cp " + archive + "/%f %p";
     }
 }

@@ -1,6 +1,6 @@
 package io.matriarch.postgres;
 
-import io.matriarch.engine.config.DynamicConfig;
+import io.matriarch.engine.config.dynamic.DynamicConfig;
 import io.matriarch.engine.model.ClusterStatus;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Lsn;
@@ -15,38 +15,38 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /** What a store would show of a cluster that a test leads by hand. */
-final class Cluster {
-    final Map<String, Lsn> positions = new TreeMap<>();
+public final class Cluster {
+    public final Map<String, Lsn> positions = new TreeMap<>();
     private final TreeMap<String, Member> members = new TreeMap<>();
     private final List<String> retained = new ArrayList<>();
     private Node leader;
 
-    Cluster(Node leader) {
+    public Cluster(Node leader) {
         leads(leader);
     }
 
-    void leads(Node next) {
+    public void leads(Node next) {
         leader = next;
         members.put(next.name, next.member(Role.PRIMARY));
     }
 
-    Cluster with(String member) {
+    public Cluster with(String member) {
         members.put(member, Member.named(member));
         return this;
     }
 
-    Cluster with(Node member) {
+    public Cluster with(Node member) {
         members.put(member.name, member.member(Role.REPLICA));
         return this;
     }
 
-    Cluster retaining(String slot) {
+    public Cluster retaining(String slot) {
         retained.add(slot);
         return this;
     }
 
     /** The leader publishes where its slots are, as its daemon would. */
-    void publish() {
+    public void publish() {
         leader.observe()
                 .status()
                 .ifPresent(
@@ -57,7 +57,7 @@ final class Cluster {
                         });
     }
 
-    void apply(Node node, Map<String, Object> document) {
+    public void apply(Node node, Map<String, Object> document) {
         node.postgres.apply(
                 DynamicConfig.settings(new TreeMap<>(document)).settings(), Optional.of(view()));
     }

@@ -3,6 +3,7 @@ package io.matriarch.postgres;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.Upstream;
+import io.matriarch.postgres.bootstrap.RestoreTest;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -11,20 +12,21 @@ import java.util.List;
 import java.util.Optional;
 
 /** A member in a Java machine of its own, so that it can be killed in the middle of its work. */
-final class DoomedMember {
+public final class DoomedMember {
     private DoomedMember() {}
 
-    static Process bootstraps(Path base, String name, String postBootstrap) throws IOException {
+    public static Process bootstraps(Path base, String name, String postBootstrap)
+            throws IOException {
         return start(List.of(base.toString(), name, "", postBootstrap));
     }
 
     /** Up to the restore point {@code before}. */
-    static Process restores(Path base, String name, String command, String restoreCommand)
+    public static Process restores(Path base, String name, String command, String restoreCommand)
             throws IOException {
         return start(List.of(base.toString(), name, "", "", command, restoreCommand));
     }
 
-    static Process copies(Path base, String name, Node source, List<String> options)
+    public static Process copies(Path base, String name, Node source, List<String> options)
             throws IOException {
         List<String> arguments = new ArrayList<>(List.of(base.toString(), name, source.url(), ""));
         arguments.addAll(options);

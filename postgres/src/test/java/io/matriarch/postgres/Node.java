@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.matriarch.conformance.server.LoopbackPorts;
 import io.matriarch.engine.config.BootstrapConfig;
 import io.matriarch.engine.config.Credentials;
-import io.matriarch.engine.config.HostPort;
 import io.matriarch.engine.config.PostgresConfig;
 import io.matriarch.engine.config.WatchdogConfig;
+import io.matriarch.engine.config.value.HostPort;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.OtherSite;
 import io.matriarch.engine.model.Role;
@@ -19,6 +19,12 @@ import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.PostgresPort;
 import io.matriarch.engine.port.Scheduler;
 import io.matriarch.engine.port.Upstream;
+import io.matriarch.postgres.lifecycle.GuardianProcess;
+import io.matriarch.postgres.os.ProcFs;
+import io.matriarch.postgres.os.ServerProcess;
+import io.matriarch.postgres.server.DataDirectory;
+import io.matriarch.postgres.server.LocalPostgresSetup;
+import io.matriarch.postgres.server.PostmasterFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,13 +52,13 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /** One real member in a scratch directory, driven as the engine would. */
-final class Node implements AutoCloseable {
+public final class Node implements AutoCloseable {
     private static final Path PACKAGED = Path.of("/usr/lib/postgresql");
 
-    static final Path GUARDIAN =
+    public static final Path GUARDIAN =
             Path.of("target", "guardian", GuardianProcess.PROGRAM).toAbsolutePath();
 
-    static final List<String> PREFIX =
+    public static final List<String> PREFIX =
             ProcFs.ownUser() == 0
                     ? List.of(
                             "setpriv",
@@ -62,58 +68,58 @@ final class Node implements AutoCloseable {
                             "--")
                     : List.of();
 
-    final String name;
-    final int port;
-    final Path home;
-    final Map<String, String> parameters = new HashMap<>();
-    WatchdogConfig watchdog = WatchdogConfig.OFF;
-    final Map<String, String> callbacks = new HashMap<>();
-    final List<String> events = Collections.synchronizedList(new ArrayList<>());
-    final List<ActionProgress> progress = Collections.synchronizedList(new ArrayList<>());
-    boolean useSlots = true;
-    boolean useUnixSocket;
-    boolean useUnixSocketRepl;
-    Optional<String> krbsrvname = Optional.empty();
+    public final String name;
+    public final int port;
+    public final Path home;
+    public final Map<String, String> parameters = new HashMap<>();
+    public WatchdogConfig watchdog = WatchdogConfig.OFF;
+    public final Map<String, String> callbacks = new HashMap<>();
+    public final List<String> events = Collections.synchronizedList(new ArrayList<>());
+    public final List<ActionProgress> progress = Collections.synchronizedList(new ArrayList<>());
+    public boolean useSlots = true;
+    public boolean useUnixSocket;
+    public boolean useUnixSocketRepl;
+    public Optional<String> krbsrvname = Optional.empty();
 
     /** That its cluster follows. */
-    Optional<OtherSite> site = Optional.empty();
+    public Optional<OtherSite> site = Optional.empty();
 
     /** Role to its lines of pg_hba.conf. */
-    Map<String, List<String>> roleRules = Map.of();
+    public Map<String, List<String>> roleRules = Map.of();
 
     /** As configured; the tests themselves connect to {@link #port}. */
-    int listen;
+    public int listen;
 
-    String connectHost = "127.0.0.1";
-    String database = "postgres";
+    public String connectHost = "127.0.0.1";
+    public String database = "postgres";
 
     /** The section in force under a dynamic document. */
-    Function<Map<String, Object>, PostgresConfig> effective = document -> config();
+    public Function<Map<String, Object>, PostgresConfig> effective = document -> config();
 
-    List<String> prefix = PREFIX;
-    Optional<String> prePromote = Optional.empty();
+    public List<String> prefix = PREFIX;
+    public Optional<String> prePromote = Optional.empty();
     Optional<String> postBootstrap = Optional.empty();
 
-    List<String> rules =
+    public List<String> rules =
             List.of(
                     "host all all 127.0.0.1/32 scram-sha-256",
                     "host replication all 127.0.0.1/32 scram-sha-256");
 
     /** The section of a custom method; empty for initdb. */
-    Map<String, Object> method = Map.of();
+    public Map<String, Object> method = Map.of();
 
-    Duration startTimeout = Duration.ofSeconds(60);
-    Map<String, String> recoveryConf = Map.of();
+    public Duration startTimeout = Duration.ofSeconds(60);
+    public Map<String, String> recoveryConf = Map.of();
 
     /** Programs that take the place of PostgreSQL's, by name. */
-    Map<String, String> programs = Map.of();
+    public Map<String, String> programs = Map.of();
 
-    List<String> copyOptions = List.of("--checkpoint=fast", "--no-sync");
-    final Map<String, Map<String, Object>> copyMethods = new LinkedHashMap<>();
+    public List<String> copyOptions = List.of("--checkpoint=fast", "--no-sync");
+    public final Map<String, Map<String, Object>> copyMethods = new LinkedHashMap<>();
     final Lane lane = new Lane();
-    LocalPostgres postgres;
+    public LocalPostgres postgres;
 
-    Node(Path base, String name) throws IOException {
+    public Node(Path base, String name) throws IOException {
         this.name = name;
         this.port = LoopbackPorts.free(1).get(0);
         this.listen = port;
@@ -135,17 +141,17 @@ final class Node implements AutoCloseable {
     }
 
     /** Like a new daemon over whatever is there. */
-    void open() {
+    public void open() {
         postgres = new LocalPostgres(setup(), lane, events::add);
     }
 
     /** Likewise, with the settings of the moment. */
-    void reopen() {
+    public void reopen() {
         postgres.close();
         open();
     }
 
-    LocalPostgresSetup setup() {
+    public LocalPostgresSetup setup() {
         return new LocalPostgresSetup(
                 name,
                 "demo",
@@ -158,7 +164,7 @@ final class Node implements AutoCloseable {
     }
 
     /** The newest that Debian's packages have installed, unless the environment names another. */
-    static Path binaries() {
+    public static Path binaries() {
         return Optional.ofNullable(System.getenv("MATRIARCH_TEST_PGBIN"))
                 .map(Path::of)
                 .or(
@@ -175,13 +181,13 @@ final class Node implements AutoCloseable {
      * It has met WAL of a primary that has more of some parameter: from version 14 on a standby
      * stops its replay then, and an older one ends.
      */
-    boolean standsStill() {
+    public boolean standsStill() {
         LocalState state = observe();
         return !state.postmasterAlive()
                 || state.status().filter(status -> status.replayPaused()).isPresent();
     }
 
-    Path data() {
+    public Path data() {
         return home.resolve("data");
     }
 
@@ -195,7 +201,7 @@ final class Node implements AutoCloseable {
                 postBootstrap);
     }
 
-    PostgresConfig config() {
+    public PostgresConfig config() {
         HostPort address = new HostPort(List.of("127.0.0.1"), listen);
         return new PostgresConfig(
                 address,
@@ -237,11 +243,11 @@ final class Node implements AutoCloseable {
                 site);
     }
 
-    ActionResult run(PostgresAction action) {
+    public ActionResult run(PostgresAction action) {
         return begin(action).orTimeout(60, TimeUnit.SECONDS).join();
     }
 
-    String serverLog() {
+    public String serverLog() {
         try {
             String text = Files.readString(home.resolve("server.log"));
             return text.substring(Math.max(0, text.length() - 3000));
@@ -250,13 +256,14 @@ final class Node implements AutoCloseable {
         }
     }
 
-    CompletableFuture<ActionResult> begin(PostgresAction action) {
+    public CompletableFuture<ActionResult> begin(PostgresAction action) {
         CompletableFuture<ActionResult> result = new CompletableFuture<>();
         begin(action, result);
         return result;
     }
 
-    PostgresPort.Running begin(PostgresAction action, CompletableFuture<ActionResult> result) {
+    public PostgresPort.Running begin(
+            PostgresAction action, CompletableFuture<ActionResult> result) {
         return postgres.start(
                 action,
                 new PostgresPort.ActionListener() {
@@ -272,31 +279,31 @@ final class Node implements AutoCloseable {
                 });
     }
 
-    void mustRun(PostgresAction action) {
+    public void mustRun(PostgresAction action) {
         assertThat(run(action))
                 .as(() -> action.title() + " of " + name + "\n" + serverLog())
                 .isInstanceOf(ActionResult.Succeeded.class);
     }
 
-    LocalState observe() {
+    public LocalState observe() {
         CompletableFuture<LocalState> state = new CompletableFuture<>();
         postgres.observe(state::complete);
         return state.orTimeout(15, TimeUnit.SECONDS).join();
     }
 
-    String url() {
+    public String url() {
         return "postgres://127.0.0.1:" + port + "/postgres";
     }
 
-    Upstream upstream() {
+    public Upstream upstream() {
         return new Upstream(name, url());
     }
 
-    Member member(Role role) {
+    public Member member(Role role) {
         return member(name, url(), role);
     }
 
-    static Member member(String name, String url, Role role) {
+    public static Member member(String name, String url, Role role) {
         return new Member(
                 name,
                 Optional.of(url),
@@ -317,12 +324,12 @@ final class Node implements AutoCloseable {
                 Optional.empty());
     }
 
-    Connection connect() throws SQLException {
+    public Connection connect() throws SQLException {
         return DriverManager.getConnection(
                 "jdbc:postgresql://127.0.0.1:" + port + "/postgres", "postgres", "it's \\secret");
     }
 
-    String sql(String text) throws SQLException {
+    public String sql(String text) throws SQLException {
         try (Connection connection = connect();
                 Statement statement = connection.createStatement()) {
             if (!statement.execute(text)) {
@@ -334,7 +341,7 @@ final class Node implements AutoCloseable {
         }
     }
 
-    ServerProcess postmaster() {
+    public ServerProcess postmaster() {
         return ServerProcess.of(PostmasterFile.read(data()).orElseThrow().pid()).orElseThrow();
     }
 

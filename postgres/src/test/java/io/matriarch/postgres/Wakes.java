@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.List;
 
 /** How often threads of this process wake up, as the kernel counts it. */
-final class Wakes {
+public final class Wakes {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final Duration WHILE = Duration.ofMillis(1500);
 
@@ -22,7 +22,7 @@ final class Wakes {
      *
      * @param name its first 15 letters, which is all that the kernel knows
      */
-    static void awaitRest(String name) {
+    public static void awaitRest(String name) {
         long[] before = {0};
         await().atMost(LIMIT)
                 .pollDelay(Duration.ZERO)

@@ -1,10 +1,10 @@
 package io.matriarch.daemon.check;
 
-import io.matriarch.engine.config.ConfigCheck;
-import io.matriarch.engine.config.Problem;
-import io.matriarch.engine.config.Problem.Grade;
 import io.matriarch.engine.config.declared.Declarations;
 import io.matriarch.engine.config.declared.Type;
+import io.matriarch.engine.config.load.ConfigCheck;
+import io.matriarch.engine.config.value.Problem;
+import io.matriarch.engine.config.value.Problem.Grade;
 import io.matriarch.spi.tls.Pem;
 import java.io.IOException;
 import java.nio.file.Files;

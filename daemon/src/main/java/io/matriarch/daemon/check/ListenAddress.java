@@ -1,6 +1,6 @@
 package io.matriarch.daemon.check;
 
-import io.matriarch.engine.config.HostPort;
+import io.matriarch.engine.config.value.HostPort;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;

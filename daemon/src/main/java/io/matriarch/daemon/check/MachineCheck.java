@@ -1,15 +1,15 @@
 package io.matriarch.daemon.check;
 
 import io.matriarch.engine.codec.Json;
-import io.matriarch.engine.config.ConfigCheck;
-import io.matriarch.engine.config.HostPort;
 import io.matriarch.engine.config.LocalConfig;
-import io.matriarch.engine.config.Problem;
-import io.matriarch.engine.config.Problem.Grade;
 import io.matriarch.engine.config.RestApiConfig;
+import io.matriarch.engine.config.load.ConfigCheck;
+import io.matriarch.engine.config.value.HostPort;
+import io.matriarch.engine.config.value.Problem;
+import io.matriarch.engine.config.value.Problem.Grade;
 import io.matriarch.engine.rest.RestClient;
 import io.matriarch.engine.rest.Unreachable;
-import io.matriarch.postgres.RunningServer;
+import io.matriarch.postgres.bootstrap.RunningServer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.matriarch.daemon.check;
 
-import io.matriarch.engine.config.ConfigCheck;
-import io.matriarch.engine.config.Problem;
-import io.matriarch.engine.config.Problem.Grade;
+import io.matriarch.engine.config.load.ConfigCheck;
+import io.matriarch.engine.config.value.Problem;
+import io.matriarch.engine.config.value.Problem.Grade;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

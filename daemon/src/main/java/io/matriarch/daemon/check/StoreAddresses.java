@@ -1,9 +1,9 @@
 package io.matriarch.daemon.check;
 
-import io.matriarch.engine.config.ConfigCheck;
-import io.matriarch.engine.config.HostPort;
-import io.matriarch.engine.config.Problem;
-import io.matriarch.engine.config.Problem.Grade;
+import io.matriarch.engine.config.load.ConfigCheck;
+import io.matriarch.engine.config.value.HostPort;
+import io.matriarch.engine.config.value.Problem;
+import io.matriarch.engine.config.value.Problem.Grade;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

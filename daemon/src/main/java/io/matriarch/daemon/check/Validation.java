@@ -1,10 +1,10 @@
 package io.matriarch.daemon.check;
 
 import io.matriarch.engine.codec.Json;
-import io.matriarch.engine.config.ConfigCheck;
-import io.matriarch.engine.config.ConfigText;
-import io.matriarch.engine.config.Problem;
-import io.matriarch.engine.config.Problem.Grade;
+import io.matriarch.engine.config.dynamic.ConfigText;
+import io.matriarch.engine.config.load.ConfigCheck;
+import io.matriarch.engine.config.value.Problem;
+import io.matriarch.engine.config.value.Problem.Grade;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

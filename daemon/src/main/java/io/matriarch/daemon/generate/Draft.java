@@ -1,9 +1,9 @@
 package io.matriarch.daemon.generate;
 
-import io.matriarch.engine.config.DynamicConfig;
 import io.matriarch.engine.config.declared.Declarations;
 import io.matriarch.engine.config.declared.Setting;
 import io.matriarch.engine.config.declared.Type.Kind;
+import io.matriarch.engine.config.dynamic.DynamicConfig;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;

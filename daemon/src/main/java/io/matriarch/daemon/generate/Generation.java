@@ -1,10 +1,10 @@
 package io.matriarch.daemon.generate;
 
-import io.matriarch.engine.config.ConfigException;
-import io.matriarch.engine.config.ConfigText;
 import io.matriarch.engine.config.declared.Declarations;
 import io.matriarch.engine.config.declared.Setting;
-import io.matriarch.postgres.RunningServer;
+import io.matriarch.engine.config.dynamic.ConfigText;
+import io.matriarch.engine.config.value.ConfigException;
+import io.matriarch.postgres.bootstrap.RunningServer;
 import java.io.Console;
 import java.io.IOException;
 import java.io.PrintStream;

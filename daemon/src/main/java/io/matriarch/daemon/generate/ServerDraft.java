@@ -1,9 +1,9 @@
 package io.matriarch.daemon.generate;
 
-import io.matriarch.engine.config.DynamicConfig;
-import io.matriarch.engine.config.PostgresParameters;
 import io.matriarch.engine.config.declared.Declarations;
-import io.matriarch.postgres.RunningServer;
+import io.matriarch.engine.config.dynamic.DynamicConfig;
+import io.matriarch.engine.config.guc.PostgresParameters;
+import io.matriarch.postgres.bootstrap.RunningServer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.matriarch.daemon.http;
 
-import io.matriarch.engine.config.HostPort;
 import io.matriarch.engine.config.RestApiConfig;
+import io.matriarch.engine.config.value.HostPort;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;

@@ -2,8 +2,8 @@ package io.matriarch.daemon.http;
 
 import io.matriarch.engine.codec.ClusterCodec;
 import io.matriarch.engine.codec.ClusterStore;
-import io.matriarch.engine.config.ConfigChange;
-import io.matriarch.engine.config.DynamicConfig;
+import io.matriarch.engine.config.dynamic.ConfigChange;
+import io.matriarch.engine.config.dynamic.DynamicConfig;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.port.MemberControl;
 import io.matriarch.engine.rest.ClusterDocument;

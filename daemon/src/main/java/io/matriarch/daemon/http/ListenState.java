@@ -1,7 +1,7 @@
 package io.matriarch.daemon.http;
 
-import io.matriarch.engine.config.HostPort;
 import io.matriarch.engine.config.RestApiConfig;
+import io.matriarch.engine.config.value.HostPort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

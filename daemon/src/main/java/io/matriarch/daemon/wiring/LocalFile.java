@@ -1,16 +1,16 @@
 package io.matriarch.daemon.wiring;
 
 import io.matriarch.engine.config.BootstrapConfig;
-import io.matriarch.engine.config.ConfigChange;
-import io.matriarch.engine.config.ConfigException;
-import io.matriarch.engine.config.ConfigLoader;
 import io.matriarch.engine.config.LocalConfig;
 import io.matriarch.engine.config.PlugIns;
 import io.matriarch.engine.config.PostgresConfig;
-import io.matriarch.engine.config.PostgresSettings;
 import io.matriarch.engine.config.RestApiConfig;
-import io.matriarch.engine.config.SettingsWithoutEffect;
 import io.matriarch.engine.config.WatchdogConfig;
+import io.matriarch.engine.config.dynamic.ConfigChange;
+import io.matriarch.engine.config.dynamic.PostgresSettings;
+import io.matriarch.engine.config.dynamic.SettingsWithoutEffect;
+import io.matriarch.engine.config.load.ConfigLoader;
+import io.matriarch.engine.config.value.ConfigException;
 import io.matriarch.engine.port.MemberOptions;
 import java.nio.file.Path;
 import java.util.List;

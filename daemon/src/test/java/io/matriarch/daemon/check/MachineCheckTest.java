@@ -2,11 +2,11 @@ package io.matriarch.daemon.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.engine.config.ConfigCheck;
-import io.matriarch.engine.config.ConfigLoader;
 import io.matriarch.engine.config.PlugIns;
-import io.matriarch.engine.config.Problem;
-import io.matriarch.engine.config.Problem.Grade;
+import io.matriarch.engine.config.load.ConfigCheck;
+import io.matriarch.engine.config.load.ConfigLoader;
+import io.matriarch.engine.config.value.Problem;
+import io.matriarch.engine.config.value.Problem.Grade;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -3,9 +3,9 @@ package io.matriarch.daemon.check;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.engine.codec.Json;
-import io.matriarch.engine.config.ConfigCheck;
-import io.matriarch.engine.config.ConfigLoader;
 import io.matriarch.engine.config.PlugIns;
+import io.matriarch.engine.config.load.ConfigCheck;
+import io.matriarch.engine.config.load.ConfigLoader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;

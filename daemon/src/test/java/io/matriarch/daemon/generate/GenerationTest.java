@@ -2,11 +2,11 @@ package io.matriarch.daemon.generate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.engine.config.ConfigCheck;
-import io.matriarch.engine.config.ConfigLoader;
 import io.matriarch.engine.config.PlugIns;
 import io.matriarch.engine.config.PostgresConfig;
-import io.matriarch.postgres.RunningServer;
+import io.matriarch.engine.config.load.ConfigCheck;
+import io.matriarch.engine.config.load.ConfigLoader;
+import io.matriarch.postgres.bootstrap.RunningServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -80,7 +80,7 @@ class GenerationTest {
         Path file =
                 Files.writeString(
                         directory.resolve("a.yml"),
-                        io.matriarch.engine.config.ConfigText.yaml(document));
+                        io.matriarch.engine.config.dynamic.ConfigText.yaml(document));
         ConfigCheck check = checked(file);
         PostgresConfig postgres = check.config().orElseThrow().postgresql().orElseThrow();
         assertThat(check.text("scope")).contains("sales");

@@ -3,7 +3,7 @@ package io.matriarch.daemon.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.conformance.memory.MemoryGate;
-import io.matriarch.engine.config.DynamicConfig;
+import io.matriarch.engine.config.dynamic.DynamicConfig;
 import io.matriarch.engine.port.FailsafeReport;
 import io.matriarch.engine.port.MemberControl.Reply;
 import java.io.IOException;

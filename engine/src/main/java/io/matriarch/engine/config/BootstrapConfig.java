@@ -1,5 +1,6 @@
 package io.matriarch.engine.config;
 
+import io.matriarch.engine.config.value.Words;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

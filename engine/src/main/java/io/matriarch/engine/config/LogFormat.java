@@ -1,6 +1,7 @@
 package io.matriarch.engine.config;
 
 import io.matriarch.engine.config.declared.Declarations;
+import io.matriarch.engine.config.value.NearMiss;
 import java.util.ArrayList;
 import java.util.IllegalFormatException;
 import java.util.List;
@@ -108,7 +109,7 @@ public record LogFormat(List<Part> parts) {
     }
 
     /** The default of {@code log.format}. */
-    static LogFormat usual() {
+    public static LogFormat usual() {
         return parse(Declarations.at("log.format").orElseThrow().usual());
     }
 

@@ -1,5 +1,7 @@
 package io.matriarch.engine.config;
 
+import io.matriarch.engine.config.value.HostPort;
+import io.matriarch.engine.config.value.Words;
 import io.matriarch.engine.model.OtherSite;
 import io.matriarch.engine.model.Role;
 import java.time.Duration;
@@ -116,7 +118,7 @@ public record PostgresConfig(
     }
 
     /** Of the settings for one role; a demoted primary counts as a replica. */
-    static String suffix(Role role) {
+    public static String suffix(Role role) {
         switch (role) {
             case PRIMARY:
             case PROMOTED:

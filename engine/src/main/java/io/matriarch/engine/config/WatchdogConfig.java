@@ -56,7 +56,7 @@ public record WatchdogConfig(Mode mode, String device, int safetyMargin, boolean
     }
 
     /** Why this member must not lead, as far as that can be seen from outside. */
-    Optional<String> obstacle(Settings settings) {
+    public Optional<String> obstacle(Settings settings) {
         if (mode != Mode.REQUIRED) {
             return Optional.empty();
         }

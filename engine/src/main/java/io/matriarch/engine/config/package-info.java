@@ -1,6 +1,8 @@
 /**
- * Configuration: the local YAML with its environment, the dynamic document, their merge and their
- * validation. Parsed and checked once, here, into immutable records; deeper code never sees a map
- * of settings that it has to interpret.
+ * A member's configuration as immutable records. Settings are parsed and validated once, so other
+ * code never interprets a map of settings.
+ *
+ * <p>The packages, from the bottom, are declared, value, this one, guc, schema, dynamic and load.
+ * Each uses only those before it.
  */
 package io.matriarch.engine.config;

@@ -1,6 +1,6 @@
 package io.matriarch.engine.plugin;
 
-import io.matriarch.engine.config.ConfigException;
+import io.matriarch.engine.config.value.ConfigException;
 import io.matriarch.spi.DcsProvider;
 import io.matriarch.spi.Section;
 import java.io.IOException;

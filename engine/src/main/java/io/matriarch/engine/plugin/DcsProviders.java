@@ -1,8 +1,8 @@
 package io.matriarch.engine.plugin;
 
-import io.matriarch.engine.config.ConfigException;
-import io.matriarch.engine.config.NearMiss;
 import io.matriarch.engine.config.PlugIns;
+import io.matriarch.engine.config.value.ConfigException;
+import io.matriarch.engine.config.value.NearMiss;
 import io.matriarch.spi.Dcs;
 import io.matriarch.spi.DcsConfig;
 import io.matriarch.spi.DcsListener;

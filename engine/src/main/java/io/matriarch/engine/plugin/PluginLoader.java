@@ -1,6 +1,6 @@
 package io.matriarch.engine.plugin;
 
-import io.matriarch.engine.config.ConfigException;
+import io.matriarch.engine.config.value.ConfigException;
 import java.io.IOException;
 import java.net.MalformedURLException;
 import java.net.URL;

@@ -1,6 +1,6 @@
 package io.matriarch.engine.plugin;
 
-import io.matriarch.engine.config.ConfigException;
+import io.matriarch.engine.config.value.ConfigException;
 import io.matriarch.spi.Dcs;
 import io.matriarch.spi.DcsConfig;
 import io.matriarch.spi.DcsListener;

@@ -1,6 +1,6 @@
 package io.matriarch.engine.rest;
 
-import io.matriarch.engine.config.HostPort;
+import io.matriarch.engine.config.value.HostPort;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.URISyntaxException;

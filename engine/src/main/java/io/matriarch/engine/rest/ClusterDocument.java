@@ -1,7 +1,7 @@
 package io.matriarch.engine.rest;
 
 import io.matriarch.engine.codec.IsoTime;
-import io.matriarch.engine.config.HostPort;
+import io.matriarch.engine.config.value.HostPort;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.CopyProgress;
 import io.matriarch.engine.model.HeldWal;

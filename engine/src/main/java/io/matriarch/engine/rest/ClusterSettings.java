@@ -1,7 +1,7 @@
 package io.matriarch.engine.rest;
 
-import io.matriarch.engine.config.ConfigException;
-import io.matriarch.engine.config.DynamicConfig;
+import io.matriarch.engine.config.dynamic.DynamicConfig;
+import io.matriarch.engine.config.value.ConfigException;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Settings;
 import java.util.Collections;

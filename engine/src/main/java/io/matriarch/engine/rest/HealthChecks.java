@@ -1,6 +1,6 @@
 package io.matriarch.engine.rest;
 
-import io.matriarch.engine.config.GucNumber;
+import io.matriarch.engine.config.value.GucNumber;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.Settings.SynchronousMode;

@@ -1,6 +1,6 @@
 package io.matriarch.engine.rest;
 
-import io.matriarch.engine.config.GucNumber;
+import io.matriarch.engine.config.value.GucNumber;
 import io.matriarch.engine.model.ScheduledRestart;
 import io.matriarch.engine.port.MemberControl.Reply;
 import io.matriarch.engine.port.MemberControl.RestartOrder;

@@ -1,8 +1,8 @@
 package io.matriarch.engine.shell;
 
-import io.matriarch.engine.config.ConfigChange;
-import io.matriarch.engine.config.ConfigException;
-import io.matriarch.engine.config.DynamicConfig;
+import io.matriarch.engine.config.dynamic.ConfigChange;
+import io.matriarch.engine.config.dynamic.DynamicConfig;
+import io.matriarch.engine.config.value.ConfigException;
 import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.port.MemberOptions;
 import io.matriarch.engine.port.StorePort;

@@ -2,6 +2,7 @@ package io.matriarch.engine.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.engine.config.load.ConfigLoader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.matriarch.engine.decide;
 
-import io.matriarch.engine.config.DynamicConfig;
+import io.matriarch.engine.config.dynamic.DynamicConfig;
 import io.matriarch.engine.model.ClusterStatus;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.FailoverRequest;

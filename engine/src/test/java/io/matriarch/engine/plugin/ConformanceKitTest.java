@@ -3,7 +3,7 @@ package io.matriarch.engine.plugin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.matriarch.engine.config.ConfigException;
+import io.matriarch.engine.config.value.ConfigException;
 import io.matriarch.spi.Section;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.matriarch.engine.rest;
 
 import io.matriarch.engine.codec.ClusterCodec;
 import io.matriarch.engine.codec.Json;
-import io.matriarch.engine.config.DynamicConfig;
+import io.matriarch.engine.config.dynamic.DynamicConfig;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.MemberState;

@@ -7,7 +7,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.matriarch.engine.codec.Json;
-import io.matriarch.engine.config.DynamicConfig;
+import io.matriarch.engine.config.dynamic.DynamicConfig;
 import io.matriarch.engine.model.HeldWal;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Settings;

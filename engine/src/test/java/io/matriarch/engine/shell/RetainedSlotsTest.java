@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.engine.codec.ClusterCodec;
 import io.matriarch.engine.codec.Json;
-import io.matriarch.engine.config.DynamicConfig;
+import io.matriarch.engine.config.dynamic.DynamicConfig;
 import io.matriarch.engine.model.ClusterStatus;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Lsn;

@@ -2,7 +2,7 @@ package io.matriarch.engine.simulation;
 
 import io.matriarch.engine.codec.ClusterCodec;
 import io.matriarch.engine.codec.Json;
-import io.matriarch.engine.config.DynamicConfig;
+import io.matriarch.engine.config.dynamic.DynamicConfig;
 import io.matriarch.engine.model.ClusterStatus;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Member;

@@ -1,6 +1,6 @@
 package io.matriarch.engine.simulation;
 
-import io.matriarch.engine.config.DynamicConfig;
+import io.matriarch.engine.config.dynamic.DynamicConfig;
 import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.port.StoreAnswer;
 import io.matriarch.engine.port.StorePort;

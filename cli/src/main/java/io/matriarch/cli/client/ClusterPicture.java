@@ -1,0 +1,139 @@
+package io.matriarch.cli.client;
+
+import io.matriarch.engine.codec.Json;
+import io.matriarch.engine.config.dynamic.ConfigChange;
+import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.HeldWal;
+import io.matriarch.engine.model.Member;
+import io.matriarch.engine.model.Settings;
+import io.matriarch.engine.model.Settings.SynchronousMode;
+import io.matriarch.engine.rest.ClusterDocument;
+import io.matriarch.engine.rest.ClusterSettings;
+import io.matriarch.spi.Entry;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * One read of a cluster, and what the tool makes of it.
+ *
+ * @param cluster its name
+ */
+public record ClusterPicture(String cluster, ClusterView view) {
+    public Settings settings() {
+        return ClusterSettings.of(view);
+    }
+
+    Map<String, Object> document() {
+        return ClusterDocument.of(view, settings(), cluster);
+    }
+
+    /** The members of the document, as the tool shows them. */
+    public List<Map<String, Object>> members() {
+        List<Map<String, Object>> members = new ArrayList<>();
+        if (document().get("members") instanceof List<?> documents) {
+            documents.forEach(document -> members.add(member((Map<?, ?>) document)));
+        }
+        return members;
+    }
+
+    private Map<String, Object> member(Map<?, ?> document) {
+        Map<String, Object> member = new LinkedHashMap<>();
+        document.forEach((key, value) -> member.put(String.valueOf(key), value));
+        if (isRestartPending(String.valueOf(member.get("name")))) {
+            member.put("pending_restart", true);
+        }
+        return member;
+    }
+
+    /**
+     * Whether the member waits for a restart. Daemons before 3.3 publish the flag without the
+     * parameters, which the view is made of, so the record itself is asked.
+     */
+    public boolean isRestartPending(String name) {
+        return Boolean.TRUE.equals(record(name).get("pending_restart"));
+    }
+
+    private Map<String, Object> record(String name) {
+        Entry entry = view.snapshot().members().get(name);
+        try {
+            return entry == null ? Map.of() : Json.object(entry.text());
+        } catch (IllegalArgumentException e) {
+            // A record that is no JSON publishes nothing.
+            return Map.of();
+        }
+    }
+
+    /** What the leader says of leading without the store, or of why it cannot; else nothing. */
+    private Optional<String> failsafe() {
+        return view.members().keySet().stream()
+                .sorted(Comparator.comparing((String name) -> !view.isLeader(name)))
+                .map(name -> record(name).get(SilentStore.FAILSAFE))
+                .filter(String.class::isInstance)
+                .map(String.class::cast)
+                .findFirst();
+    }
+
+    /** The system identifier, or how far the cluster is from having one. */
+    public String identity() {
+        String key = view.initialize().orElse("uninitialized");
+        return key.isEmpty() ? "initializing" : key;
+    }
+
+    /** The lines below the table. */
+    public List<String> footer() {
+        Map<String, Object> document = document();
+        List<String> lines = new ArrayList<>();
+        if (document.containsKey("pause")) {
+            lines.add(" Maintenance mode: on");
+        }
+        failsafe().ifPresent(sentence -> lines.add(" Failsafe mode: " + sentence));
+        if (isHeldUp()) {
+            lines.add(" Commits wait: synchronous_mode_strict is on and no standby streams");
+        }
+        HeldWal.of(view.status().optime(), view.status().slots(), settings())
+                .sentences()
+                .forEach(sentence -> lines.add(" " + sentence));
+        if (document.get("scheduled_switchover") instanceof Map<?, ?> switchover) {
+            lines.add(" Switchover scheduled at: " + switchover.get("at"));
+            for (String end : List.of("from", "to")) {
+                if (switchover.containsKey(end)) {
+                    lines.add(String.format("%24s: %s", end, switchover.get(end)));
+                }
+            }
+        }
+        view.config()
+                .map(ConfigChange::warnings)
+                .ifPresent(all -> all.forEach(each -> lines.add(" Configuration: " + each)));
+        return lines;
+    }
+
+    private boolean isHeldUp() {
+        return view.leader().isPresent()
+                && settings().synchronousMode() != SynchronousMode.OFF
+                && settings().synchronous().strict()
+                && view.members().values().stream()
+                        .noneMatch(
+                                m -> m.replicationState().filter("streaming"::equals).isPresent());
+    }
+
+    /** What a member lacks of what the leader has published, in bytes; empty if it is not known. */
+    public OptionalLong lag(String member) {
+        return Optional.ofNullable(view.members().get(member))
+                .flatMap(Member::position)
+                .map(
+                        position ->
+                                OptionalLong.of(
+                                        Math.max(0, view.status().optime().minus(position))))
+                .orElse(OptionalLong.empty());
+    }
+
+    /** Whether this cluster follows another one. */
+    public boolean isStandbyCluster() {
+        return settings().otherSite().isPresent();
+    }
+}

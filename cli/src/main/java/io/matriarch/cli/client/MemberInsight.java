@@ -1,0 +1,81 @@
+package io.matriarch.cli.client;
+
+import io.matriarch.cli.terminal.Console;
+import io.matriarch.cli.terminal.CtlError;
+import io.matriarch.engine.codec.Json;
+import io.matriarch.engine.model.Member;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Questions for the why of things, which only members of this product can answer. */
+public final class MemberInsight {
+    private final CtlSession session;
+    private final Console console;
+
+    public MemberInsight(CtlSession session, Console console) {
+        this.session = session;
+        this.console = console;
+    }
+
+    /**
+     * The answer of the first member that has one.
+     *
+     * @param sign a key that only such an answer has
+     * @throws CtlError if nobody has one
+     */
+    public Map<String, Object> first(
+            List<Member> members,
+            String method,
+            String path,
+            Optional<Map<String, Object>> body,
+            String sign) {
+        for (Member member : members) {
+            Optional<Map<String, Object>> answer = ask(member, method, path, body, sign);
+            if (answer.isPresent()) {
+                return answer.get();
+            }
+        }
+        throw new CtlError(
+                "No member can tell; one with this product's daemon has to run and to be reached");
+    }
+
+    /** Empty if that member has no answer; the operator is told why. */
+    public Optional<Map<String, Object>> ask(
+            Member member,
+            String method,
+            String path,
+            Optional<Map<String, Object>> body,
+            String sign) {
+        try {
+            ApiAnswer answer = session.api().send(member, method, path, body, MemberApi.SHORT);
+            Optional<Map<String, Object>> told =
+                    object(answer.body()).filter(document -> document.containsKey(sign));
+            if (told.isEmpty()) {
+                console.errorLine(member.name() + ": " + refusal(answer));
+                RefusedLogin.explain(console, answer);
+            }
+            return told;
+        } catch (ApiException e) {
+            console.errorLine(member.name() + ": no answer: " + e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    /** Every path is a health check to daemons that do not know it, and no change is one. */
+    private static String refusal(ApiAnswer answer) {
+        boolean unknown = answer.status() == 501 || object(answer.body()).isPresent();
+        return unknown
+                ? "its daemon does not know this question"
+                : answer.status() + " " + answer.body().lines().findFirst().orElse("");
+    }
+
+    private static Optional<Map<String, Object>> object(String text) {
+        try {
+            return Optional.of(Json.object(text));
+        } catch (IllegalArgumentException e) {
+            // A page or a sentence: not what was asked for.
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,105 @@
+package io.matriarch.cli.client;
+
+import io.matriarch.cli.terminal.CtlError;
+import io.matriarch.engine.codec.ClusterCodec;
+import io.matriarch.engine.codec.Json;
+import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.rest.SnapshotDocument;
+import io.matriarch.spi.Snapshot;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * What members tell of the cluster's keys. A member has the store open already, so its answer comes
+ * sooner than one of the store itself, and it remembers what it read while the store is silent.
+ */
+public final class MemberSnapshots {
+    /** A member answers within a second, also while the store is silent. */
+    private static final Duration PATIENCE = Duration.ofSeconds(2);
+
+    private final MemberApi api;
+    private final String path;
+
+    /** Whoever answered last comes first: one that hangs is waited for once. */
+    private final List<String> addresses;
+
+    /**
+     * @param path of the cluster's keys: a member of another cluster is not heeded
+     * @param addresses of members' REST servers, with or without a scheme
+     */
+    public MemberSnapshots(MemberApi api, String path, List<String> addresses) {
+        this.api = api;
+        this.path = path;
+        this.addresses =
+                addresses.stream()
+                        .map(address -> address.contains("://") ? address : "http://" + address)
+                        .collect(Collectors.toCollection(ArrayList::new));
+    }
+
+    /**
+     * @param address whose answer it is
+     */
+    record Told(String address, SnapshotDocument document) {
+        boolean isFresh() {
+            return document.fresh();
+        }
+
+        Snapshot snapshot() {
+            return document.snapshot();
+        }
+
+        ClusterView view() {
+            return ClusterCodec.view(snapshot());
+        }
+
+        /** For the operator, if it is not fresh. */
+        String sentence() {
+            return "The store gives no answer. This is what the member at "
+                    + address
+                    + " read from it "
+                    + document.age().toSeconds()
+                    + " s ago, with what the members themselves say now.";
+        }
+    }
+
+    /** A fresh answer, else the youngest; empty if no member has one. */
+    Optional<Told> ask() {
+        if (addresses.isEmpty()) {
+            return Optional.empty();
+        }
+        Optional<Told> first = ask(addresses.get(0));
+        if (first.filter(Told::isFresh).isPresent()) {
+            return first;
+        }
+        List<Optional<Told>> others = AtOnce.ask(addresses.subList(1, addresses.size()), this::ask);
+        Optional<Told> best =
+                Stream.concat(Stream.of(first), others.stream())
+                        .flatMap(Optional::stream)
+                        .min(
+                                Comparator.comparing((Told told) -> !told.isFresh())
+                                        .thenComparing(told -> told.document().age()));
+        best.ifPresent(
+                told -> {
+                    addresses.remove(told.address());
+                    addresses.add(0, told.address());
+                });
+        return best;
+    }
+
+    private Optional<Told> ask(String address) {
+        try {
+            ApiAnswer answer = api.get(address, "/snapshot", PATIENCE);
+            return SnapshotDocument.read(Json.object(answer.body()))
+                    .filter(document -> document.path().equals(path))
+                    .map(document -> new Told(address, document));
+        } catch (ApiException | IllegalArgumentException | CtlError e) {
+            // Out of reach, or of a kind that has no such answer: the store is asked instead.
+            return Optional.empty();
+        }
+    }
+}

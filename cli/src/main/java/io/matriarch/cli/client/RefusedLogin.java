@@ -1,0 +1,16 @@
+package io.matriarch.cli.client;
+
+import io.matriarch.cli.terminal.Console;
+
+/** Tells the operator which keys of the configuration hold the credentials. */
+public final class RefusedLogin {
+    private RefusedLogin() {}
+
+    public static void explain(Console console, ApiAnswer answer) {
+        if (answer.status() == 401) {
+            console.errorLine(
+                    "The member wants a user name and a password: set ctl.authentication (or"
+                            + " restapi.authentication) in the configuration file.");
+        }
+    }
+}

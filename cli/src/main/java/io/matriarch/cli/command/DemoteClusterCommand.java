@@ -1,0 +1,82 @@
+package io.matriarch.cli.command;
+
+import io.matriarch.cli.client.CtlSession;
+import io.matriarch.cli.flow.ClusterRoleFlow;
+import io.matriarch.cli.option.Force;
+import io.matriarch.cli.option.OptionalCluster;
+import io.matriarch.cli.terminal.CtlError;
+import io.matriarch.cli.terminal.Verdict;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+@Command(name = "demote-cluster", description = "Make a cluster follow another one.")
+final class DemoteClusterCommand extends CtlCommand {
+    @Mixin private OptionalCluster cluster;
+    @Mixin private Force force;
+
+    @Option(
+            names = "--host",
+            paramLabel = "HOSTS",
+            description = "Members of the cluster to follow, with commas.")
+    private String host;
+
+    @Option(
+            names = "--port",
+            paramLabel = "PORTS",
+            description = "One for all of them, or one for each.")
+    private String port;
+
+    @Option(
+            names = "--restore-command",
+            paramLabel = "COMMAND",
+            description = "Fetches WAL from its archive.")
+    private String restoreCommand;
+
+    @Option(
+            names = "--primary-slot-name",
+            paramLabel = "SLOT",
+            description = "A replication slot there.")
+    private String slot;
+
+    @Spec private CommandSpec spec;
+
+    @Override
+    Verdict act() throws InterruptedException {
+        Map<String, Object> section = new LinkedHashMap<>();
+        put(section, "host", host);
+        if (port != null) {
+            section.put("port", port(spec.commandLine()));
+        }
+        if (section.isEmpty() && (restoreCommand == null || restoreCommand.isBlank())) {
+            throw new CtlError("At least --host, --port or --restore-command should be specified");
+        }
+        put(section, "primary_slot_name", slot);
+        put(section, "restore_command", restoreCommand);
+        try (CtlSession session = open(cluster.name())) {
+            return new ClusterRoleFlow(surroundings(), session, ClusterRoleFlow.Turn.DEMOTE)
+                    .run(Optional.of(section), force.given());
+        }
+    }
+
+    private static void put(Map<String, Object> section, String key, String value) {
+        if (value != null && !value.isBlank()) {
+            section.put(key, value);
+        }
+    }
+
+    private Object port(CommandLine line) {
+        if (!port.matches("[0-9]{1,5}(,[0-9]{1,5})*")) {
+            throw new ParameterException(
+                    line, "Invalid value for '--port': '" + port + "' is not a valid integer.");
+        }
+        return port.contains(",") ? port : Integer.valueOf(port);
+    }
+}

@@ -1,0 +1,12 @@
+package io.matriarch.cli.command;
+
+import io.matriarch.cli.terminal.Verdict;
+import picocli.CommandLine.Command;
+
+@Command(name = "pause", description = "Stop automatic failover (maintenance mode).")
+final class PauseCommand extends MaintenanceCommand {
+    @Override
+    Verdict act() throws InterruptedException {
+        return pause(true);
+    }
+}

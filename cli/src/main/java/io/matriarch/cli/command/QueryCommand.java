@@ -1,0 +1,105 @@
+package io.matriarch.cli.command;
+
+import io.matriarch.cli.client.CtlSession;
+import io.matriarch.cli.flow.MemberQuery;
+import io.matriarch.cli.flow.QueryResult;
+import io.matriarch.cli.option.OneMember;
+import io.matriarch.cli.option.OptionalCluster;
+import io.matriarch.cli.option.OutputFormat;
+import io.matriarch.cli.option.Watching;
+import io.matriarch.cli.terminal.CtlError;
+import io.matriarch.cli.terminal.Format;
+import io.matriarch.cli.terminal.Verdict;
+import io.matriarch.engine.config.value.EncodedText;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(name = "query", description = "Run SQL on a member's PostgreSQL.")
+final class QueryCommand extends CtlCommand {
+    private static final String STDIN = "-";
+
+    @Mixin private OptionalCluster cluster;
+    @Mixin private OneMember member;
+    @Mixin private Watching watching;
+
+    @Option(
+            names = "--format",
+            paramLabel = "pretty|tsv|json|yaml|yml",
+            converter = OutputFormat.Word.class,
+            description = "Output format (tsv).")
+    private Format format = Format.TSV;
+
+    @Option(names = "--delimiter", paramLabel = "TEXT", description = "Between columns of tsv.")
+    private String delimiter = "\t";
+
+    @Option(
+            names = {"-c", "--command"},
+            paramLabel = "SQL",
+            description = "What to run.")
+    private String command;
+
+    @Option(
+            names = {"-f", "--file"},
+            paramLabel = "FILE",
+            description = "Run what stands in a file (- = stdin).")
+    private String file;
+
+    @Option(
+            names = {"-U", "--username"},
+            paramLabel = "NAME",
+            description = "Who to connect as (or the variable PGUSER).")
+    private String username;
+
+    @Option(
+            names = "--password",
+            description = "Ask for the password; else PGPASSWORD or the password file is used.")
+    private boolean password;
+
+    @Option(
+            names = {"-d", "--dbname"},
+            paramLabel = "NAME",
+            description = "The database (or the variable PGDATABASE); else the user's name.")
+    private String database;
+
+    @Override
+    Verdict act() throws InterruptedException {
+        member.check();
+        String sql = sql();
+        MemberQuery query =
+                new MemberQuery(
+                        surroundings(),
+                        Optional.ofNullable(username),
+                        password ? Optional.of(console().secret("Password")) : Optional.empty(),
+                        Optional.ofNullable(database));
+        try (CtlSession session = open(cluster.name())) {
+            return watching.append(
+                    surroundings(),
+                    () -> {
+                        QueryResult result = query.run(session.current().view(), member, sql);
+                        console().line(result.text(format, delimiter));
+                        return result.verdict();
+                    });
+        }
+    }
+
+    private String sql() {
+        if (file == null && command == null) {
+            throw new CtlError("You need to specify either --command or --file");
+        }
+        if (file != null && command != null) {
+            throw new CtlError("--file and --command are mutually exclusive options");
+        }
+        if (command != null) {
+            return command;
+        }
+        try {
+            return file.equals(STDIN) ? console().rest() : EncodedText.read(Path.of(file));
+        } catch (IOException e) {
+            throw new CtlError("The file " + file + " cannot be read", e);
+        }
+    }
+}

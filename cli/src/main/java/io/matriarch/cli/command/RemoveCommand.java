@@ -1,0 +1,79 @@
+package io.matriarch.cli.command;
+
+import io.matriarch.cli.client.ClusterPicture;
+import io.matriarch.cli.client.CtlSession;
+import io.matriarch.cli.option.OutputFormat;
+import io.matriarch.cli.terminal.CtlError;
+import io.matriarch.cli.terminal.Verdict;
+import io.matriarch.cli.view.MemberListing;
+import io.matriarch.engine.model.ClusterView;
+import io.matriarch.spi.Outcome;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** There is no option that answers its questions: nobody should remove a cluster in passing. */
+@Command(name = "remove", description = "Remove a cluster from the store.")
+final class RemoveCommand extends CtlCommand {
+    private static final String AWARE = "Yes I am aware";
+
+    @Parameters(paramLabel = "CLUSTER", description = "Name of the cluster.")
+    private String cluster;
+
+    @Mixin private OutputFormat format;
+
+    @Override
+    Verdict act() {
+        try (CtlSession session = open(Optional.of(cluster))) {
+            ClusterPicture picture = session.picture();
+            new MemberListing(picture).print(console(), format.format(), false);
+            confirm(picture.view());
+            if (session.store().purge() instanceof Outcome.Refused<?> refused) {
+                throw new CtlError("The store refused to remove the cluster: " + refused.detail());
+            }
+            tellOfMembers(picture.view());
+            return Verdict.DONE;
+        }
+    }
+
+    private void confirm(ClusterView view) {
+        require(
+                "Please confirm the cluster name to remove",
+                cluster,
+                "Cluster names specified do not match");
+        require(
+                "You are about to remove all information in DCS for "
+                        + cluster
+                        + ", please type: \""
+                        + AWARE
+                        + "\"",
+                AWARE,
+                "You did not exactly type \"" + AWARE + "\"");
+        view.leader()
+                .ifPresent(
+                        leader ->
+                                require(
+                                        "This cluster currently is healthy. Please specify the"
+                                                + " leader name to continue",
+                                        leader,
+                                        "You did not specify the current leader of the cluster"));
+    }
+
+    private void require(String question, String answer, String otherwise) {
+        if (!console().prompt(question).equals(answer)) {
+            throw new CtlError(otherwise);
+        }
+    }
+
+    /** A daemon that runs registers again, so the cluster would be back within seconds. */
+    private void tellOfMembers(ClusterView view) {
+        if (!view.members().isEmpty()) {
+            console()
+                    .errorLine(
+                            "Removed. Members that still run register again: stop the daemons of "
+                                    + String.join(", ", view.members().keySet())
+                                    + " if the cluster is to stay away.");
+        }
+    }
+}

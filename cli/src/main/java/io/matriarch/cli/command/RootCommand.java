@@ -1,0 +1,97 @@
+package io.matriarch.cli.command;
+
+import io.matriarch.cli.client.GlobalOptions;
+import io.matriarch.cli.client.Surroundings;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+
+/** The tool itself: what precedes the command. */
+@Command(
+        description = "Looks at and steers a cluster.",
+        synopsisHeading = "Usage: ",
+        synopsisSubcommandLabel = "COMMAND",
+        exitCodeListHeading = "%nExit codes:%n",
+        exitCodeList = {
+            "0:success; under the name patronictl also a refused or failed operation",
+            "1:an error, a declined confirmation, end of input; check: a problem",
+            "2:wrong usage",
+            "3:strict: refused or failed",
+            "4:strict: result unknown"
+        })
+public final class RootCommand implements Callable<Integer> {
+    /** In the order of the help. */
+    private static final List<Class<? extends CtlCommand>> COMMANDS =
+            List.of(
+                    CheckCommand.class,
+                    DemoteClusterCommand.class,
+                    DsnCommand.class,
+                    EditConfigCommand.class,
+                    ExplainCommand.class,
+                    FailoverCommand.class,
+                    FlushCommand.class,
+                    GenerateCommand.class,
+                    HistoryCommand.class,
+                    ListCommand.class,
+                    PauseCommand.class,
+                    PromoteClusterCommand.class,
+                    QueryCommand.class,
+                    ReinitCommand.class,
+                    ReloadCommand.class,
+                    RemoveCommand.class,
+                    RestartCommand.class,
+                    ResumeCommand.class,
+                    ShowConfigCommand.class,
+                    SwitchoverCommand.class,
+                    TopologyCommand.class,
+                    VersionCommand.class);
+
+    private final Surroundings surroundings;
+
+    @Mixin private GlobalOptions options;
+
+    @CommandLine.Option(names = "--help", usageHelp = true, description = "Show this message.")
+    private boolean help;
+
+    @Spec private CommandSpec spec;
+
+    public RootCommand(Surroundings surroundings) {
+        this.surroundings = surroundings;
+    }
+
+    /**
+     * The tool with those commands that the arguments may mean, or with all of them. The library
+     * reads every option of each command that it is given, which takes longer than a listing.
+     */
+    public CommandLine line(List<String> arguments) {
+        CommandLine line = new CommandLine(this);
+        List<Class<? extends CtlCommand>> meant =
+                COMMANDS.stream().filter(type -> arguments.contains(name(type))).toList();
+        boolean all = meant.isEmpty() || arguments.contains("--help");
+        (all ? COMMANDS : meant).forEach(line::addSubcommand);
+        return line;
+    }
+
+    private static String name(Class<?> command) {
+        return command.getAnnotation(Command.class).name();
+    }
+
+    Surroundings surroundings() {
+        return surroundings;
+    }
+
+    public GlobalOptions options() {
+        return options;
+    }
+
+    /** No command: the help. */
+    @Override
+    public Integer call() {
+        surroundings.console().line(spec.commandLine().getUsageMessage().stripTrailing());
+        return 0;
+    }
+}

@@ -1,0 +1,2 @@
+/** One picocli class for each command. */
+package io.matriarch.cli.command;

@@ -1,0 +1,202 @@
+package io.matriarch.cli.flow;
+
+import io.matriarch.cli.client.ApiAnswer;
+import io.matriarch.cli.client.ApiException;
+import io.matriarch.cli.client.ClusterPicture;
+import io.matriarch.cli.client.CtlSession;
+import io.matriarch.cli.client.MemberApi;
+import io.matriarch.cli.client.RefusedLogin;
+import io.matriarch.cli.client.Surroundings;
+import io.matriarch.cli.terminal.Console;
+import io.matriarch.cli.terminal.CtlError;
+import io.matriarch.cli.terminal.Format;
+import io.matriarch.cli.terminal.OperatorTime;
+import io.matriarch.cli.terminal.Verdict;
+import io.matriarch.cli.view.MemberListing;
+import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.Member;
+import io.matriarch.engine.model.Role;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Makes a cluster follow another one, or end that, and waits until its leader is what it should be.
+ * What is printed meanwhile is an interface: programs read it.
+ */
+public final class ClusterRoleFlow {
+    /** Nobody takes writes between two of these commands: the end is not to be seen late. */
+    private static final Duration LOOK = Duration.ofMillis(200);
+
+    /** What has not changed is said once a second. */
+    private static final int LOOKS_A_LINE = 5;
+
+    private final Surroundings surroundings;
+    private final Console console;
+    private final CtlSession session;
+    private final Turn turn;
+
+    /** What becomes of the cluster. */
+    public enum Turn {
+        DEMOTE("demote", "demotion", Role.STANDBY_LEADER),
+        PROMOTE("promote", "promotion", Role.PRIMARY);
+
+        private final String verb;
+        private final String noun;
+        private final Role leader;
+
+        Turn(String verb, String noun, Role leader) {
+            this.verb = verb;
+            this.noun = noun;
+            this.leader = leader;
+        }
+    }
+
+    public ClusterRoleFlow(Surroundings surroundings, CtlSession session, Turn turn) {
+        this.surroundings = surroundings;
+        this.console = surroundings.console();
+        this.session = session;
+        this.turn = turn;
+    }
+
+    /**
+     * @param section the cluster to follow, if there is to be one
+     * @param force without a question
+     */
+    public Verdict run(Optional<Map<String, Object>> section, boolean force)
+            throws InterruptedException {
+        ClusterPicture picture = session.current();
+        Member leader =
+                picture.view()
+                        .leaderMember()
+                        .orElseThrow(
+                                () ->
+                                        new CtlError(
+                                                "Cluster has no leader, "
+                                                        + turn.noun
+                                                        + " is not possible"));
+        if (leads(leader)) {
+            throw new CtlError("Cluster is already in the required state");
+        }
+        if (picture.settings().pause()) {
+            throw new CtlError(
+                    "Cluster is paused, "
+                            + turn.noun
+                            + " is not possible; run first: matriarchctl resume "
+                            + session.cluster());
+        }
+        console.line("Current cluster topology");
+        printTable(picture);
+        if (!force) {
+            if (turn == Turn.PROMOTE && streams(leader)) {
+                mindTheOther(picture);
+            }
+            confirm();
+        }
+        Optional<Verdict> refused = patch(leader, section);
+        return refused.isPresent() ? refused.get() : await(leader.name());
+    }
+
+    private boolean leads(Member member) {
+        return member.role().filter(role -> role == turn.leader).isPresent();
+    }
+
+    private void printTable(ClusterPicture picture) {
+        new MemberListing(picture).print(console, Format.PRETTY, false);
+    }
+
+    private static boolean streams(Member leader) {
+        return leader.replicationState().equals(Optional.of("streaming"));
+    }
+
+    /**
+     * Of several hosts only one that takes writes is streamed from; a single one may be anything.
+     */
+    private void mindTheOther(ClusterPicture picture) {
+        boolean writes =
+                picture.settings().otherSite().filter(site -> site.hosts().size() > 1).isPresent();
+        if (writes) {
+            throw new CtlError(
+                    "The cluster that this one follows takes writes. Demote it first (if you just"
+                            + " have, try again in some seconds); to let both take writes, and lose"
+                            + " in the end what one of them writes, add --force");
+        }
+        console.errorLine(
+                "The cluster that this one follows still answers. If it takes writes, demote it"
+                        + " first: else both do, and what one of them writes is lost in the end.");
+    }
+
+    private void confirm() {
+        String cluster = session.cluster() + " cluster";
+        if (!console.confirm("Are you sure you want to " + turn.verb + " " + cluster + "?")) {
+            throw new CtlError("Aborted cluster " + turn.noun);
+        }
+    }
+
+    /** How it ended, if nothing is to be waited for. */
+    private Optional<Verdict> patch(Member leader, Optional<Map<String, Object>> section) {
+        Map<String, Object> body =
+                Collections.singletonMap("standby_cluster", section.orElse(null));
+        String failed = "Failed to " + turn.verb + " " + session.cluster() + " cluster: ";
+        try {
+            ApiAnswer answer =
+                    session.api()
+                            .send(leader, "PATCH", "/config", Optional.of(body), MemberApi.SHORT);
+            if (answer.status() == 200) {
+                return Optional.empty();
+            }
+            RefusedLogin.explain(console, answer);
+            throw new CtlError(
+                    failed
+                            + "/config PATCH status code="
+                            + answer.status()
+                            + ", ("
+                            + answer.body()
+                            + ")");
+        } catch (ApiException e) {
+            if (!e.mayHaveArrived()) {
+                throw new CtlError(failed + e.getMessage(), e);
+            }
+            console.line("Result unknown, details: no answer, " + e.getMessage());
+            return Optional.of(Verdict.UNKNOWN);
+        }
+    }
+
+    /** Without a bound: a server may take long to stop, or to fetch what it lacks. */
+    private Verdict await(String before) throws InterruptedException {
+        String said = "";
+        for (int look = 0; true; look++) {
+            ClusterView view = session.current().view();
+            Optional<Member> leader = view.leaderMember();
+            Optional<String> former =
+                    Optional.ofNullable(view.members().get(before)).map(Member::state);
+            boolean done = leader.filter(this::leads).filter(Member::isRunning).isPresent();
+            boolean comesBack =
+                    turn == Turn.DEMOTE
+                            && former.filter(state -> !state.equals("running")).isPresent();
+            String time = OperatorTime.seconds(surroundings.clock()) + " ";
+            if (done && !comesBack) {
+                console.line(time + "cluster is successfully " + turn.verb + "d");
+                printTable(session.current());
+                return Verdict.DONE;
+            }
+            boolean moved = leader.filter(member -> !member.name().equals(before)).isPresent();
+            String state =
+                    "cluster is unlocked: "
+                            + (view.isUnlocked() ? "True" : "False")
+                            + ", leader role: "
+                            + leader.flatMap(Member::role).map(Role::text).orElse("None")
+                            + ", leader state: "
+                            + leader.map(Member::state).orElse("None")
+                            + former.filter(was -> moved)
+                                    .map(was -> ", previous leader state: '" + was + "'")
+                                    .orElse("");
+            if (look % LOOKS_A_LINE == 0 || !state.equals(said)) {
+                console.line(time + state);
+                said = state;
+            }
+            surroundings.nap().take(LOOK);
+        }
+    }
+}

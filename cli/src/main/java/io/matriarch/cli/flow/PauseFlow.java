@@ -1,0 +1,138 @@
+package io.matriarch.cli.flow;
+
+import io.matriarch.cli.client.ApiAnswer;
+import io.matriarch.cli.client.ApiException;
+import io.matriarch.cli.client.ClusterPicture;
+import io.matriarch.cli.client.CtlSession;
+import io.matriarch.cli.client.MemberApi;
+import io.matriarch.cli.client.RefusedLogin;
+import io.matriarch.cli.client.Surroundings;
+import io.matriarch.cli.terminal.Console;
+import io.matriarch.cli.terminal.CtlError;
+import io.matriarch.cli.terminal.Verdict;
+import io.matriarch.engine.model.Member;
+import io.matriarch.spi.DcsException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Turns maintenance mode on or off, and waits for the members if asked to. */
+public final class PauseFlow {
+    private static final Duration LOOK = Duration.ofSeconds(1);
+
+    private final Console console;
+    private final Surroundings.Nap nap;
+    private final CtlSession session;
+    private final boolean pause;
+
+    public PauseFlow(Surroundings surroundings, CtlSession session, boolean pause) {
+        this.console = surroundings.console();
+        this.nap = surroundings.nap();
+        this.session = session;
+        this.pause = pause;
+    }
+
+    public Verdict run(boolean wait) throws InterruptedException {
+        ClusterPicture picture = session.current();
+        if (picture.settings().pause() == pause) {
+            throw new CtlError(pause ? "Cluster is already paused" : "Cluster is not paused");
+        }
+        ApiAnswer answer = patch(picture);
+        if (answer.status() != 200) {
+            console.line(
+                    "Failed: "
+                            + word()
+                            + " cluster management status code="
+                            + answer.status()
+                            + ", ("
+                            + answer.body()
+                            + ")");
+            RefusedLogin.explain(console, answer);
+            return Verdict.REFUSED;
+        }
+        if (wait) {
+            List<String> all = List.copyOf(picture.view().members().keySet());
+            return await(picture.settings().loopWait().plus(LOOK), all);
+        }
+        return success();
+    }
+
+    /** The leader first; any other member will do. */
+    private ApiAnswer patch(ClusterPicture picture) {
+        Optional<Map<String, Object>> body =
+                Optional.of(Collections.singletonMap("pause", pause ? true : null));
+        for (Member member : picture.view().leaderFirst()) {
+            try {
+                return session.api().send(member, "PATCH", "/config", body, MemberApi.SHORT);
+            } catch (ApiException e) {
+                // Sending it again to another member is harmless: it asks for the same state.
+                console.errorLine(member.name() + ": " + e.getMessage());
+            }
+        }
+        throw new CtlError("Can not find accessible cluster member");
+    }
+
+    private Verdict await(Duration limit, List<String> all) throws InterruptedException {
+        console.line("'" + word() + "' request sent, waiting until it is recognized by all nodes");
+        List<String> missing = missing(all);
+        long looks = limit.dividedBy(LOOK);
+        for (long look = 0; look < looks && !missing.isEmpty(); look++) {
+            nap.take(LOOK);
+            missing = missing(missing);
+        }
+        if (missing.isEmpty()) {
+            return success();
+        }
+        console.line(
+                String.join(", ", missing)
+                        + " members didn't recognized "
+                        + word()
+                        + " state after "
+                        + limit.minus(LOOK).toSeconds()
+                        + " seconds");
+        return Verdict.UNKNOWN;
+    }
+
+    /**
+     * Who has not seen it yet.
+     *
+     * @param before what the last look said; it stands if this one gets no answer
+     */
+    private List<String> missing(List<String> before) {
+        try {
+            return session.current().view().members().values().stream()
+                    .filter(member -> member.apiUrl().isPresent() && member.pause() != pause)
+                    .map(Member::name)
+                    .toList();
+        } catch (DcsException.NotApplied e) {
+            return before;
+        }
+    }
+
+    private Verdict success() {
+        console.line("Success: cluster management is " + (pause ? "paused" : "resumed"));
+        if (!pause && hasNoLeader()) {
+            console.line(
+                    "No member leads. One that led while the cluster was paused and is cut off may not"
+                            + " know of this and still take writes: until it answers nobody takes over"
+                            + " by itself. When its PostgreSQL is stopped for certain, run:"
+                            + " matriarchctl failover --candidate MEMBER");
+        }
+        return Verdict.DONE;
+    }
+
+    /** Only then there is more to say; a store that is silent by now does not undo the success. */
+    private boolean hasNoLeader() {
+        try {
+            return session.current().view().isUnlocked();
+        } catch (DcsException.NotApplied e) {
+            return false;
+        }
+    }
+
+    private String word() {
+        return pause ? "pause" : "resume";
+    }
+}

@@ -1,0 +1,280 @@
+package io.matriarch.cli.flow;
+
+import io.matriarch.cli.client.CtlLogging;
+import io.matriarch.cli.client.CtlSession;
+import io.matriarch.cli.client.StoreAccess;
+import io.matriarch.cli.terminal.CtlError;
+import io.matriarch.engine.codec.ClusterCodec;
+import io.matriarch.engine.config.dynamic.DynamicConfig;
+import io.matriarch.engine.model.Settings;
+import io.matriarch.spi.Dcs;
+import io.matriarch.spi.DcsException;
+import io.matriarch.spi.DcsSettings;
+import io.matriarch.spi.DcsTraits;
+import io.matriarch.spi.Deadline;
+import io.matriarch.spi.EntryKind;
+import io.matriarch.spi.Guard;
+import io.matriarch.spi.Lease;
+import io.matriarch.spi.Outcome;
+import io.matriarch.spi.Scope;
+import io.matriarch.spi.StoreReport;
+import io.matriarch.spi.Ticker;
+import io.matriarch.spi.Value;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * Does with a store what a daemon would, below a key of its own: reads the cluster, takes a lease,
+ * writes, and removes it all. Knows any store by its plug-in only.
+ */
+public final class StoreCheck {
+    private static final Ticker TICKER = Ticker.system();
+    private static final DcsSettings USUAL = DcsSettings.defaults();
+    private static final String MEMBER = "matriarchctl";
+    private static final int WRITES = 20;
+
+    /** A renewal may take as many, and one that is not back in time is none. */
+    private static final int REQUESTS_OF_A_RENEWAL = 3;
+
+    /** Of what comes after the cluster was read; shorter if {@code retry_timeout} is. */
+    private static final Duration STEP = Duration.ofSeconds(10);
+
+    /** Reading, asking the servers, trying out, removing, and closing twice: each may be late. */
+    private static final Duration LONGEST = Duration.ofSeconds(50);
+
+    private final StoreAccess store;
+    private final StoreFindings findings = new StoreFindings();
+
+    /** Raised to what the cluster has, once that is known. */
+    private volatile DcsSettings timing = USUAL;
+
+    public StoreCheck(StoreAccess store) {
+        this.store = store;
+    }
+
+    /** Returns in bounded time also if the plug-in does not keep its deadlines. */
+    public StoreFindings findings() throws InterruptedException {
+        CompletableFuture<Void> ended = new CompletableFuture<>();
+        Thread thread =
+                new Thread(
+                        () -> {
+                            try {
+                                check();
+                                ended.complete(null);
+                            } catch (RuntimeException | LinkageError e) {
+                                ended.completeExceptionally(e);
+                            }
+                        },
+                        "store-check");
+        thread.setDaemon(true);
+        thread.start();
+        try {
+            ended.get(LONGEST.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof RuntimeException told
+                    ? told
+                    : new CtlError(
+                            "the plug-in of section " + store.section() + " fails: " + e.getCause(),
+                            e.getCause());
+        } catch (TimeoutException e) {
+            findings.problem(
+                    "the check was given up after "
+                            + LONGEST.toSeconds()
+                            + " s, because the plug-in of section "
+                            + store.section()
+                            + " does not return by its deadlines (rule D1 of its contract); tell its"
+                            + " author, and do not run a member with it");
+        }
+        return findings;
+    }
+
+    private void check() {
+        findings.line("Store: " + store.section() + ", keys below " + store.cluster().path());
+        boolean answers;
+        try (Dcs reader = store.reader(USUAL)) {
+            answers = readsCluster(reader);
+            tellServers(reader, answers);
+        }
+        if (answers) {
+            CtlLogging.warnedOnce();
+            // The same for each check by this member, so that a killed one leaves nothing for long.
+            Scope own =
+                    new Scope(
+                            store.cluster().path(),
+                            "check-" + Integer.toHexString(store.member().hashCode()));
+            try (Dcs member = store.opener().open(own, Optional.of(MEMBER), timing)) {
+                tryOut(member, own);
+            }
+        }
+    }
+
+    private static Deadline within(Duration budget) {
+        return Deadline.after(TICKER, budget);
+    }
+
+    private boolean readsCluster(Dcs reader) {
+        try {
+            Map<String, Object> dynamic =
+                    ClusterCodec.view(reader.read(store.cluster(), within(CtlSession.PATIENCE)))
+                            .config()
+                            .orElse(Map.of());
+            Settings settings = DynamicConfig.settings(dynamic).settings();
+            timing = new DcsSettings(settings.ttl(), settings.loopWait(), settings.retryTimeout());
+            return true;
+        } catch (DcsException e) {
+            findings.problem(CtlError.sentence(e));
+            return false;
+        }
+    }
+
+    private void tellServers(Dcs reader, boolean answers) {
+        StoreReport report;
+        try {
+            report = reader.report(within(CtlSession.PATIENCE));
+        } catch (DcsException e) {
+            findings.problem(CtlError.sentence(e));
+            return;
+        }
+        for (StoreReport.Server server : report.servers()) {
+            findings.line(
+                    "Server: "
+                            + server.address()
+                            + ", "
+                            + server.trouble()
+                                    .map(why -> "no answer (" + why + ")")
+                                    .or(() -> server.version().map(told -> "version " + told))
+                                    .orElse("answers"));
+            if (answers && server.trouble().isPresent()) {
+                findings.problem(
+                        server.address()
+                                + " does not answer, so the store bears the loss of fewer others;"
+                                + " start it, or take it out of the configuration");
+            }
+        }
+        report.problems().forEach(findings::problem);
+    }
+
+    private void tryOut(Dcs member, Scope own) {
+        Deadline whole = within(STEP);
+        try {
+            takeLease(member, own, whole);
+            measureWrites(member, whole);
+        } catch (DcsException e) {
+            findings.problem(CtlError.sentence(e));
+        } finally {
+            remove(member, own);
+        }
+    }
+
+    private void takeLease(Dcs member, Scope own, Deadline whole) {
+        Outcome<Lease> outcome = member.acquire(member.read(own, next(whole)), next(whole));
+        DcsTraits traits = member.traits();
+        Duration granted = traits.effectiveTtl();
+        findings.line(
+                "Lease: "
+                        + seconds(granted)
+                        + " granted, ttl is "
+                        + seconds(timing.ttl())
+                        + (traits.note().isEmpty() ? "" : " (" + traits.note() + ")"));
+        if (outcome instanceof Outcome.Refused<Lease> refused) {
+            findings.problem(
+                    "the store refuses a lease that nobody else can hold ("
+                            + refused.detail()
+                            + "); run the conformance kit on it: matriarch conformance");
+        }
+        int difference = granted.compareTo(timing.ttl());
+        if (difference > 0) {
+            findings.problem(
+                    "the store keeps a lease for "
+                            + seconds(granted)
+                            + " although ttl is "
+                            + seconds(timing.ttl())
+                            + ", so a failover waits that long; raise ttl to it, or lower the limit"
+                            + " of the store");
+        } else if (difference < 0) {
+            findings.problem(
+                    "the store keeps a lease for no more than "
+                            + seconds(granted)
+                            + " although ttl is "
+                            + seconds(timing.ttl())
+                            + ", so a primary stops sooner when the store is silent; lower ttl to it,"
+                            + " or raise the limit of the store");
+        }
+    }
+
+    private Deadline next(Deadline whole) {
+        return whole.atMost(timing.retryTimeout());
+    }
+
+    /** The first write is not counted: it pays for what the library loads. */
+    private void measureWrites(Dcs member, Deadline whole) {
+        List<Long> nanos = new ArrayList<>();
+        // Once in any case: a store that has used up the time for the lease is told as silent.
+        for (int i = 0; i <= WRITES && (i == 0 || !whole.passed()); i++) {
+            long before = TICKER.nanos();
+            member.write(
+                    EntryKind.STATUS,
+                    Optional.of(Value.of("{\"check\":" + i + "}")),
+                    Guard.any(),
+                    next(whole));
+            nanos.add(TICKER.nanos() - before);
+        }
+        List<Long> sorted = nanos.stream().skip(1).sorted().toList();
+        if (sorted.isEmpty()) {
+            sorted = nanos;
+        }
+        Duration median = Duration.ofNanos(sorted.get(sorted.size() / 2));
+        Duration worst = Duration.ofNanos(sorted.get(sorted.size() - 1));
+        findings.line(
+                "Writes: median "
+                        + millis(median)
+                        + ", worst "
+                        + millis(worst)
+                        + " of "
+                        + sorted.size()
+                        + ", retry_timeout is "
+                        + seconds(timing.retryTimeout()));
+        if (worst.multipliedBy(REQUESTS_OF_A_RENEWAL).compareTo(timing.retryTimeout()) > 0) {
+            findings.problem(
+                    "a write took "
+                            + millis(worst)
+                            + ", and a renewal may take "
+                            + REQUESTS_OF_A_RENEWAL
+                            + " within a retry_timeout of "
+                            + seconds(timing.retryTimeout())
+                            + ", so a healthy primary may lose its lease; look for what slows the"
+                            + " store's disks or the network, or raise retry_timeout, and ttl with it");
+        }
+    }
+
+    private void remove(Dcs member, Scope own) {
+        try {
+            member.purge(within(STEP));
+        } catch (DcsException e) {
+            findings.problem(
+                    "what the check wrote below "
+                            + own.path()
+                            + " may still be there ("
+                            + e.getMessage()
+                            + "); it does no harm, remove it by hand");
+        }
+    }
+
+    private static String seconds(Duration time) {
+        return time.toMillis() % 1000 == 0
+                ? time.toSeconds() + " s"
+                : String.format(Locale.ROOT, "%.1f s", time.toMillis() / 1000.0);
+    }
+
+    private static String millis(Duration time) {
+        return String.format(Locale.ROOT, "%.1f ms", time.toNanos() / 1e6);
+    }
+}

@@ -1,0 +1,51 @@
+package io.matriarch.cli.generate;
+
+/**
+ * The configuration of NGINX. Its stream module asks no member for its state: {@link
+ * PrimaryFollower} writes the part that changes.
+ *
+ * @param cluster its name
+ * @param port leads to the primary
+ * @param readPort leads to the standbys
+ */
+public record NginxFile(String cluster, int port, int readPort) {
+    private static final String TEXT =
+            """
+            # NGINX before the PostgreSQL cluster %1$s. Port %2$d leads to the primary, port %3$d to the standbys. Who is what
+            # stands in a file that the script of "matriarchctl generate nginx --part callback" writes. Run that once, with
+            # the word "write", before the first start.
+
+            # Here packages say where the stream module is.
+            include /etc/nginx/modules-enabled/*.conf;
+            pid /run/nginx.pid;
+            worker_processes auto;
+            # When the primary has changed, connections that were made before are ended after this time.
+            worker_shutdown_timeout 1s;
+
+            events {
+                worker_connections 4096;
+            }
+
+            stream {
+                include %4$s;
+
+                proxy_connect_timeout 2s;
+                # An idle session is ended after this time.
+                proxy_timeout 30m;
+                proxy_socket_keepalive on;
+
+                server {
+                    listen %2$d so_keepalive=on;
+                    proxy_pass primary;
+                }
+                server {
+                    listen %3$d so_keepalive=on;
+                    proxy_pass standbys;
+                }
+            }
+            """;
+
+    public String text() {
+        return TEXT.formatted(Comments.word(cluster), port, readPort, PrimaryFollower.NGINX.file());
+    }
+}

@@ -1,0 +1,17 @@
+package io.matriarch.cli.option;
+
+import picocli.CommandLine.Option;
+
+/** The option that narrows the members of a command to a role. */
+public final class RoleChoice {
+    @Option(
+            names = {"-r", "--role"},
+            paramLabel = RoleFilter.WORDS,
+            converter = RoleFilter.Word.class,
+            description = "Only members of this role.")
+    private RoleFilter role = RoleFilter.ANY;
+
+    public RoleFilter role() {
+        return role;
+    }
+}

@@ -1,0 +1,2 @@
+/** Options and arguments that several commands share. */
+package io.matriarch.cli.option;

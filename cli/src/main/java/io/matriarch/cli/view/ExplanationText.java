@@ -1,0 +1,110 @@
+package io.matriarch.cli.view;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** What a member tells about leaders and those who could follow, for people. */
+public final class ExplanationText {
+    private static final String INDENT = "    ";
+
+    private final Map<String, Object> told;
+
+    public ExplanationText(Map<String, Object> told) {
+        this.told = told;
+    }
+
+    /**
+     * @param member the only one to be told of
+     */
+    public List<String> lines(Optional<String> member) {
+        List<String> lines = new ArrayList<>();
+        if (Boolean.FALSE.equals(told.get("store_answers"))) {
+            lines.add(
+                    "The store does not answer. This is what "
+                            + told.get("told_by")
+                            + " knew "
+                            + whole(told.get("seconds_old"))
+                            + " s ago.");
+        }
+        lines.add(leader());
+        if (Boolean.TRUE.equals(told.get("pause"))) {
+            lines.add("Maintenance mode: on");
+        }
+        lines.add("");
+        if (told.get("if_leader_is_lost") instanceof Map<?, ?> succession) {
+            lines.add(succession.get("sentence") + ".");
+        }
+        lines.add(told.get("if_store_is_silent") + ".");
+        lines.add("");
+        lines.addAll(members(told, member));
+        return lines;
+    }
+
+    private static long whole(Object seconds) {
+        return seconds instanceof Number number ? number.longValue() : 0;
+    }
+
+    private String leader() {
+        if (!(told.get("leader") instanceof Map<?, ?> leader)) {
+            return "Nobody leads.";
+        }
+        return leader.get("name")
+                + " leads"
+                + (leader.containsKey("since") ? " since " + leader.get("since") : "")
+                + ": "
+                + leader.get("because")
+                + (leader.containsKey("rule") ? " [rule " + leader.get("rule") + "]" : "");
+    }
+
+    /** One line a member, then one for each reason and each way out. */
+    public static List<String> members(Map<String, Object> told, Optional<String> only) {
+        List<String> lines = new ArrayList<>();
+        for (Map<String, Object> member : objects(told.get("members"))) {
+            String name = String.valueOf(member.get("name"));
+            if (only.map(name::equals).orElse(true)) {
+                lines.add(name + " " + standing(member));
+                List<?> reasons = list(member.get("reasons"));
+                List<?> remedies = list(member.get("remedies"));
+                for (int i = 0; i < reasons.size(); i++) {
+                    lines.add(INDENT + reasons.get(i));
+                    if (i < remedies.size() && !"".equals(remedies.get(i))) {
+                        lines.add(INDENT + INDENT + "-> " + remedies.get(i));
+                    }
+                }
+                Optional.ofNullable(member.get("warning"))
+                        .ifPresent(warning -> lines.add(INDENT + "but " + warning));
+            }
+        }
+        return lines;
+    }
+
+    private static String standing(Map<String, Object> member) {
+        if (Boolean.TRUE.equals(member.get("first"))) {
+            Object missing = member.get("missing_bytes");
+            return "would take over"
+                    + (missing == null ? "" : "; it lacks " + missing + " bytes of WAL");
+        }
+        return Boolean.TRUE.equals(member.get("eligible"))
+                ? "could take over, but not first"
+                : "would not take over:";
+    }
+
+    public static List<Map<String, Object>> objects(Object value) {
+        List<Map<String, Object>> objects = new ArrayList<>();
+        for (Object item : list(value)) {
+            if (item instanceof Map<?, ?> map) {
+                Map<String, Object> object = new LinkedHashMap<>();
+                map.forEach((key, field) -> object.put(String.valueOf(key), field));
+                objects.add(object);
+            }
+        }
+        return objects;
+    }
+
+    private static List<?> list(Object value) {
+        return value instanceof List<?> items ? items : List.of();
+    }
+}

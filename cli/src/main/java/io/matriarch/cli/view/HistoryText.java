@@ -1,0 +1,96 @@
+package io.matriarch.cli.view;
+
+import io.matriarch.engine.codec.IsoTime;
+import java.time.Clock;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+
+/** Changes of role, for people: what, why, and how long nobody took writes. */
+public final class HistoryText {
+    private static final DateTimeFormatter MOMENT =
+            DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSS");
+    private static final String INDENT = "    ";
+
+    private final Clock clock;
+
+    public HistoryText(Clock clock) {
+        this.clock = clock;
+    }
+
+    public static List<Map<String, Object>> sorted(List<Map<String, Object>> changes) {
+        return changes.stream()
+                .sorted(Comparator.comparing(change -> instant(change.get("at"))))
+                .toList();
+    }
+
+    private static Instant instant(Object time) {
+        return IsoTime.parse(String.valueOf(time))
+                .map(OffsetDateTime::toInstant)
+                .orElse(Instant.EPOCH);
+    }
+
+    private String local(Object time) {
+        return instant(time).atZone(clock.getZone()).format(MOMENT);
+    }
+
+    public List<String> lines(List<Map<String, Object>> changes) {
+        List<String> lines = new ArrayList<>();
+        if (changes.isEmpty()) {
+            lines.add("No change of role is known.");
+        }
+        for (Map<String, Object> change : changes) {
+            lines.add(
+                    local(change.get("at"))
+                            + "  "
+                            + change.get("member")
+                            + ": "
+                            + change.get("from")
+                            + " -> "
+                            + change.get("to")
+                            + ", timeline "
+                            + change.get("timeline")
+                            + " at "
+                            + change.get("position"));
+            for (Map<String, Object> step : ExplanationText.objects(change.get("steps"))) {
+                lines.add(INDENT + local(step.get("at")) + "  " + step.get("what"));
+            }
+            lines.addAll(evidence(change));
+        }
+        return lines;
+    }
+
+    private List<String> evidence(Map<String, Object> change) {
+        List<String> lines = new ArrayList<>();
+        if (change.containsKey("lease_proven")) {
+            lines.add(
+                    INDENT
+                            + "the store last confirmed its lease at "
+                            + local(change.get("lease_proven")));
+        }
+        if (change.containsKey("outage_at_least")) {
+            lines.add(
+                    INDENT
+                            + "nobody took writes for "
+                            + change.get("outage_at_least")
+                            + " to "
+                            + change.get("outage_at_most")
+                            + " s"
+                            + (change.containsKey("leader_before")
+                                    ? "; " + change.get("leader_before") + " led before"
+                                    : ""));
+        }
+        if (change.containsKey("lost_bytes")) {
+            lines.add(
+                    INDENT
+                            + "lost, as far as it knows: "
+                            + change.get("lost_bytes")
+                            + " bytes of WAL");
+        }
+        return lines;
+    }
+}

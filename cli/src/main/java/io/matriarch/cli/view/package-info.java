@@ -1,0 +1,2 @@
+/** Formats members, topology, history and explanations for output. */
+package io.matriarch.cli.view;

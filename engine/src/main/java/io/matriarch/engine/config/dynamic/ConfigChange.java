@@ -1,0 +1,101 @@
+package io.matriarch.engine.config.dynamic;
+
+import io.matriarch.engine.codec.Json;
+import io.matriarch.engine.config.schema.ConfigSchema;
+import io.matriarch.engine.config.value.ConfigException;
+import io.matriarch.engine.config.value.Places;
+import io.matriarch.engine.config.value.Problem;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+
+/**
+ * What is refused before it is written to the dynamic configuration, by whatever way it comes. What
+ * stands there already never keeps an operator from changing the rest. Pure.
+ */
+public final class ConfigChange {
+    /** As PostgreSQL reads its file: two names at most, with one dot between them. */
+    private static final Pattern PARAMETER =
+            Pattern.compile(
+                    "[A-Za-z_\\x80-\\uffff][\\w$\\x80-\\uffff]*"
+                            + "(\\.[A-Za-z_\\x80-\\uffff][\\w$\\x80-\\uffff]*)?");
+
+    private ConfigChange() {}
+
+    /** One sentence with the way out, if the change must not be made. */
+    public static Optional<String> refusal(Map<String, Object> before, Map<String, Object> after) {
+        List<String> known = unwritable(before);
+        return StandbyCluster.problem(after)
+                .filter(problem -> !StandbyCluster.problem(before).equals(Optional.of(problem)))
+                .or(
+                        () ->
+                                unwritable(after).stream()
+                                        .filter(name -> !known.contains(name))
+                                        .findFirst()
+                                        .map(ConfigChange::unwritable));
+    }
+
+    /** One sentence for each value that members do not take as written, or for the whole. */
+    public static List<String> warnings(Map<String, Object> document) {
+        try {
+            List<String> warnings = new ArrayList<>(unknownKeys(document));
+            warnings.addAll(DynamicConfig.settings(document).warnings());
+            warnings.addAll(PostgresSettings.warnings(document));
+            return warnings;
+        } catch (ConfigException e) {
+            return List.of(e.getMessage());
+        }
+    }
+
+    private static List<String> unknownKeys(Map<String, Object> document) {
+        return ConfigSchema.problemsOfDynamic(document, new Places(Map.of(), "")).stream()
+                .filter(problem -> problem.grade() == Problem.Grade.UNKNOWN)
+                .map(Problem::toString)
+                .toList();
+    }
+
+    /** A value for which members leave the whole document out, and go on with the last good one. */
+    public static Optional<String> unusable(Map<String, Object> document) {
+        try {
+            DynamicConfig.settings(document);
+            PostgresSettings.warnings(document);
+            return Optional.empty();
+        } catch (ConfigException e) {
+            return Optional.of(e.getMessage());
+        }
+    }
+
+    /**
+     * Whether PostgreSQL's file can hold a parameter of this name; with another it cannot start.
+     */
+    static boolean isWritable(String parameter) {
+        return PARAMETER.matcher(parameter).matches();
+    }
+
+    public static String unwritable(String parameter) {
+        return "postgresql.parameters: \""
+                + parameter
+                + "\" is no name of a parameter, and PostgreSQL does not start with it in its file;"
+                + " correct the name";
+    }
+
+    /** Parameters of the document that no file can hold. */
+    public static List<String> unwritable(Map<String, Object> document) {
+        if (!(document.get("postgresql") instanceof Map<?, ?> section)) {
+            return List.of();
+        }
+        TreeSet<String> names = new TreeSet<>();
+        section.forEach(
+                (key, values) -> {
+                    if (String.valueOf(key).startsWith("parameters")
+                            && values instanceof Map<?, ?> parameters) {
+                        names.addAll(Json.keyed(parameters).keySet());
+                    }
+                });
+        names.removeIf(ConfigChange::isWritable);
+        return List.copyOf(names);
+    }
+}

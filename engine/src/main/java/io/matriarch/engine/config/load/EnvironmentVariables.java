@@ -1,0 +1,201 @@
+package io.matriarch.engine.config.load;
+
+import io.matriarch.engine.config.declared.Declarations;
+import io.matriarch.engine.config.declared.Type.Kind;
+import io.matriarch.engine.config.value.ConfigException;
+import io.matriarch.engine.config.value.GucNumber;
+import io.matriarch.engine.config.value.Words;
+import io.matriarch.engine.config.value.YamlText;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Variables as a document that is merged over the file. {@code PATRONI_*} names are those of the
+ * peer; {@code MATRIARCH_*} are synonyms and win; {@code MATRIARCH_CFG__a__b} sets any key to a
+ * YAML value. Empty variables count as unset.
+ */
+final class EnvironmentVariables {
+    /** Sections whose settings have variables, by the beginning of their names. */
+    private static final Map<String, String> SECTIONS =
+            Map.of(
+                    "restapi", "RESTAPI_",
+                    "restapi.authentication", "RESTAPI_",
+                    "ctl", "CTL_",
+                    "ctl.authentication", "CTL_",
+                    "log", "LOG_",
+                    "postgresql.bin_name", "POSTGRESQL_BIN_",
+                    "postgresql.authentication.superuser", "SUPERUSER_",
+                    "postgresql.authentication.replication", "REPLICATION_",
+                    "postgresql.authentication.rewind", "REWIND_");
+
+    private static final Pattern OF_STORE = Pattern.compile("([A-Z0-9]+)_([A-Z0-9_]+)");
+    private static final String ANY_KEY = "MATRIARCH_CFG__";
+
+    /** Made when the first variable is there: the command-line tool mostly has none. */
+    private static final class Known {
+        static final Map<String, String> PATHS = paths();
+    }
+
+    private final Set<String> sections;
+    private final Map<String, Object> values = new LinkedHashMap<>();
+    private final Map<String, String> places = new HashMap<>();
+
+    private EnvironmentVariables(Set<String> sections) {
+        this.sections = sections;
+    }
+
+    /** A document, and the variable that each of its keys came from. */
+    record Document(Map<String, Object> values, Map<String, String> places) {}
+
+    /**
+     * @param sections the words that {@code PATRONI_WORD_SUFFIX} may name, in lower case
+     */
+    static Document read(Map<String, String> environment, Set<String> sections) {
+        EnvironmentVariables variables = new EnvironmentVariables(sections);
+        Map<String, String> sorted = new TreeMap<>(environment);
+        for (String prefix : List.of("PATRONI_", "MATRIARCH_")) {
+            sorted.forEach(
+                    (name, text) -> {
+                        if (name.startsWith(prefix) && !text.isEmpty()) {
+                            variables.take(name, name.substring(prefix.length()), text);
+                        }
+                    });
+        }
+        return new Document(variables.values, variables.places);
+    }
+
+    private void take(String variable, String name, String text) {
+        String path = Known.PATHS.get(name);
+        if (variable.startsWith(ANY_KEY)) {
+            String any = variable.substring(ANY_KEY.length()).replace("__", ".");
+            put(variable, any, YamlText.parse(variable, text).value());
+        } else if (path != null) {
+            Kind kind = Declarations.at(path).orElseThrow().type().kind();
+            put(variable, path, converted(variable, text, kind));
+        } else {
+            ofStore(variable, name, text);
+        }
+    }
+
+    private void ofStore(String variable, String name, String text) {
+        Matcher matcher = OF_STORE.matcher(name);
+        if (!matcher.matches()) {
+            return;
+        }
+        String section = matcher.group(1).toLowerCase(Locale.ROOT);
+        String key = matcher.group(2).toLowerCase(Locale.ROOT);
+        if (sections.contains(section)) {
+            kind(section, key)
+                    .ifPresent(
+                            kind ->
+                                    put(
+                                            variable,
+                                            section + "." + key,
+                                            converted(variable, text, kind)));
+        }
+    }
+
+    /** A plug-in's settings are not declared; most have the name of one that other stores have. */
+    private static Optional<Kind> kind(String section, String key) {
+        if (key.equals("host")) {
+            return Optional.of(Kind.TEXT); // brackets are part of an IPv6 address there
+        }
+        return Stream.concat(Stream.of(section, "citus"), Declarations.stores().stream())
+                .flatMap(store -> Declarations.at(store + "." + key).stream())
+                .map(setting -> setting.type().kind())
+                .findFirst();
+    }
+
+    @SuppressWarnings("unchecked")
+    private void put(String variable, String path, Object value) {
+        String[] keys = path.split("\\.");
+        Map<String, Object> map = values;
+        for (int i = 0; i < keys.length - 1; i++) {
+            Object inner = map.get(keys[i]);
+            if (!(inner instanceof Map)) {
+                inner = new LinkedHashMap<String, Object>();
+                map.put(keys[i], inner);
+            }
+            map = (Map<String, Object>) inner;
+        }
+        // Old names (PATRONI_LOGLEVEL) sort before the new ones, so that the new ones win.
+        map.put(keys[keys.length - 1], value);
+        places.put(path, "environment variable " + variable);
+    }
+
+    private static Object converted(String variable, String text, Kind kind) {
+        switch (kind) {
+            case INTEGER:
+                return wanted(variable, YamlText.parse(variable, text).value(), Number.class);
+            case NUMBER:
+                return GucNumber.real(text, "").orElseThrow(() -> wrong(variable, "a number"));
+            case BOOLEAN:
+                return Words.flag(text).orElseThrow(() -> wrong(variable, "a boolean"));
+            case LINES:
+            case TEXTS:
+            case LIST:
+                boolean isList = text.matches("(?s)\\s*(\\[|- ).*");
+                String list = isList ? text : "[" + text + "]";
+                return wanted(variable, YamlText.parse(variable, list).value(), List.class);
+            case MAPPING:
+                String map = text.matches("(?s)\\s*\\{.*") ? text : "{" + text + "}";
+                return wanted(variable, YamlText.parse(variable, map).value(), Map.class);
+            case FORMAT:
+                return text.matches("(?s).*%\\(\\w+\\).*")
+                        ? text
+                        : converted(variable, text, Kind.LIST);
+            default:
+                return text;
+        }
+    }
+
+    private static Object wanted(String variable, Object value, Class<?> type) {
+        if (type.isInstance(value)) {
+            return value;
+        }
+        String what =
+                type == Number.class
+                        ? "a whole number"
+                        : type == List.class ? "a list" : "a mapping";
+        throw wrong(variable, what);
+    }
+
+    private static ConfigException wrong(String variable, String wanted) {
+        return new ConfigException(
+                "environment variable " + variable + " must be " + wanted + "; correct it");
+    }
+
+    private static Map<String, String> paths() {
+        Map<String, String> paths = new HashMap<>();
+        Declarations.section("").values().stream()
+                .filter(setting -> !setting.type().isSection())
+                .forEach(setting -> add(paths, "", "", setting.key()));
+        SECTIONS.forEach(
+                (section, prefix) ->
+                        Declarations.section(section).values().stream()
+                                .filter(setting -> !setting.type().isSection())
+                                .forEach(
+                                        setting ->
+                                                add(paths, prefix, section + ".", setting.key())));
+        Stream.concat(Declarations.OWN_OF_MEMBER.stream(), Stream.of("bin_dir"))
+                .filter(key -> !key.equals("authentication"))
+                .forEach(key -> add(paths, "POSTGRESQL_", "postgresql.", key));
+        paths.put("LOGLEVEL", "log.level");
+        paths.put("LOGFORMAT", "log.format");
+        paths.put("LOG_DATEFMT", "log.dateformat");
+        return paths;
+    }
+
+    private static void add(Map<String, String> paths, String prefix, String section, String key) {
+        paths.put(prefix + key.toUpperCase(Locale.ROOT), section + key);
+    }
+}

@@ -1,0 +1,2 @@
+/** Validates a document against the declared settings. */
+package io.matriarch.engine.config.schema;

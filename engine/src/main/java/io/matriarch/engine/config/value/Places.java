@@ -1,0 +1,44 @@
+package io.matriarch.engine.config.value;
+
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Where each key was written.
+ *
+ * @param byPath dotted path to {@code file:line:column} or a variable
+ * @param otherwise what to say for a key that has no place of its own
+ */
+public record Places(Map<String, String> byPath, String otherwise) {
+    public Places {
+        byPath = Map.copyOf(byPath);
+    }
+
+    /** Where the key at a dotted path stands. */
+    public String of(String path) {
+        return byPath.getOrDefault(path, otherwise);
+    }
+
+    /** Likewise; for a key that is not there the place of what it belongs to. */
+    public String nearest(String path) {
+        String known = path;
+        while (!byPath.containsKey(known) && known.contains(".")) {
+            known = known.substring(0, known.lastIndexOf('.'));
+        }
+        return of(known);
+    }
+
+    /** The same for who looks for the keys with this prefix. */
+    public Places below(String prefix) {
+        Map<String, String> moved = new HashMap<>();
+        byPath.forEach((path, place) -> moved.put(prefix + path, place));
+        return new Places(moved, otherwise);
+    }
+
+    /** The other's places win. */
+    public Places with(Map<String, String> later) {
+        Map<String, String> both = new HashMap<>(byPath);
+        both.putAll(later);
+        return new Places(both, otherwise);
+    }
+}

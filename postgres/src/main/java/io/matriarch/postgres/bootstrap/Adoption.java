@@ -1,0 +1,170 @@
+package io.matriarch.postgres.bootstrap;
+
+import io.matriarch.engine.model.Role;
+import io.matriarch.postgres.conf.ConfigFiles;
+import io.matriarch.postgres.conf.ForeignConfig;
+import io.matriarch.postgres.conf.Recovery;
+import io.matriarch.postgres.conf.Reloader;
+import io.matriarch.postgres.lifecycle.Starter;
+import io.matriarch.postgres.os.Cancellation;
+import io.matriarch.postgres.server.DataDirectory;
+import io.matriarch.postgres.server.Instance;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What has to be done once to a server that somebody set up without us, before it is the first
+ * primary of a cluster: the accounts that the members use must be there, and the configuration must
+ * be found. Nothing is changed before all of it is known to be possible. One that runs goes on.
+ */
+public final class Adoption {
+    private static final Logger log = LoggerFactory.getLogger(Adoption.class);
+
+    private final Instance instance;
+    private final ConfigFiles files;
+    private final Starter starter;
+    private final Reloader reloader;
+    private final OutsideServer outside;
+    private final Accounts accounts;
+    private boolean warned;
+
+    public Adoption(
+            Instance instance,
+            ConfigFiles files,
+            Starter starter,
+            Reloader reloader,
+            OutsideServer outside) {
+        this.instance = instance;
+        this.files = files;
+        this.starter = starter;
+        this.reloader = reloader;
+        this.outside = outside;
+        this.accounts = new Accounts(instance, files);
+    }
+
+    /**
+     * Does nothing to a directory that a member has run before.
+     *
+     * @return why the server cannot be taken over, with the way out
+     */
+    public Optional<String> adopt(Cancellation cancellation) throws IOException {
+        boolean runs = outside.runs();
+        if (files.managed()) {
+            warnOfRival();
+            return Optional.empty();
+        }
+        if (!runs && instance.postmaster().isPresent()) {
+            return Optional.empty();
+        }
+        if (runs) {
+            log.info("PostgreSQL runs in {}: taking it over as it is", instance.dataPath());
+        }
+        Path configuration = files.foreign().map(ForeignConfig::main).orElseGet(files::configured);
+        Optional<String> objection = objection(runs, configuration);
+        if (objection.isEmpty()) {
+            instance.directory().removeLostAndFound();
+            objection =
+                    runs
+                            ? new RunningAccounts(instance, files).make()
+                            : accounts(configuration, cancellation);
+        }
+        if (objection.isEmpty() && runs) {
+            join();
+        }
+        return objection;
+    }
+
+    private Optional<String> objection(boolean runs, Path configuration) throws IOException {
+        Optional<String> refusal = runs ? Optional.empty() : starter.refusal();
+        return refusal.isPresent() ? refusal : rival(configuration);
+    }
+
+    /** Who else starts this server, whether or not it is run from the package's configuration. */
+    private Optional<String> rival(Path configuration) throws IOException {
+        Optional<String> beside = new ForeignConfig(configuration).objection();
+        Optional<ForeignConfig> packaged = packaged();
+        return beside.isPresent() || packaged.isEmpty() ? beside : packaged.get().objection();
+    }
+
+    private Optional<ForeignConfig> packaged() throws IOException {
+        return ForeignConfig.packaged(instance.dataPath(), ForeignConfig.ETC);
+    }
+
+    /** A member runs on, but its machine may have been set up again since it was taken over. */
+    private void warnOfRival() {
+        if (!warned) {
+            warned = true;
+            try {
+                rival(files.main()).ifPresent(log::warn);
+            } catch (IOException e) {
+                log.warn("Whether a package starts this server too is not known: {}", e.toString());
+            }
+        }
+    }
+
+    /**
+     * Before an empty directory is filled: a package that was to run a server there must not do so
+     * at boot. Nobody has any data yet that it could concern.
+     *
+     * @return why nothing may be put there, with the way out
+     */
+    public Optional<String> claim() {
+        try {
+            Optional<ForeignConfig> packaged = packaged();
+            Optional<String> objection =
+                    packaged.isPresent() ? packaged.get().objection() : Optional.empty();
+            if (objection.isPresent()) {
+                try {
+                    packaged.get().startByHand();
+                } catch (IOException e) {
+                    log.debug("start.conf cannot be changed", e);
+                    return objection;
+                }
+                log.info(
+                        "The package starts no server in {} at boot any more, because this member"
+                                + " does: start.conf beside {} says manual",
+                        instance.dataPath(),
+                        packaged.get().main());
+            }
+            return Optional.empty();
+        } catch (IOException e) {
+            return Optional.of("Whether a package starts a server here is not known: " + e);
+        }
+    }
+
+    /**
+     * Whoever is to follow another member gets the accounts from there, and would leave its
+     * timeline by writing them. A copy that was never started has to be recovered by its first
+     * start.
+     */
+    private Optional<String> accounts(Path configuration, Cancellation cancellation)
+            throws IOException {
+        DataDirectory directory = instance.directory();
+        boolean ledBefore = instance.view().filter(view -> view.timeline() > 0).isPresent();
+        return ledBefore || directory.recoveryConfigured() || directory.restoredCopy()
+                ? Optional.empty()
+                : accounts.make(Accounts.Existing.KEPT, configuration, cancellation);
+    }
+
+    /** The server goes on as it is; what it reads anew counts at once. */
+    private void join() throws IOException {
+        instance.become(Role.PRIMARY);
+        files.write(Role.PRIMARY, Recovery.NONE);
+        files.saveBackups();
+        reloader.reload();
+        log.info("It is taken over and runs on");
+        Optional<Path> read = files.readInstead();
+        if (read.isPresent()) {
+            log.warn(
+                    "Until its restart it reads {}, so it does not know the settings of the cluster,"
+                            + " nor the rules that let other members in. When it suits, run:"
+                            + " matriarchctl restart {} {}",
+                    read.get(),
+                    instance.setup().scope(),
+                    instance.setup().memberName());
+        }
+    }
+}

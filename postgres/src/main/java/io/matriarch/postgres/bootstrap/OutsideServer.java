@@ -1,0 +1,74 @@
+package io.matriarch.postgres.bootstrap;
+
+import io.matriarch.engine.model.ClusterView;
+import io.matriarch.postgres.conf.ConfigFiles;
+import io.matriarch.postgres.os.ServerProcess;
+import io.matriarch.postgres.server.ControlFile;
+import io.matriarch.postgres.server.DynamicCache;
+import io.matriarch.postgres.server.Instance;
+import java.io.IOException;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Knows a primary that runs here and that no member has run before. Until it is taken over it is
+ * nobody's: it is neither asked nor changed nor stopped, whatever the store says or does not say.
+ * Whoever starts a daemon beside it with a wrong address or scope loses nothing.
+ *
+ * <p>That ends where another member leads this very cluster: then it is a second primary of it.
+ */
+public final class OutsideServer {
+    private static final Logger log = LoggerFactory.getLogger(OutsideServer.class);
+
+    private final Instance instance;
+    private final ConfigFiles files;
+
+    /** One that was known as a member's stays one. */
+    private volatile Optional<ServerProcess> ours = Optional.empty();
+
+    public OutsideServer(Instance instance, ConfigFiles files) {
+        this.instance = instance;
+        this.files = files;
+    }
+
+    public boolean runs() {
+        Optional<ServerProcess> server = instance.postmaster();
+        if (server.isEmpty() || server.equals(ours)) {
+            return false;
+        }
+        if (!instance.directory().recoveryConfigured() && !managed() && !anotherLeads()) {
+            return true;
+        }
+        ours = server;
+        return false;
+    }
+
+    private boolean managed() {
+        try {
+            // The files may have moved with a changed config_dir while the server ran on.
+            return files.managed() || !DynamicCache.read(instance.dataPath()).isEmpty();
+        } catch (IOException e) {
+            log.warn("Whether a member has run this server before is not known: {}", e.toString());
+            return true; // then it must not outlive its lease
+        }
+    }
+
+    private boolean anotherLeads() {
+        String me = instance.setup().memberName();
+        Optional<ClusterView> view = instance.view();
+        return view.flatMap(ClusterView::leader).filter(name -> !name.equals(me)).isPresent()
+                && view.flatMap(ClusterView::systemId)
+                        .equals(
+                                ControlFile.head(instance.dataPath())
+                                        .map(ControlFile.Head::systemId));
+    }
+
+    /** What is done to it in the meantime, but taking it over. */
+    public String leftAlone() {
+        return "PostgreSQL in "
+                + instance.dataPath()
+                + " runs without Matriarch and is left alone until it is taken over; the log says"
+                + " what that waits for";
+    }
+}

@@ -1,0 +1,199 @@
+package io.matriarch.postgres.bootstrap;
+
+import io.matriarch.postgres.conf.ConfigFiles;
+import io.matriarch.postgres.conf.Recovery;
+import io.matriarch.postgres.os.Cancellation;
+import io.matriarch.postgres.os.Commands;
+import io.matriarch.postgres.os.ProcFs;
+import io.matriarch.postgres.server.ControlFile;
+import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.PostmasterFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A server that recovers the copy of a new cluster and admits nobody: until it has ended nobody
+ * knows which rows the cluster will have, and its accounts are those of the backup. It is a child
+ * of this process and archives nothing, because a restore that fails must leave no trace in the
+ * archive from which the next one reads.
+ */
+final class RecoveringServer {
+    private static final Logger log = LoggerFactory.getLogger(RecoveringServer.class);
+    private static final Duration LIMIT = Duration.ofDays(365);
+    private static final int ARCHIVE_LIBRARY_SINCE = 15;
+
+    /** Without a sign of life, as a multiple of what a start may take. */
+    private static final int PATIENCE = 10;
+
+    /** A signal may be lost on a busy machine. */
+    private static final Duration AGAIN = Duration.ofSeconds(5);
+
+    private static final String RULES = "matriarch.restore.hba";
+    private static final String OUTPUT = "matriarch.restore.log";
+
+    private final Instance instance;
+    private final ConfigFiles files;
+
+    /** Also ends one of an earlier daemon, whose end nobody would notice. */
+    RecoveringServer(Instance instance, ConfigFiles files) {
+        this.instance = instance;
+        this.files = files;
+        instance.postmaster()
+                .filter(server -> ProcFs.words(server.pid()).contains(admitNobody()))
+                .ifPresent(
+                        server -> {
+                            log.warn("Ending a restore whose daemon has ended; it begins again");
+                            server.kill();
+                        });
+    }
+
+    private Path rules() {
+        return instance.dataPath().resolve(RULES);
+    }
+
+    private Path output() {
+        return instance.dataPath().resolve(OUTPUT);
+    }
+
+    /** The rules for clients; in the command line it also says whose server that is. */
+    private String admitNobody() {
+        return "hba_file=" + rules();
+    }
+
+    void removeFiles() throws IOException {
+        Files.deleteIfExists(rules());
+        Files.deleteIfExists(output());
+    }
+
+    /**
+     * Afterwards it has ended, and its WAL has a clean end.
+     *
+     * @param archive empty for the WAL in the copy alone
+     */
+    void recover(Optional<Recovery> archive, Cancellation cancellation)
+            throws IOException, BootstrapFailure {
+        instance.files().write(rules(), "local all all reject\n");
+        RecoveryLog said = new RecoveryLog(output());
+        Watch watch = new Watch(said, cancellation);
+        Commands.Result result =
+                instance.commands().run(command(), environment(), LIMIT, watch.end, watch);
+        said.follow();
+        if (cancellation.cancelled()) {
+            throw new BootstrapFailure("it was cancelled");
+        }
+        if (watch.hangs) {
+            throw new BootstrapFailure(
+                    "recovery stood still and was given up; see to it that restore_command comes to"
+                            + " an end"
+                            + said.command());
+        }
+        if (!watch.recovered || !ControlFile.is(instance.dataPath(), ControlFile.State.SHUT_DOWN)) {
+            log.debug("the recovering server ended with code {}", result.code());
+            throw new BootstrapFailure(
+                    "PostgreSQL cannot recover the backup: "
+                            + said.reason()
+                            + (said.readArchive() ? "" : "; " + withoutArchive(archive)));
+        }
+        if (archive.isPresent() && !said.readArchive()) {
+            throw new BootstrapFailure(
+                    "restore_command gave no WAL at all, so rows would be missing; correct it, or"
+                            + " leave it out if the backup is all there is"
+                            + said.command());
+        }
+    }
+
+    /** Looks at the server again and again while it recovers, and ends it when it has. */
+    private final class Watch implements Runnable {
+        private final RecoveryLog said;
+        private final Cancellation order;
+        private final RecoveryPace pace =
+                new RecoveryPace(instance, instance.config().pgCtlTimeout().multipliedBy(PATIENCE));
+
+        /** Of the server, before its time. */
+        private final Cancellation end = new Cancellation();
+
+        private boolean hangs;
+        private boolean recovered;
+        private long askedAt;
+
+        Watch(RecoveryLog said, Cancellation order) {
+            this.said = said;
+            this.order = order;
+        }
+
+        @Override
+        public void run() {
+            said.follow();
+            long now = System.nanoTime();
+            boolean asked = recovered && now - askedAt < AGAIN.toNanos();
+            if (!asked && open()) {
+                recovered = true;
+                askedAt = now;
+                stop();
+            }
+            hangs = hangs || pace.stuck();
+            if (hangs || order.cancelled()) {
+                end.cancel();
+            }
+        }
+    }
+
+    private static String withoutArchive(Optional<Recovery> archive) {
+        return archive.isPresent()
+                ? "restore_command gave no WAL at all"
+                : "if its WAL is in an archive, recovery_conf needs a restore_command";
+    }
+
+    /** Recovery has ended, and with it the work of the process that does it. */
+    private boolean open() {
+        return ControlFile.is(instance.dataPath(), ControlFile.State.IN_PRODUCTION)
+                && PostmasterFile.read(instance.dataPath())
+                        .filter(PostmasterFile::ready)
+                        .isPresent();
+    }
+
+    private void stop() {
+        instance.postmaster().ifPresent(server -> instance.commands().signal("INT", server.pid()));
+    }
+
+    private Map<String, String> environment() {
+        Map<String, String> environment = new HashMap<>(instance.staleOwner());
+        environment.putAll(instance.unfinished().environment());
+        return environment;
+    }
+
+    private List<String> command() {
+        List<String> words = new ArrayList<>();
+        words.addAll(List.of("/bin/sh", "-c", "umask 077; exec \"$@\" >\"$0\" 2>&1"));
+        words.add(output().toString());
+        words.add(instance.tool("postgres"));
+        words.addAll(List.of("-D", instance.config().dataDir()));
+        words.add("--config-file=" + files.main());
+        List<String> settings = new ArrayList<>();
+        settings.add(admitNobody());
+        // Nobody reads from it, so it needs not be as large as the server of the backup.
+        settings.add("hot_standby=off");
+        settings.add("archive_command=");
+        if (instance.directory().major() >= ARCHIVE_LIBRARY_SINCE) {
+            settings.add("archive_library=");
+        }
+        settings.add("logging_collector=off");
+        settings.add("log_destination=stderr");
+        settings.add("log_line_prefix=");
+        settings.add("log_min_messages=warning");
+        settings.add("log_error_verbosity=default");
+        settings.add("lc_messages=C");
+        settings.add("update_process_title=on");
+        settings.forEach(setting -> words.addAll(List.of("-c", setting)));
+        return words;
+    }
+}

@@ -1,0 +1,135 @@
+package io.matriarch.postgres.bootstrap;
+
+import io.matriarch.engine.config.BootstrapConfig;
+import io.matriarch.postgres.conf.Recovery;
+import io.matriarch.postgres.conf.StoppedSettings;
+import io.matriarch.postgres.server.Instance;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Up to where, and from which archive, PostgreSQL recovers what a custom method has made: by {@code
+ * recovery_conf}, or as the tool itself has set it up.
+ */
+final class RestoreSettings {
+    private static final Logger log = LoggerFactory.getLogger(RestoreSettings.class);
+    private static final String COMMAND = "restore_command";
+    private static final String ACTION = "recovery_target_action";
+
+    /** Of these PostgreSQL takes one. */
+    private static final List<String> TARGETS =
+            List.of(
+                    "recovery_target",
+                    "recovery_target_lsn",
+                    "recovery_target_name",
+                    "recovery_target_time",
+                    "recovery_target_xid");
+
+    /** The others make a standby, which a new cluster has no use for. */
+    private static final List<String> OTHERS =
+            List.of(
+                    COMMAND,
+                    "archive_cleanup_command",
+                    "recovery_end_command",
+                    "recovery_target_inclusive",
+                    "recovery_target_timeline");
+
+    private static final List<String> OF_STANDBYS =
+            List.of(
+                    ACTION,
+                    "pause_at_recovery_target",
+                    "primary_conninfo",
+                    "primary_slot_name",
+                    "promote_trigger_file",
+                    "recovery_min_apply_delay",
+                    "standby_mode",
+                    "trigger_file");
+
+    private final Instance instance;
+    private final StoppedSettings stopped;
+
+    RestoreSettings(Instance instance, StoppedSettings stopped) {
+        this.instance = instance;
+        this.stopped = stopped;
+    }
+
+    /** Why no recovery could go by this section: said before a copy of hours begins. */
+    static Optional<String> refusal(BootstrapConfig config) {
+        Map<String, String> written = config.recoveryConf();
+        String where = "bootstrap." + config.method() + ".recovery_conf";
+        if (config.recoveryUnreadable()) {
+            return Optional.of(
+                    where + " must hold settings, one a line, such as restore_command: ...");
+        }
+        Optional<String> unknown =
+                written.keySet().stream().filter(name -> !known(name)).findFirst();
+        if (unknown.isPresent()) {
+            return Optional.of(
+                    where
+                            + "."
+                            + unknown.get()
+                            + " is no setting of a recovery; correct its name or remove it");
+        }
+        if (!written.isEmpty() && written.getOrDefault(COMMAND, "").isBlank()) {
+            return Optional.of(
+                    where
+                            + " has no restore_command, without which PostgreSQL reads no archive;"
+                            + " add one");
+        }
+        List<String> targets =
+                TARGETS.stream().filter(name -> !written.getOrDefault(name, "").isEmpty()).toList();
+        return targets.size() < 2
+                ? Optional.empty()
+                : Optional.of(
+                        where
+                                + " names several targets ("
+                                + String.join(", ", targets)
+                                + "); leave one of them");
+    }
+
+    private static boolean known(String name) {
+        return TARGETS.contains(name) || OTHERS.contains(name) || OF_STANDBYS.contains(name);
+    }
+
+    /**
+     * To be asked before any file of the directory is changed.
+     *
+     * @return empty if the copy is to recover from its own WAL alone
+     */
+    Optional<Recovery> read(BootstrapConfig config) throws IOException {
+        Map<String, String> wanted = new TreeMap<>();
+        if (!config.recoveryConf().isEmpty()) {
+            wanted.putAll(config.recoveryConf());
+        } else if (!instance.directory().recoveryConfigured()) {
+            return Optional.empty();
+        } else if (config.keepsRecovery()) {
+            wanted.putAll(left());
+        } else {
+            log.warn(
+                    "The method left a recovery.signal or standby.signal, which is removed: the"
+                            + " server recovers from the WAL in the copy alone, and no archive is"
+                            + " read; keep_existing_recovery_conf: true keeps what it has set up");
+            return Optional.empty();
+        }
+        wanted.keySet().removeIf(name -> !TARGETS.contains(name) && !OTHERS.contains(name));
+        wanted.values().removeIf(String::isEmpty);
+        // Nobody is there who would look at a server that pauses, and the cluster waits for it.
+        wanted.put(ACTION, "promote");
+        return Optional.of(Recovery.fromArchive(wanted));
+    }
+
+    private Map<String, String> left() throws IOException {
+        Map<String, String> found = new TreeMap<>();
+        for (List<String> names : List.of(TARGETS, OTHERS)) {
+            for (String name : names) {
+                stopped.get(name).ifPresent(value -> found.put(name, value));
+            }
+        }
+        return found;
+    }
+}

@@ -1,0 +1,106 @@
+package io.matriarch.postgres.bootstrap;
+
+import io.matriarch.postgres.server.PostmasterFile;
+import io.matriarch.postgres.sql.Dsn;
+import io.matriarch.postgres.sql.Sql;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * A server that runs without us, as it describes itself to a superuser.
+ *
+ * @param login how it was reached, as libpq keys
+ * @param settings what somebody has set, with units, and where its files are
+ * @param binDir folder of its programs
+ * @param accessRules lines of its pg_hba.conf without comments
+ * @param userNames likewise, of pg_ident.conf
+ */
+public record RunningServer(
+        Map<String, String> login,
+        Map<String, String> settings,
+        String binDir,
+        List<String> accessRules,
+        List<String> userNames) {
+    private static final String SETTINGS =
+            "SELECT name, current_setting(name) FROM pg_settings WHERE name IN ('data_directory',"
+                    + " 'port', 'listen_addresses', 'cluster_name', 'unix_socket_directories')"
+                    + " OR context <> 'internal' AND setting <> '(disabled)' AND source IN"
+                    + " ('configuration file', 'command line', 'environment variable')";
+
+    /** The server may be reached only by who gives a password. */
+    public static final class PasswordNeeded extends SQLException {
+        private static final long serialVersionUID = 1L;
+
+        PasswordNeeded(SQLException cause) {
+            super(cause.getMessage(), cause.getSQLState(), cause);
+        }
+    }
+
+    /** Whether the server of this directory runs and listens at this port. */
+    public static boolean listens(Path dataDirectory, int port) {
+        return PostmasterFile.read(dataDirectory)
+                .filter(file -> file.port() == port && ProcessHandle.of(file.pid()).isPresent())
+                .isPresent();
+    }
+
+    /**
+     * @param dsn a connection string of libpq; what it leaves open is taken from the environment
+     * @param password instead of the one that these give; empty = none
+     * @throws IllegalArgumentException one sentence, if the string cannot be read
+     */
+    public static RunningServer ask(String dsn, Map<String, String> environment, String password)
+            throws SQLException {
+        Map<String, String> keys = Dsn.parse(dsn, environment);
+        if (!password.isEmpty()) {
+            keys.put("password", password);
+        }
+        try (Connection connection = Sql.monitor(keys);
+                Statement statement = connection.createStatement()) {
+            if (!"on".equals(text(statement, "SELECT current_setting('is_superuser')"))) {
+                throw new SQLException("The provided user does not have superuser privilege");
+            }
+            Map<String, String> settings = new TreeMap<>();
+            try (ResultSet rows = statement.executeQuery(SETTINGS)) {
+                while (rows.next()) {
+                    settings.put(rows.getString(1), rows.getString(2));
+                }
+            }
+            return new RunningServer(
+                    new LinkedHashMap<>(keys),
+                    settings,
+                    text(statement, "SELECT setting FROM pg_config WHERE name = 'BINDIR'"),
+                    lines(statement, "hba_file"),
+                    lines(statement, "ident_file"));
+        } catch (SQLException e) {
+            boolean refused = String.valueOf(e.getSQLState()).matches("28...|08004");
+            throw refused && !keys.containsKey("password") ? new PasswordNeeded(e) : e;
+        }
+    }
+
+    private static List<String> lines(Statement statement, String file) throws SQLException {
+        return text(statement, "SELECT pg_read_file(current_setting('" + file + "'))")
+                .lines()
+                .map(String::strip)
+                .filter(line -> !line.isEmpty() && !line.startsWith("#"))
+                .toList();
+    }
+
+    private static String text(Statement statement, String query) throws SQLException {
+        try (ResultSet rows = statement.executeQuery(query)) {
+            return rows.next() && rows.getString(1) != null ? rows.getString(1) : "";
+        }
+    }
+
+    /** Without the password. */
+    @Override
+    public String toString() {
+        return "RunningServer[" + settings.get("data_directory") + "]";
+    }
+}

@@ -1,0 +1,112 @@
+package io.matriarch.postgres.clone;
+
+import io.matriarch.postgres.os.Commands;
+import io.matriarch.postgres.server.CopySource;
+import io.matriarch.postgres.server.DataDirectory;
+import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.sql.ConnInfo;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** A copy by pg_basebackup, the method that needs no configuration. */
+final class BaseBackup {
+    private static final Duration BETWEEN_ATTEMPTS = Duration.ofSeconds(5);
+    private static final int ATTEMPTS = 2;
+    private static final String PROGRAM = "pg_basebackup";
+
+    /**
+     * A machine that lost its power says no more. Without these the copy would wait for it as long
+     * as the kernel does, which is two hours; a source that lives may be silent for any time.
+     */
+    private static final String DEAD_SOURCE_ENDS =
+            " keepalives_idle=30 keepalives_interval=10 keepalives_count=6";
+
+    private final Instance instance;
+    private final CopySource source;
+    private final CopyTarget target;
+
+    BaseBackup(Instance instance, CopySource source, CopyTarget target) {
+        this.instance = instance;
+        this.source = source;
+        this.target = target;
+    }
+
+    /**
+     * @return why it failed; empty if the copy is whole
+     */
+    Optional<String> make() throws IOException {
+        List<String> words = words();
+        // An existing directory is not given up for what cannot work.
+        Optional<String> obstacle = Commands.missing(words.get(0));
+        if (obstacle.isEmpty() && (!instance.vacant() || instance.unfinished().keeps())) {
+            obstacle = source.unreachable();
+        }
+        if (obstacle.isPresent()) {
+            return obstacle;
+        }
+        Optional<String> failure = Optional.of("cancelled");
+        for (int i = 0; i < ATTEMPTS && !target.cancellation().cancelled(); i++) {
+            if (i > 0 && !target.cancellation().pause(BETWEEN_ATTEMPTS)) {
+                break;
+            }
+            target.empty(tablespaces());
+            Commands.Result result = target.run(PROGRAM, words, source);
+            failure = CopyTarget.failure(result, reason(result.output()));
+            if (failure.isEmpty()) {
+                return failure;
+            }
+        }
+        return failure;
+    }
+
+    private List<String> words() {
+        Map<String, String> keys = new LinkedHashMap<>(source.connection());
+        // A base backup is a replication connection: it has no database.
+        keys.remove("dbname");
+        List<String> words = new ArrayList<>();
+        words.add(instance.tool(PROGRAM));
+        words.add("--pgdata=" + instance.config().dataDir());
+        words.add("-X");
+        words.add("stream");
+        words.add(
+                "--dbname=" + ConnInfo.write(keys, DataDirectory.NEWEST_MAJOR) + DEAD_SOURCE_ENDS);
+        // What it removes by itself is not all of a broken copy: it leaves the tablespaces, and
+        // takes away the token by which they are known.
+        words.add("--no-clean");
+        words.addAll(instance.config().basebackupOptions());
+        return words;
+    }
+
+    /** Where the copy's tablespaces will lie; pg_basebackup wants these directories empty too. */
+    private List<Path> tablespaces() {
+        List<String> options = instance.config().basebackupOptions();
+        return source.tablespaces().stream()
+                .map(location -> Path.of(mapped(location.toString(), options)))
+                .toList();
+    }
+
+    /** As the option {@code --tablespace-mapping=OLD=NEW} says. */
+    static String mapped(String location, List<String> options) {
+        String option = "--tablespace-mapping=" + location.replace("=", "\\=") + "=";
+        return options.stream()
+                .filter(each -> each.startsWith(option))
+                .map(each -> each.substring(option.length()).replace("\\=", "="))
+                .findFirst()
+                .orElse(location);
+    }
+
+    /** The last lines tell what became of the directory; why it failed stands before them. */
+    static String reason(String output) {
+        List<String> lines = output.lines().map(String::strip).filter(l -> !l.isEmpty()).toList();
+        return lines.stream()
+                .filter(line -> line.contains("error:") || line.contains("FATAL:"))
+                .findFirst()
+                .orElse(lines.isEmpty() ? "" : lines.get(lines.size() - 1));
+    }
+}

@@ -1,0 +1,145 @@
+package io.matriarch.postgres.clone;
+
+import io.matriarch.postgres.os.Cancellation;
+import io.matriarch.postgres.os.Commands;
+import io.matriarch.postgres.server.CopyMeter;
+import io.matriarch.postgres.server.CopySize;
+import io.matriarch.postgres.server.CopySource;
+import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.UnfinishedCopy;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The data directory while methods fill it, one after the other: what may be removed there, and how
+ * their programs are run. Lives for one action, on its lane.
+ */
+public final class CopyTarget {
+    private static final Logger log = LoggerFactory.getLogger(CopyTarget.class);
+
+    /** As many lines of what a program said are logged. */
+    private static final int LINES = 20;
+
+    /** A copy may take as long as it makes progress: whoever looks at the log decides. */
+    private static final Duration UNBOUNDED = Duration.ofDays(10_000);
+
+    private final Instance instance;
+    private final String from;
+    private final Cancellation cancellation;
+    private final Executor threads;
+
+    /** Something was removed or written: what lies there is no longer what it was. */
+    private boolean begun;
+
+    /** What lies there is not only the work of copies: {@code keep_data} protects it. */
+    private boolean kept;
+
+    public CopyTarget(Instance instance, String from, Cancellation cancellation, Executor threads) {
+        this.instance = instance;
+        this.from = from;
+        this.cancellation = cancellation;
+        this.threads = threads;
+    }
+
+    Cancellation cancellation() {
+        return cancellation;
+    }
+
+    /** For a method that wants to begin with nothing. */
+    void empty(List<Path> tablespaces) throws IOException {
+        begun = true;
+        kept = false;
+        instance.unfinished().begin(UnfinishedCopy.Work.COPY);
+        instance.unfinished().clear();
+        instance.unfinished().outside(tablespaces);
+    }
+
+    /** For a method that makes use of what is there. */
+    void keep() throws IOException {
+        kept = instance.unfinished().beginOver();
+        begun = true;
+    }
+
+    /**
+     * Runs a program of the copy.
+     *
+     * @param method what is said to be under way
+     */
+    public Commands.Result run(String method, List<String> words, CopySource source)
+            throws IOException {
+        Map<String, String> environment = new HashMap<>(instance.unfinished().environment());
+        Path file = Path.of(instance.config().pgpass());
+        if (Files.exists(file)) {
+            environment.put("PGPASSFILE", file.toString());
+        }
+        try (CopyMeter meter = meter(method, source)) {
+            instance.copying(Optional.of(meter));
+            meter.start(threads);
+            Commands.Result result =
+                    instance.commands()
+                            .run(
+                                    words,
+                                    environment,
+                                    UNBOUNDED,
+                                    cancellation,
+                                    instance.unfinished()::witness);
+            String said = end(result.output());
+            if (!result.ok() && !cancellation.cancelled() && said.contains("\n")) {
+                log.error("{} from {} failed and said:\n{}", method, from, said);
+            }
+            return result;
+        } finally {
+            instance.copying(Optional.empty());
+            // The program may have removed the token with the rest, and written on.
+            instance.unfinished().witness();
+        }
+    }
+
+    /** A program that lists its files says a lot before it fails. */
+    private static String end(String output) {
+        List<String> lines = output.strip().lines().toList();
+        return String.join("\n", lines.subList(Math.max(0, lines.size() - LINES), lines.size()));
+    }
+
+    private CopyMeter meter(String method, CopySource source) {
+        return new CopyMeter(
+                method + " from " + from,
+                givenUp ->
+                        CopySize.of(instance.directory(), instance.unfinished().outside(), givenUp),
+                source::size,
+                CopyMeter.Pace.USUAL);
+    }
+
+    /** Why a program failed, in one line. */
+    static Optional<String> failure(Commands.Result result, String reason) {
+        return result.ok()
+                ? Optional.empty()
+                : Optional.of(
+                        "exit code " + result.code() + (reason.isBlank() ? "" : ": " + reason));
+    }
+
+    /**
+     * No method succeeded.
+     *
+     * @return whether anything had been changed
+     */
+    boolean abandon() throws IOException {
+        if (begun && kept) {
+            instance.unfinished().leave();
+        } else if (begun) {
+            instance.unfinished().begin(UnfinishedCopy.Work.COPY);
+            instance.unfinished().clear();
+            instance.unfinished().finished();
+        }
+        return begun;
+    }
+}

@@ -1,0 +1,173 @@
+package io.matriarch.postgres.clone;
+
+import io.matriarch.engine.config.PostgresConfig;
+import io.matriarch.engine.model.Member;
+import io.matriarch.engine.model.MemberState;
+import io.matriarch.engine.model.Role;
+import io.matriarch.engine.port.ActionResult;
+import io.matriarch.engine.port.Upstream;
+import io.matriarch.postgres.conf.ConfigFiles;
+import io.matriarch.postgres.os.Cancellation;
+import io.matriarch.postgres.server.CopySource;
+import io.matriarch.postgres.server.DataDirectory;
+import io.matriarch.postgres.server.FailsafeNotes;
+import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.LeaseNote;
+import io.matriarch.postgres.sql.Addresses;
+import io.matriarch.postgres.sql.PasswordFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Fills the data directory from another member or from a backup, method after method until one
+ * succeeds.
+ */
+public final class ReplicaCreator {
+    private static final Logger log = LoggerFactory.getLogger(ReplicaCreator.class);
+    private static final String BASEBACKUP = "basebackup";
+
+    private final Instance instance;
+    private final ConfigFiles files;
+    private final Executor threads;
+
+    /**
+     * @param threads for what is measured beside a copy
+     */
+    public ReplicaCreator(Instance instance, ConfigFiles files, Executor threads) {
+        this.instance = instance;
+        this.files = files;
+        this.threads = threads;
+    }
+
+    /** After success the directory is complete but not configured. */
+    public ActionResult create(Member source, boolean onlyBaseBackup, Cancellation cancellation) {
+        if (source.connUrl().isEmpty()) {
+            return new ActionResult.Failed(source.name() + " publishes no connection URL");
+        }
+        PostgresConfig config = instance.config();
+        List<String> methods =
+                onlyBaseBackup || config.createReplicaMethods().isEmpty()
+                        ? List.of(BASEBACKUP)
+                        : config.createReplicaMethods();
+        return create("'" + source.name() + "'", source.connUrl(), methods, cancellation);
+    }
+
+    /** Likewise from another site. */
+    public ActionResult create(Upstream site, Cancellation cancellation) {
+        Optional<String> url = Optional.of(site.connUrl()).filter(text -> !text.isEmpty());
+        List<String> methods =
+                instance.config().createReplicaMethods().stream()
+                        .filter(method -> url.isPresent() || !method.equals(BASEBACKUP))
+                        .toList();
+        return create(site.member(), url, methods, cancellation);
+    }
+
+    /** Likewise from a backup, while there is no member to copy from. */
+    public ActionResult createWithoutLeader(Cancellation cancellation) {
+        List<String> methods = instance.config().methodsWithoutLeader();
+        return create("a backup", Optional.empty(), methods, cancellation);
+    }
+
+    private ActionResult create(
+            String from, Optional<String> url, List<String> methods, Cancellation cancellation) {
+        instance.enter(MemberState.CREATING_REPLICA);
+        List<String> reasons = new ArrayList<>();
+        CopyTarget target = new CopyTarget(instance, from, cancellation, threads);
+        try {
+            instance.unfinished().makeRoom();
+            CopySource source = new CopySource(instance.config(), connection(url));
+            for (String method : methods) {
+                if (!reasons.isEmpty()) {
+                    log.error("{}; trying {} next", reasons.get(reasons.size() - 1), method);
+                }
+                Optional<String> failure = attempt(method, source, target);
+                if (cancellation.cancelled()) {
+                    break;
+                }
+                if (failure.isEmpty()) {
+                    finish();
+                    return new ActionResult.Succeeded();
+                }
+                reasons.add(method + ": " + failure.get());
+            }
+        } catch (IOException | IllegalArgumentException e) {
+            reasons.add(String.valueOf(e.getMessage()));
+        }
+        String why = reasons.isEmpty() ? "there is no method" : String.join("; ", reasons);
+        return abandon(target, "failed to bootstrap from " + from + ": " + why, cancellation);
+    }
+
+    /**
+     * @return why it failed; empty if the copy is whole
+     */
+    private Optional<String> attempt(String method, CopySource source, CopyTarget target) {
+        try {
+            return method.equals(BASEBACKUP)
+                    ? new BaseBackup(instance, source, target).make()
+                    : new CustomCopy(instance, source, target).make(method);
+        } catch (IOException | IllegalArgumentException e) {
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Without the password, which only the file of passwords holds. */
+    private Map<String, String> connection(Optional<String> url) throws IOException {
+        if (url.isEmpty()) {
+            return Map.of();
+        }
+        PostgresConfig config = instance.config();
+        Map<String, String> keys = Addresses.remote(config, url.get(), config.replication());
+        if (keys.containsKey("password")) {
+            instance.files().writePrivate(Path.of(config.pgpass()), PasswordFile.lines(keys));
+            keys.remove("password");
+        }
+        return keys;
+    }
+
+    /** Booleans look to scripts as they always have. */
+    public static String argument(Object value) {
+        if (value instanceof Boolean flag) {
+            return flag ? "True" : "False";
+        }
+        return String.valueOf(value);
+    }
+
+    private void finish() throws IOException {
+        files.restoreBackups();
+        DataDirectory directory = instance.directory();
+        directory.closeToOthers();
+        Files.deleteIfExists(directory.path().resolve("promote"));
+        // It came from the source, to which it may have come from here.
+        Files.deleteIfExists(directory.path().resolve(LeaseNote.NAME));
+        Files.deleteIfExists(directory.path().resolve(FailsafeNotes.MEMBERS));
+        directory.removeRecoverySignals();
+        instance.agreement().restore();
+        instance.unfinished().finished();
+        instance.enter(MemberState.STOPPED);
+    }
+
+    private ActionResult abandon(CopyTarget target, String why, Cancellation cancellation) {
+        try {
+            if (target.abandon()) {
+                instance.become(Role.UNINITIALIZED);
+            }
+        } catch (IOException e) {
+            log.error("The unfinished copy could not be removed: {}", e.toString());
+        }
+        instance.enter(MemberState.STOPPED);
+        if (cancellation.cancelled()) {
+            return new ActionResult.Cancelled();
+        }
+        log.error("{}", why);
+        instance.problem(why);
+        return new ActionResult.Failed(why);
+    }
+}

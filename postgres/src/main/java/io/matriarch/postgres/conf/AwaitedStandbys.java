@@ -1,0 +1,80 @@
+package io.matriarch.postgres.conf;
+
+import io.matriarch.engine.model.StandbyNames;
+import io.matriarch.postgres.os.Cancellation;
+import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.sql.Addresses;
+import io.matriarch.postgres.sql.Sql;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Tells the server whose word its commits wait for. */
+public final class AwaitedStandbys {
+    public static final String SETTING = "synchronous_standby_names";
+
+    private static final Logger log = LoggerFactory.getLogger(AwaitedStandbys.class);
+    private static final Duration LIMIT = Duration.ofSeconds(2);
+
+    private final Instance instance;
+    private final Reloader reloader;
+
+    public AwaitedStandbys(Instance instance, Reloader reloader) {
+        this.instance = instance;
+        this.reloader = reloader;
+    }
+
+    /** Also a start finds the value in the file. Returns when the server has it, or after 2 s. */
+    public void tell(StandbyNames names) {
+        instance.await(names);
+        try {
+            reloader.write();
+            if (reloader.signal()) {
+                awaitAndStir(names);
+            }
+        } catch (IOException e) {
+            log.error("{} could not be written: {}", SETTING, e.toString());
+        } catch (SQLException e) {
+            // What is in force is looked at in any case.
+            log.debug("{} could not be looked at: {}", SETTING, e.getMessage());
+        }
+    }
+
+    private void awaitAndStir(StandbyNames names) throws SQLException {
+        try (Connection connection =
+                        Sql.unhurried(
+                                Addresses.local(instance.config(), instance.config().superuser()));
+                Statement statement = connection.createStatement()) {
+            long end = System.nanoTime() + LIMIT.toNanos();
+            Cancellation wait = new Cancellation();
+            while (!value(statement).equals(names.text()) && System.nanoTime() < end) {
+                if (!wait.tick()) {
+                    return;
+                }
+            }
+            stir(statement);
+        }
+    }
+
+    private static String value(Statement statement) throws SQLException {
+        try (ResultSet row =
+                statement.executeQuery("SELECT pg_catalog.current_setting('" + SETTING + "')")) {
+            return row.next() ? row.getString(1) : "";
+        }
+    }
+
+    /**
+     * Commits that wait are looked at by the new value only when a standby confirms something, and
+     * one that has everything has nothing to say.
+     */
+    private static void stir(Statement statement) throws SQLException {
+        statement.execute(
+                "SELECT CASE WHEN NOT pg_catalog.pg_is_in_recovery()"
+                        + " THEN pg_catalog.pg_logical_emit_message(true, 'matriarch', '') END");
+    }
+}

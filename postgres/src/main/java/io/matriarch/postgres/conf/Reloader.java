@@ -1,0 +1,170 @@
+package io.matriarch.postgres.conf;
+
+import io.matriarch.engine.config.guc.PostgresParameters;
+import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.PendingChange;
+import io.matriarch.engine.model.Role;
+import io.matriarch.engine.port.Upstream;
+import io.matriarch.postgres.os.Cancellation;
+import io.matriarch.postgres.os.Commands;
+import io.matriarch.postgres.server.ControlFile;
+import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.sql.Addresses;
+import io.matriarch.postgres.sql.Sql;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Brings changed settings to a running server, and tells which of them wait for a restart. */
+public final class Reloader {
+    private static final Logger log = LoggerFactory.getLogger(Reloader.class);
+    private static final Duration RELOAD_LIMIT = Duration.ofSeconds(2);
+    private static final String LOADED =
+            "SELECT extract(epoch FROM pg_catalog.pg_conf_load_time())::text";
+    private static final String PENDING =
+            "SELECT name, pg_catalog.current_setting(name), vartype, coalesce(unit, '')"
+                    + " FROM pg_catalog.pg_settings WHERE pending_restart";
+
+    private final Instance instance;
+    private final ConfigFiles files;
+    private final RecoveryParameters recoveryParameters;
+
+    public Reloader(Instance instance, ConfigFiles files) {
+        this.instance = instance;
+        this.files = files;
+        this.recoveryParameters = new RecoveryParameters(instance);
+    }
+
+    /** Tells the postmaster to read its files. */
+    public boolean signal() {
+        return instance.postmaster()
+                .filter(server -> instance.commands().signal("HUP", server.pid()))
+                .isPresent();
+    }
+
+    /**
+     * The running server reads its files, and says what waits for a restart.
+     *
+     * @return whether it was told to
+     */
+    public boolean reload() {
+        log.info("Reloading PostgreSQL configuration.");
+        try (Connection connection =
+                Sql.monitor(Addresses.local(instance.config(), instance.config().superuser()))) {
+            String before = value(connection, LOADED);
+            boolean told = signal();
+            awaitLoaded(connection, before);
+            instance.pendingRestart(pending(connection, instance.role()));
+            return told;
+        } catch (SQLException e) {
+            // A standby that is not open yet: it reads the files all the same.
+            log.info("Pending restarts are unknown after the reload: {}", e.getMessage());
+            return signal();
+        }
+    }
+
+    /**
+     * A server that no member has run before is changed only if it belongs to this cluster, and
+     * that shows only while somebody leads.
+     */
+    public boolean mayWrite(Optional<ClusterView> view) throws IOException {
+        return files.managed()
+                || view.filter(seen -> seen.leader().isPresent())
+                        .flatMap(ClusterView::systemId)
+                        .equals(
+                                ControlFile.head(instance.dataPath())
+                                        .map(ControlFile.Head::systemId));
+    }
+
+    /**
+     * Writes the files of the running server.
+     *
+     * @return whether one has changed
+     */
+    public boolean write() throws IOException {
+        boolean standby = instance.directory().standbyConfigured();
+        return files.write(
+                instance.role(), standby ? Recovery.standbyOf(upstream()) : Recovery.NONE);
+    }
+
+    /** Whom the server is configured to stream from. */
+    public Optional<Upstream> upstream() {
+        Optional<Upstream> streamed =
+                files.configuredConnInfo().flatMap(recoveryParameters::upstreamOf);
+        // Of another site perhaps only the archive is read.
+        return streamed.isPresent() || instance.role() != Role.STANDBY_LEADER
+                ? streamed
+                : instance.config().site().map(Upstream::of);
+    }
+
+    /** A session reads the files when the postmaster tells it, before its next statement. */
+    private void awaitLoaded(Connection connection, String before) throws SQLException {
+        long end = System.nanoTime() + RELOAD_LIMIT.toNanos();
+        Cancellation wait = new Cancellation();
+        while (value(connection, LOADED).equals(before) && System.nanoTime() < end) {
+            if (!wait.tick()) {
+                return;
+            }
+        }
+    }
+
+    private static String value(Connection connection, String sql) throws SQLException {
+        try (Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery(sql)) {
+            return row.next() ? String.valueOf(row.getString(1)) : "";
+        }
+    }
+
+    private Map<String, PendingChange> pending(Connection connection, Role role)
+            throws SQLException {
+        Map<String, String> wanted = files.parameters(role);
+        Map<String, PendingChange> pending = new TreeMap<>();
+        try (Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery(PENDING)) {
+            while (row.next()) {
+                String name = row.getString(1);
+                if (!PostgresParameters.isRecovery(name) && !name.equals("hot_standby")) {
+                    String next = wanted.containsKey(name) ? wanted.get(name) : fromFiles(name);
+                    String shown =
+                            PostgresParameters.display(next, row.getString(3), row.getString(4));
+                    pending.put(name, new PendingChange(row.getString(2), shown));
+                }
+            }
+        }
+        files.readInstead()
+                .ifPresent(
+                        file ->
+                                pending.put(
+                                        "config_file",
+                                        new PendingChange(
+                                                file.toString(), files.main().toString())));
+        return pending;
+    }
+
+    /** The value that a start would take, for a parameter that is not ours. */
+    private String fromFiles(String name) {
+        try {
+            Commands.Result result =
+                    instance.runTool(
+                            "postgres",
+                            java.util.List.of(
+                                    "-D",
+                                    instance.config().dataDir(),
+                                    "-C",
+                                    name,
+                                    "--config-file=" + files.main()));
+            return result.ok() ? result.output().trim() : "?";
+        } catch (IOException e) {
+            log.debug("postgres -C {} failed: {}", name, e.toString());
+            return "?";
+        }
+    }
+}

@@ -1,0 +1,53 @@
+package io.matriarch.postgres.conf;
+
+import io.matriarch.postgres.os.Commands;
+import io.matriarch.postgres.server.Instance;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Parameters as the stopped server would take them, whichever of its files they stand in. */
+public final class StoppedSettings {
+    private static final Logger log = LoggerFactory.getLogger(StoppedSettings.class);
+
+    private final Instance instance;
+    private final ConfigFiles files;
+
+    public StoppedSettings(Instance instance, ConfigFiles files) {
+        this.instance = instance;
+        this.files = files;
+    }
+
+    /** Empty if it is not set. Fails if PostgreSQL does not tell. */
+    public Optional<String> get(String name) throws IOException {
+        Commands.Result result =
+                instance.runTool(
+                        "postgres",
+                        List.of(
+                                "-D",
+                                instance.config().dataDir(),
+                                "-C",
+                                name,
+                                "--config-file=" + files.configured(),
+                                // What it has to say of its files would be read as the value.
+                                "-c",
+                                "log_min_messages=fatal"));
+        if (!result.ok()) {
+            throw new IOException(
+                    "PostgreSQL does not tell its " + name + ": " + result.lastLine());
+        }
+        return Optional.of(result.output().trim()).filter(value -> !value.isEmpty());
+    }
+
+    /** The same for a setting that one can do without. */
+    public Optional<String> known(String name) {
+        try {
+            return get(name);
+        } catch (IOException e) {
+            log.warn("{}", e.getMessage());
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,111 @@
+package io.matriarch.postgres.lifecycle;
+
+import io.matriarch.engine.model.Role;
+import io.matriarch.engine.port.StopMode;
+import io.matriarch.postgres.os.Cancellation;
+import io.matriarch.postgres.os.Lanes;
+import io.matriarch.postgres.server.Instance;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Fences a server whose lease was neither proven nor given up in time, also while the decision lane
+ * stands still.
+ */
+public final class Deadman {
+    private static final Logger log = LoggerFactory.getLogger(Deadman.class);
+
+    /** With less left nothing but a kill is in time. */
+    private static final Duration TOO_LITTLE = Duration.ofMillis(100);
+
+    /** At one file of the data directory. */
+    private static final Duration A_LOOK = Duration.ofMillis(100);
+
+    private final Instance instance;
+    private final Fencing fencing;
+    private final Lanes lanes;
+    private final BooleanSupplier busy;
+    private Future<?> alarm = CompletableFuture.completedFuture(null);
+
+    /**
+     * @param busy whether an action is under way, which may open the server for writes
+     */
+    public Deadman(Instance instance, Fencing fencing, Lanes lanes, BooleanSupplier busy) {
+        this.instance = instance;
+        this.fencing = fencing;
+        this.lanes = lanes;
+        this.busy = busy;
+    }
+
+    /** Replaces the time that was set before. Both are nanoseconds of {@link System#nanoTime()}. */
+    public synchronized void set(long at, long writesEndAt) {
+        alarm.cancel(false);
+        alarm =
+                lanes.deadman()
+                        .schedule(
+                                () -> ring(writesEndAt),
+                                Math.max(0, at - System.nanoTime()),
+                                TimeUnit.NANOSECONDS);
+    }
+
+    public synchronized void cancel() {
+        alarm.cancel(false);
+    }
+
+    private void ring(long writesEndAt) {
+        if (writesNothing()) {
+            return;
+        }
+        Duration left = Duration.ofNanos(Math.max(0, writesEndAt - System.nanoTime()));
+        List<Cancellation> earlier = fencing.underWay();
+        fencing.fence(
+                left.compareTo(TOO_LITTLE) < 0 ? StopMode.KILL : StopMode.FAST, left, () -> {});
+        // A fence that is under way may have been given more time than is left.
+        lanes.deadman()
+                .schedule(
+                        () -> earlier.forEach(Cancellation::cancel),
+                        left.toNanos() / 2,
+                        TimeUnit.NANOSECONDS);
+        log.error("The leader lease was neither proven nor given up in time: fencing PostgreSQL");
+    }
+
+    /** In doubt it may write. */
+    private boolean writesNothing() {
+        try {
+            return !busy.getAsBoolean()
+                    && (instance.role() == Role.REPLICA || instance.role() == Role.STANDBY_LEADER
+                            ? isStandby()
+                            : instance.lastSeen().isEmpty()
+                                    && instance.processes().remains().isEmpty());
+        } catch (RuntimeException | Error e) {
+            log.debug("whether the server can write is not known", e);
+            return false;
+        }
+    }
+
+    /**
+     * Somebody may have promoted it since it was last looked at. The disk that knows is not waited
+     * for.
+     */
+    private boolean isStandby() {
+        CompletableFuture<Boolean> configured =
+                CompletableFuture.supplyAsync(
+                        () -> instance.directory().standbyConfigured(), lanes.readers());
+        try {
+            return configured.get(A_LOOK.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            return false;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+}

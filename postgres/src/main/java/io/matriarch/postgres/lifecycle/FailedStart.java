@@ -1,0 +1,168 @@
+package io.matriarch.postgres.lifecycle;
+
+import io.matriarch.engine.config.value.HostPort;
+import io.matriarch.postgres.os.Commands;
+import io.matriarch.postgres.server.DataDirectory;
+import io.matriarch.postgres.server.Instance;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Why a server did not come up, each cause in one sentence with what to do. It is looked for only
+ * afterwards: before a start nothing could be said for sure, and a good one has to be quick.
+ */
+final class FailedStart {
+    private static final Logger log = LoggerFactory.getLogger(FailedStart.class);
+    private static final Duration LIMIT = Duration.ofSeconds(5);
+
+    /** No server starts with less, which is what is left of a disk that is full. */
+    private static final long LEAST_SPACE = 1 << 20;
+
+    /** As pg_controldata warns of it, in the words of any version. */
+    private static final Pattern DAMAGE = Pattern.compile("(?i)calculated CRC checksum");
+
+    private final Instance instance;
+
+    FailedStart(Instance instance) {
+        this.instance = instance;
+    }
+
+    /** Empty if there is nothing to be seen from outside: then the server's own log tells it. */
+    Optional<String> cause() {
+        return Commands.missing(instance.tool("postgres"))
+                .map(none -> none + "; correct postgresql.bin_dir")
+                .or(this::owner)
+                .or(this::mode)
+                .or(this::version)
+                .or(this::damage)
+                .or(this::space)
+                .or(this::port);
+    }
+
+    private Optional<String> owner() {
+        try {
+            Commands.Result user = instance.commands().run(List.of("id", "-un"), Map.of(), LIMIT);
+            return user.ok()
+                    ? instance.directory()
+                            .foreign(user.lastLine())
+                            .map(why -> "the data directory " + why)
+                    : Optional.empty();
+        } catch (IOException e) {
+            return unknown("who the server runs as", e);
+        }
+    }
+
+    private Optional<String> mode() {
+        try {
+            return instance.directory().openToOthers()
+                    ? Optional.of(
+                            "others may enter the data directory, which PostgreSQL does not accept;"
+                                    + " run: chmod 700 "
+                                    + instance.dataPath())
+                    : Optional.empty();
+        } catch (IOException e) {
+            return unknown("the mode of the data directory", e);
+        }
+    }
+
+    private Optional<String> version() {
+        int data = instance.directory().major();
+        try {
+            OptionalInt program =
+                    DataDirectory.majorIn(
+                            instance.runTool("postgres", List.of("--version")).output());
+            return program.isPresent() && program.getAsInt() != data
+                    ? Optional.of(
+                            "%s holds data of PostgreSQL %d, and %s is of version %d; set postgresql.bin_dir to the programs of %d, or let pg_upgrade convert the data"
+                                    .formatted(
+                                            instance.dataPath(),
+                                            data,
+                                            instance.tool("postgres"),
+                                            program.getAsInt(),
+                                            data))
+                    : Optional.empty();
+        } catch (IOException e) {
+            return unknown("the version of the programs", e);
+        }
+    }
+
+    private Optional<String> damage() {
+        try {
+            Commands.Result control =
+                    instance.runTool("pg_controldata", List.of(instance.config().dataDir()));
+            if (!control.ok()) {
+                return control.code() < 0
+                        ? Optional.empty()
+                        : Optional.of("pg_control cannot be read: " + control.lastLine());
+            }
+            return !DAMAGE.matcher(control.output()).find()
+                    ? Optional.empty()
+                    : Optional.of(
+                            "%s is damaged; put a backup in its place, or copy this member anew: matriarchctl reinit %s %s"
+                                    .formatted(
+                                            instance.dataPath().resolve("global/pg_control"),
+                                            instance.setup().scope(),
+                                            instance.setup().memberName()));
+        } catch (IOException e) {
+            return unknown("the state of pg_control", e);
+        }
+    }
+
+    private Optional<String> space() {
+        for (Path place : List.of(instance.dataPath(), instance.dataPath().resolve("pg_wal"))) {
+            try {
+                if (Files.getFileStore(place).getUsableSpace() < LEAST_SPACE) {
+                    return Optional.of("the disk of " + place + " is full; make room on it");
+                }
+            } catch (IOException e) {
+                return unknown("the space that is left for " + place, e);
+            }
+        }
+        return Optional.empty();
+    }
+
+    private Optional<String> port() {
+        HostPort listen = instance.config().listen();
+        return listen.hosts().stream()
+                .filter(host -> busy(host, listen.port()))
+                .findFirst()
+                .map(
+                        host ->
+                                "port %d of %s is in use by another process"
+                                        .formatted(listen.port(), host));
+    }
+
+    private static boolean busy(String host, int port) {
+        try (ServerSocket socket = new ServerSocket()) {
+            socket.setReuseAddress(true);
+            InetSocketAddress address =
+                    host.equals("*")
+                            ? new InetSocketAddress(port)
+                            : new InetSocketAddress(host, port);
+            socket.bind(address);
+            return false;
+        } catch (BindException e) {
+            // "Cannot assign requested address" is another mistake, which the server's log tells.
+            return e.getMessage().contains("in use");
+        } catch (IOException e) {
+            return false; // an unknown host: likewise
+        }
+    }
+
+    private static Optional<String> unknown(String what, IOException why) {
+        log.info("After the failed start {} could not be seen: {}", what, why.toString());
+        return Optional.empty();
+    }
+}

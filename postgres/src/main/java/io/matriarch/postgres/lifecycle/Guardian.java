@@ -1,0 +1,344 @@
+package io.matriarch.postgres.lifecycle;
+
+import io.matriarch.engine.config.WatchdogConfig;
+import io.matriarch.engine.config.WatchdogConfig.Mode;
+import io.matriarch.engine.model.MemberState;
+import io.matriarch.engine.model.Role;
+import io.matriarch.engine.model.Settings;
+import io.matriarch.postgres.os.ServerProcess;
+import io.matriarch.postgres.server.Instance;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sees to it that a small process beside this one ends the server when the lease runs out, also if
+ * this daemon is frozen, killed or being replaced. While the server may take writes each proof of
+ * the lease is passed on, and no server is opened for writes before that process has answered.
+ *
+ * <p>All talk is on a lane of its own. A process that does not answer is replaced.
+ */
+public final class Guardian {
+    private static final Logger log = LoggerFactory.getLogger(Guardian.class);
+
+    /** It answers within a fraction of a millisecond. */
+    private static final Duration PATIENCE = Duration.ofSeconds(1);
+
+    private static final Pattern TIMEOUT = Pattern.compile("watchdog (-?\\d+)");
+
+    /** As long as a shell would take on a busy machine. */
+    private static final Duration QUICK = Duration.ofMillis(50);
+
+    /** The deadman of this process begins first: it can do more than stop and kill. */
+    private static final int HEAD_START = 8;
+
+    private final Instance instance;
+    private final Optional<Path> program;
+    private final Executor lane;
+    private volatile Optional<GuardianProcess> process = Optional.empty();
+    private volatile Optional<Proof> proof = Optional.empty();
+
+    /** The server may take writes, or is about to. */
+    private volatile boolean engaged;
+
+    private volatile boolean closed;
+    private volatile Settings settings = Settings.defaults();
+    private volatile Optional<String> objection = Optional.empty();
+
+    // Of the lane.
+    private boolean armed;
+    private Optional<Watch> watching = Optional.empty();
+    private boolean alone;
+    private boolean missed;
+    private long startedAt;
+    private long messages;
+
+    /**
+     * Until when the lease is proven, in nanoseconds of {@link System#nanoTime()}.
+     *
+     * @param stopAt the server is asked to stop
+     * @param endAt none of its processes is left
+     */
+    private record Proof(long stopAt, long endAt) {}
+
+    /**
+     * What was last asked of the watchdog device.
+     *
+     * @param timeout seconds
+     */
+    private record Watch(WatchdogConfig device, int timeout) {}
+
+    /**
+     * @param lane runs one task after the other
+     */
+    public Guardian(Instance instance, Executor lane) {
+        this.instance = instance;
+        this.program = instance.setup().guardian();
+        this.lane = lane;
+        // It is there before a promotion has to wait for it.
+        lane.execute(this::running);
+    }
+
+    /** The lease is proven until then. */
+    public void proven(long stopAt, long endAt) {
+        proof = Optional.of(new Proof(stopAt + (endAt - stopAt) / HEAD_START, endAt));
+        process.ifPresent(p -> p.endIfSilent(PATIENCE));
+        if (engaged || takesWrites()) {
+            engaged = true;
+            lane.execute(this::arm);
+        }
+    }
+
+    private boolean takesWrites() {
+        Role role = instance.role();
+        return (role == Role.PRIMARY || role == Role.PROMOTED)
+                && instance.state() != MemberState.STOPPING;
+    }
+
+    /** Settings that the next proof is passed on with. */
+    public void configure(Settings next) {
+        settings = next;
+    }
+
+    /**
+     * Before a server may take writes. Waits for the guardian.
+     *
+     * @return why it must not take any, if so
+     */
+    public Optional<String> engage() {
+        engaged = true;
+        await(this::arm);
+        return objection;
+    }
+
+    /** The server has written its last, or maintenance mode leaves it to the operator. */
+    public void release() {
+        engaged = false;
+        lane.execute(this::disarm);
+    }
+
+    /**
+     * No process of the server is left. Waits for the guardian, which is not to end the next one.
+     */
+    void serverHasEnded() {
+        engaged = false;
+        await(this::disarm);
+    }
+
+    /** Sends a signal to a process of the server, which takes no new process. */
+    public boolean signal(String name, long pid) {
+        if (process.isEmpty()) {
+            return false;
+        }
+        try {
+            return CompletableFuture.supplyAsync(() -> ask("signal", name + " " + pid), lane)
+                    .get(QUICK.toMillis(), TimeUnit.MILLISECONDS)
+                    .filter("signal 0"::equals)
+                    .isPresent();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        } catch (ExecutionException | TimeoutException e) {
+            log.debug("{} sent no {} to {}", GuardianProcess.PROGRAM, name, pid, e);
+            return false;
+        }
+    }
+
+    private void await(Runnable task) {
+        CompletableFuture<Void> done = CompletableFuture.runAsync(task, lane);
+        try {
+            // A frozen one is found here, and a second one started.
+            for (int i = 0; i < 2 && !isDone(done); i++) {
+                process.ifPresent(p -> p.endIfSilent(Duration.ZERO));
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private static boolean isDone(CompletableFuture<Void> task) throws InterruptedException {
+        try {
+            task.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+            return true;
+        } catch (TimeoutException e) {
+            log.warn("{} does not answer and is replaced", GuardianProcess.PROGRAM);
+            return false;
+        } catch (ExecutionException e) {
+            log.error("{} could not be told", GuardianProcess.PROGRAM, e);
+            return true;
+        }
+    }
+
+    private void arm() {
+        if (!engaged || proof.isEmpty() || running().isEmpty()) {
+            return;
+        }
+        armed = true;
+        if (tell(proof.get())) {
+            standAlone();
+            if (watch()) {
+                tell(proof.get()); // which feeds the device
+            }
+        }
+    }
+
+    private boolean tell(Proof last) {
+        long ahead = running().map(GuardianProcess::ahead).orElse(0L);
+        String dates = (last.stopAt() + ahead) + " " + (last.endAt() + ahead);
+        return ask("arm", dates).filter("armed"::equals).isPresent();
+    }
+
+    private void disarm() {
+        if (engaged) {
+            return; // there is another server by now
+        }
+        if (armed) {
+            armed = ask("off", "").isEmpty();
+            watching = Optional.empty();
+        }
+        standAlone();
+    }
+
+    /** Whatever guards this directory for an earlier daemon has nothing more to do. */
+    private void standAlone() {
+        if (!alone) {
+            for (ServerProcess other :
+                    GuardianProcess.others(instance.processes().knownPath(), process)) {
+                if (!GuardianProcess.retire(other)) {
+                    log.warn(
+                            "{} {} did not end and is killed",
+                            GuardianProcess.PROGRAM,
+                            other.pid());
+                }
+            }
+            alone = true;
+        }
+    }
+
+    /**
+     * Opens the device when the server is to take writes, and anew when its time changes; it is
+     * closed after the last write.
+     *
+     * @return whether it was opened now
+     */
+    private boolean watch() {
+        WatchdogConfig device = instance.setup().watchdog().get();
+        int wanted = device.timeout(settings);
+        Optional<Watch> wish = Optional.of(new Watch(device, wanted));
+        if (watching.equals(wish)) {
+            return false;
+        }
+        watching = wish;
+        objection = Optional.empty();
+        if (device.mode() == Mode.OFF) {
+            return false;
+        }
+        int timeout = device.fits(settings) ? open(device, wanted) : 0;
+        if (timeout > 0 && timeout <= wanted) {
+            log.info(
+                    "{} activated with {} second timeout, timing slack {} seconds",
+                    device.device(),
+                    timeout,
+                    timeout - settings.loopWait().toSeconds());
+        } else if (device.mode() == Mode.REQUIRED) {
+            objection =
+                    Optional.of(
+                            "Configuration requires watchdog, but watchdog could not be activated: "
+                                    + device.problem(timeout, wanted));
+            log.error("{}", objection.get());
+        } else {
+            log.debug("No watchdog: {}", device.problem(timeout, wanted));
+        }
+        return timeout > 0;
+    }
+
+    /** The timeout that it has, or a negative error number; 0 if nobody could open it. */
+    private int open(WatchdogConfig device, int timeout) {
+        String kind = device.standIn() ? "stand-in" : "device";
+        return ask("watchdog", timeout + " " + kind + " " + device.device())
+                .map(TIMEOUT::matcher)
+                .filter(Matcher::matches)
+                .map(answer -> Integer.parseInt(answer.group(1)))
+                .orElse(0);
+    }
+
+    /**
+     * @param word of the message
+     * @return the answer without its number; empty if there is no guardian
+     */
+    private Optional<String> ask(String word, String rest) {
+        String number = " " + ++messages;
+        for (int tries = 0; tries < 2; tries++) {
+            Optional<GuardianProcess> there = running();
+            if (there.isEmpty()) {
+                return Optional.empty();
+            }
+            try {
+                String answer = there.get().ask((word + number + " " + rest).strip());
+                return Optional.of(answer.replaceFirst(number, ""));
+            } catch (IOException e) {
+                log.warn("{} has ended and is started again", GuardianProcess.PROGRAM);
+                process = Optional.empty();
+            }
+        }
+        return Optional.empty();
+    }
+
+    private Optional<GuardianProcess> running() {
+        if (closed || process.filter(p -> p.serves(instance.processes().knownPath())).isPresent()) {
+            return process;
+        }
+        process.ifPresent(GuardianProcess::leave);
+        watching = Optional.empty();
+        process = start();
+        process.ifPresent(p -> p.ended().thenRun(() -> lane.execute(this::replace)));
+        return process;
+    }
+
+    private Optional<GuardianProcess> start() {
+        Optional<Path> there = program.filter(Files::isExecutable);
+        if (there.isEmpty()) {
+            if (!missed) {
+                log.warn(
+                        "There is no guardian{}: if this daemon is frozen or killed, PostgreSQL goes"
+                                + " on taking writes after another member has become primary",
+                        program.map(path -> " at " + path).orElse(""));
+            }
+            missed = true;
+            return Optional.empty();
+        }
+        try {
+            startedAt = System.nanoTime();
+            return Optional.of(
+                    GuardianProcess.start(there.get(), instance, instance.setup().serverOutput()));
+        } catch (IOException e) {
+            log.error("{} cannot be started: {}", there.get(), e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    /** Somebody killed it. One that ends at once is tried again with the next proof. */
+    private void replace() {
+        if (!closed && System.nanoTime() - startedAt > PATIENCE.toNanos()) {
+            running();
+            arm();
+        }
+    }
+
+    /** It goes on without this daemon, if there is something to guard. */
+    public void close() {
+        closed = true;
+        process.ifPresent(GuardianProcess::leave);
+    }
+}

@@ -1,0 +1,102 @@
+package io.matriarch.postgres.lifecycle;
+
+import io.matriarch.postgres.os.Cancellation;
+import io.matriarch.postgres.os.ProcFs;
+import io.matriarch.postgres.os.ServerProcess;
+import io.matriarch.postgres.server.Instance;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Ends every process of the server for certain.
+ *
+ * <p>A backend is a session of its own and goes on with its work after its postmaster was killed.
+ * So the postmaster's descendants are listed, it is killed (it can start nothing more), then they
+ * are; and then everything of a PostgreSQL program that still works in the data directory, until
+ * there is nothing.
+ *
+ * <p>This is the end of every way to fence. So it starts no process, reads nothing but memory and
+ * /proc, and says what it has to say after it has killed.
+ */
+public final class Killer {
+    private static final Logger log = LoggerFactory.getLogger(Killer.class);
+
+    /** No process can have this id: it is above the kernel's limit. */
+    static final ServerProcess NOBODY = new ServerProcess(1L << 30, 0);
+
+    private final Instance instance;
+
+    public Killer(Instance instance) {
+        this.instance = instance;
+    }
+
+    /** Kills, and goes on until nothing remains. A process that no signal can end blocks this. */
+    void killAll() {
+        kill(instance.lastSeen(), instance.knownChildren(), () -> instance.processes().remains());
+    }
+
+    /**
+     * The Java machine reads a class from its disk when it is needed first, and that may be when
+     * the disk hangs. So all of this is done once before, to nobody.
+     */
+    void rehearse() {
+        kill(Optional.of(NOBODY), Set.of(NOBODY), List::of);
+    }
+
+    private static void kill(
+            Optional<ServerProcess> postmaster,
+            Set<ServerProcess> children,
+            Supplier<List<ServerProcess>> remains) {
+        Cancellation wait = new Cancellation();
+        long lastWord = System.nanoTime();
+        Set<ServerProcess> seen = new LinkedHashSet<>(children);
+        Optional<String> blind = postmaster.flatMap(server -> list(server, seen));
+        postmaster.ifPresent(ServerProcess::kill);
+        while (true) {
+            seen.forEach(ServerProcess::kill);
+            List<ServerProcess> left = remains.get();
+            seen.addAll(left);
+            if (left.isEmpty() && seen.stream().noneMatch(ServerProcess::alive)) {
+                return;
+            }
+            // The search in the directory finds those that could not be listed.
+            blind.ifPresent(why -> log.warn("Not all children are known: {}", why));
+            blind = Optional.empty();
+            if (System.nanoTime() - lastWord > Duration.ofSeconds(2).toNanos()) {
+                log.error("Processes of PostgreSQL do not end although killed: {}", left);
+                lastWord = System.nanoTime();
+            }
+            if (!wait.tick() && Thread.currentThread().isInterrupted()) {
+                return;
+            }
+        }
+    }
+
+    /**
+     * Adds the server and all that it has started.
+     *
+     * @return why that is not all, if so
+     */
+    private static Optional<String> list(ServerProcess server, Set<ServerProcess> to) {
+        to.add(server);
+        try {
+            for (long pid : ProcFs.descendants(server.pid())) {
+                ServerProcess.of(pid).ifPresent(to::add);
+            }
+            return Optional.empty();
+        } catch (ProcFs.Unreadable e) {
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Whether any process of the server is alive, also one that has lost its postmaster. */
+    boolean anyLeft() {
+        return instance.postmaster().isPresent() || !instance.processes().inDirectory().isEmpty();
+    }
+}

@@ -1,0 +1,259 @@
+package io.matriarch.postgres.lifecycle;
+
+import io.matriarch.engine.config.guc.PostgresParameters;
+import io.matriarch.engine.model.MemberState;
+import io.matriarch.engine.model.PendingChange;
+import io.matriarch.engine.model.Role;
+import io.matriarch.engine.model.StandbyNames;
+import io.matriarch.engine.port.ActionResult;
+import io.matriarch.postgres.conf.ConfigFiles;
+import io.matriarch.postgres.conf.Recovery;
+import io.matriarch.postgres.conf.SlotMinimums;
+import io.matriarch.postgres.conf.StandbyMinimums;
+import io.matriarch.postgres.os.Cancellation;
+import io.matriarch.postgres.os.ProcFs;
+import io.matriarch.postgres.os.ServerProcess;
+import io.matriarch.postgres.server.DataDirectory;
+import io.matriarch.postgres.server.HalfRewound;
+import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.PostmasterFile;
+import io.matriarch.postgres.server.PromoteRequest;
+import io.matriarch.postgres.slots.SlotCopies;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Starts the server in a role and waits until it takes connections. */
+public final class Starter {
+    private static final Logger log = LoggerFactory.getLogger(Starter.class);
+    private static final Duration ORPHANS = Duration.ofSeconds(10);
+
+    private final Instance instance;
+    private final ConfigFiles files;
+    private final Launcher launcher;
+    private final Guardian guardian;
+    private final PromoteRequest promoteRequest;
+    private final FailedStart failedStart;
+    private final SlotCopies slots;
+
+    public Starter(
+            Instance instance,
+            ConfigFiles files,
+            Launcher launcher,
+            Guardian guardian,
+            SlotCopies slots) {
+        this.slots = slots;
+        this.instance = instance;
+        this.files = files;
+        this.launcher = launcher;
+        this.guardian = guardian;
+        this.promoteRequest = new PromoteRequest(instance);
+        this.failedStart = new FailedStart(instance);
+    }
+
+    /**
+     * @return succeeded, still starting at the end of the time, failed, or cancelled; a cancelled
+     *     start leaves a launched server alone
+     */
+    public ActionResult start(
+            Role role, Recovery recovery, Duration timeout, Cancellation cancellation) {
+        if (instance.postmaster().isPresent()) {
+            log.error("Cannot start PostgreSQL because one is already running.");
+            instance.enter(MemberState.STARTING);
+            return awaitReady(timeout, cancellation);
+        }
+        Optional<String> refusal = refusal();
+        if (refusal.isPresent()) {
+            return failed(refusal.get());
+        }
+        try {
+            instance.become(role);
+            instance.enter(MemberState.STARTING);
+            instance.problem("");
+            if (recovery.standby()) {
+                promoteRequest.withdraw();
+                // Whom it waits for when it leads again is decided then.
+                instance.awaited().ifPresent(names -> instance.await(StandbyNames.OFF));
+            }
+            // A rewind has taken it away.
+            instance.agreement().restore();
+            files.writeSignals(recovery);
+            files.write(role, recovery);
+            if (recovery.standby()) {
+                slots.write();
+            }
+            Optional<String> objection = recovery.standby() ? Optional.empty() : guardian.engage();
+            if (objection.isPresent()) {
+                guardian.release();
+                return failed(objection.get());
+            }
+            Optional<ServerProcess> server =
+                    launcher.launch(commandLine(recovery.standby()), cancellation);
+            if (server.isEmpty()) {
+                return cancellation.cancelled() ? cancelled() : failed(gone());
+            }
+        } catch (IOException | IllegalArgumentException e) {
+            return failed(
+                    "PostgreSQL could not be started: " + failedStart.cause().orElse(e.toString()));
+        }
+        return awaitReady(timeout, cancellation);
+    }
+
+    /**
+     * One sentence why this server can never start here. Empty if nothing speaks against it: then
+     * no process of it is left.
+     */
+    public Optional<String> refusal() {
+        Optional<String> root = rootRefusal(instance);
+        if (root.isPresent()) {
+            return root;
+        }
+        int major = instance.directory().major();
+        if (major == 0) {
+            return Optional.of(
+                    "PG_VERSION in "
+                            + instance.dataPath()
+                            + " cannot be read: this is no complete data directory");
+        }
+        if (!DataDirectory.supported(major)) {
+            return Optional.of(DataDirectory.unsupported(major));
+        }
+        Optional<String> mixture = new HalfRewound(instance).objection();
+        if (mixture.isPresent()) {
+            return mixture;
+        }
+        Optional<String> left = removeOrphans();
+        if (left.isEmpty()) {
+            guardian.serverHasEnded();
+        }
+        return left;
+    }
+
+    public static Optional<String> rootRefusal(Instance instance) {
+        return ProcFs.ownUser() == 0 && !instance.commands().hasPrefix()
+                ? Optional.of(
+                        "PostgreSQL cannot be run as root; start the daemon as the user that owns"
+                                + " the data directory")
+                : Optional.empty();
+    }
+
+    /**
+     * Backends that outlived a killed postmaster still hold its shared memory and may still write.
+     * A whole other server in this directory is not touched.
+     */
+    private Optional<String> removeOrphans() {
+        long end = System.nanoTime() + ORPHANS.toNanos();
+        Cancellation wait = new Cancellation();
+        while (true) {
+            List<ServerProcess> found = instance.processes().inDirectory();
+            if (found.isEmpty()) {
+                return Optional.empty();
+            }
+            for (ServerProcess process : found) {
+                if (!ProcFs.title(process.pid()).startsWith("postgres: ")) {
+                    return Optional.of(
+                            "Process "
+                                    + process.pid()
+                                    + " runs PostgreSQL in "
+                                    + instance.dataPath()
+                                    + " although postmaster.pid does not name it; stop it first");
+                }
+                log.warn("Killing process {} of a PostgreSQL that has ended", process.pid());
+                process.kill();
+            }
+            if (System.nanoTime() > end) {
+                return Optional.of(
+                        "Processes of the previous PostgreSQL do not end although killed, for"
+                                + " example "
+                                + found.get(0).pid());
+            }
+            wait.tick();
+        }
+    }
+
+    private List<String> commandLine(boolean standby) {
+        Map<String, String> values = new TreeMap<>(files.parameters(instance.role()));
+        Map<String, String> larger =
+                new TreeMap<>(
+                        standby ? StandbyMinimums.larger(values, instance.control()) : Map.of());
+        larger.forEach(
+                (name, value) ->
+                        log.info(
+                                "{} value in pg_control ({}) is larger than configured",
+                                name,
+                                value));
+        SlotMinimums.larger(values, instance.dataPath())
+                .forEach(
+                        (name, value) -> {
+                            log.warn(
+                                    "{} is {} instead of {}, because the server does not start with"
+                                            + " its replication slots otherwise; drop those that"
+                                            + " nobody needs",
+                                    name,
+                                    value,
+                                    values.getOrDefault(name, "its default"));
+                            larger.put(name, value);
+                        });
+        Map<String, PendingChange> pending = new TreeMap<>();
+        larger.forEach(
+                (name, value) -> pending.put(name, new PendingChange(value, values.get(name))));
+        values.putAll(larger);
+        instance.started(pending);
+        List<String> words = new ArrayList<>();
+        words.add(instance.tool("postgres"));
+        words.add("-D");
+        words.add(instance.config().dataDir());
+        words.add("--config-file=" + files.main());
+        words.addAll(PostgresParameters.commandLine(values));
+        return words;
+    }
+
+    /** The server writes into its lock file when it opens: that is read, not asked for. */
+    ActionResult awaitReady(Duration timeout, Cancellation cancellation) {
+        long end = System.nanoTime() + timeout.toNanos();
+        while (true) {
+            Optional<ServerProcess> server = instance.postmaster();
+            if (server.isEmpty()) {
+                return failed(gone());
+            }
+            boolean ready =
+                    PostmasterFile.read(instance.dataPath())
+                            .filter(file -> file.pid() == server.get().pid())
+                            .filter(PostmasterFile::ready)
+                            .isPresent();
+            if (ready) {
+                instance.enter(MemberState.RUNNING);
+                files.saveBackups();
+                return new ActionResult.Succeeded();
+            }
+            if (System.nanoTime() > end) {
+                return new ActionResult.StillStarting();
+            }
+            if (!cancellation.tick()) {
+                return cancelled();
+            }
+        }
+    }
+
+    private static ActionResult cancelled() {
+        return new ActionResult.Cancelled();
+    }
+
+    private String gone() {
+        return "postmaster is not running; "
+                + failedStart.cause().orElse("PostgreSQL's own log tells why");
+    }
+
+    public ActionResult failed(String reason) {
+        log.error("{}", reason);
+        instance.enter(MemberState.START_FAILED);
+        instance.problem(reason);
+        return new ActionResult.Failed(reason);
+    }
+}

@@ -1,0 +1,221 @@
+package io.matriarch.postgres.lifecycle;
+
+import io.matriarch.engine.model.MemberState;
+import io.matriarch.engine.model.Role;
+import io.matriarch.engine.port.ActionProgress;
+import io.matriarch.engine.port.ActionResult;
+import io.matriarch.engine.port.StopMode;
+import io.matriarch.postgres.os.Cancellation;
+import io.matriarch.postgres.os.Commands;
+import io.matriarch.postgres.os.ServerProcess;
+import io.matriarch.postgres.os.ShellWords;
+import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.sql.Addresses;
+import io.matriarch.postgres.sql.Sql;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Stops the server, mode after mode until it has ended. */
+public final class Stopper {
+    private static final Logger log = LoggerFactory.getLogger(Stopper.class);
+
+    /** The postmaster itself kills children that ignore an immediate stop after 5 s. */
+    private static final Duration IMMEDIATE_LIMIT = Duration.ofSeconds(7);
+
+    private final Instance instance;
+    private final Killer killer;
+    private final Guardian guardian;
+    private final ShutdownCheckpoint checkpoint;
+
+    public Stopper(Instance instance, Killer killer, Guardian guardian) {
+        this.instance = instance;
+        this.killer = killer;
+        this.guardian = guardian;
+        this.checkpoint = new ShutdownCheckpoint(instance);
+    }
+
+    /**
+     * @param budget of the first mode; a fast stop without one waits for ever
+     * @param progress hears of the clean shutdown, at most once
+     * @return cancelled leaves a server that is told to stop alone
+     */
+    public ActionResult stop(
+            StopMode mode,
+            boolean checkpointFirst,
+            Optional<Duration> budget,
+            Consumer<ActionProgress> progress,
+            Cancellation cancellation) {
+        if (instance.postmaster().isEmpty()) {
+            killer.killAll(); // orphans of a dead postmaster
+            return ended();
+        }
+        boolean starting = instance.state().isStarting();
+        if (checkpointFirst && mode == StopMode.FAST && !starting) {
+            checkpoint();
+        }
+        if (instance.state() != MemberState.RESTARTING) {
+            instance.enter(MemberState.STOPPING);
+        }
+        beforeStop(cancellation);
+        if (mode == StopMode.FAST) {
+            Optional<Boolean> fast =
+                    signalAndWait("INT", budget, Optional.of(progress), cancellation);
+            if (cancellation.cancelled()) {
+                return new ActionResult.Cancelled();
+            }
+            if (fast.isPresent()) {
+                return ended();
+            }
+            log.warn("Timeout during postmaster stop, aborting Postgres.");
+        }
+        if (mode != StopMode.KILL) {
+            Duration limit =
+                    budget.filter(b -> b.compareTo(IMMEDIATE_LIMIT) < 0).orElse(IMMEDIATE_LIMIT);
+            Optional<Boolean> immediate =
+                    signalAndWait("QUIT", Optional.of(limit), Optional.empty(), cancellation);
+            if (cancellation.cancelled()) {
+                return new ActionResult.Cancelled();
+            }
+            if (immediate.isPresent()) {
+                return ended();
+            }
+        }
+        killer.killAll();
+        return ended();
+    }
+
+    /**
+     * Fencing: the modes within one budget, of which the last quarter belongs to the kill. Reads no
+     * file of the data directory and waits for no other process than the server: their disk may
+     * hang.
+     */
+    public void fence(StopMode mode, Duration budget, Cancellation cancellation) {
+        instance.enter(MemberState.STOPPING);
+        Duration kill = budget.dividedBy(4);
+        if (mode == StopMode.FAST) {
+            ask(instance.lastSeen(), "INT", budget.dividedBy(2), cancellation);
+            ask(instance.lastSeen(), "QUIT", kill, cancellation);
+        } else if (mode == StopMode.IMMEDIATE) {
+            ask(instance.lastSeen(), "QUIT", budget.minus(kill), cancellation);
+        }
+        killer.killAll();
+        ended();
+    }
+
+    /** See {@link Killer#rehearse()}. */
+    void rehearse() {
+        ask(Optional.of(Killer.NOBODY), "INT", Duration.ZERO, new Cancellation());
+        killer.rehearse();
+    }
+
+    /** Leaves the server as long to end, unless the signal cannot be sent. */
+    private void ask(
+            Optional<ServerProcess> server,
+            String signal,
+            Duration limit,
+            Cancellation cancellation) {
+        if (server.isEmpty() || cancellation.cancelled()) {
+            return;
+        }
+        long start = System.nanoTime();
+        CompletableFuture<Boolean> sent =
+                instance.commands().send(signal, server.get().pid(), limit);
+        while (server.get().alive()
+                && System.nanoTime() - start < limit.toNanos()
+                && sent.getNow(true)
+                && cancellation.tick()) {
+            // The next look is a tick later.
+        }
+    }
+
+    /**
+     * Present = it has ended.
+     *
+     * @param progress if the control file is to be watched
+     */
+    private Optional<Boolean> signalAndWait(
+            String signal,
+            Optional<Duration> limit,
+            Optional<Consumer<ActionProgress>> progress,
+            Cancellation cancellation) {
+        Optional<ServerProcess> server = instance.postmaster();
+        if (server.isEmpty()) {
+            return Optional.of(true);
+        }
+        boolean sent = instance.commands().signal(signal, server.get().pid());
+        if (!sent && server.get().alive()) {
+            log.warn("SIG{} could not be sent to process {}", signal, server.get().pid());
+        }
+        boolean told = false;
+        long start = System.nanoTime();
+        while (true) {
+            boolean alive = server.get().alive();
+            if (!told && progress.isPresent()) {
+                Optional<ActionProgress> clean = checkpoint.ifShutDown();
+                told = clean.isPresent();
+                if (told) {
+                    guardian.release(); // what is left of it archives, and writes nothing
+                    progress.get().accept(clean.get());
+                }
+            }
+            if (!alive) {
+                return killer.anyLeft() ? Optional.empty() : Optional.of(true);
+            }
+            boolean late = limit.filter(l -> System.nanoTime() - start > l.toNanos()).isPresent();
+            if (late || !cancellation.tick()) {
+                return Optional.empty();
+            }
+        }
+    }
+
+    private ActionResult ended() {
+        guardian.release();
+        if (instance.state() != MemberState.RESTARTING) {
+            instance.enter(MemberState.STOPPED);
+        }
+        if (instance.role() == Role.PRIMARY || instance.role() == Role.PROMOTED) {
+            instance.become(Role.DEMOTED);
+        }
+        return new ActionResult.Succeeded();
+    }
+
+    private void checkpoint() {
+        try (Connection connection =
+                        Sql.unhurried(
+                                Addresses.local(instance.config(), instance.config().superuser()));
+                Statement statement = connection.createStatement()) {
+            statement.execute("CHECKPOINT");
+        } catch (SQLException e) {
+            log.warn("The checkpoint before the stop failed: {}", e.getMessage());
+        }
+    }
+
+    private void beforeStop(Cancellation cancellation) {
+        instance.config()
+                .beforeStop()
+                .ifPresent(
+                        command -> {
+                            try {
+                                Commands.Result result =
+                                        instance.commands()
+                                                .run(
+                                                        ShellWords.split(command),
+                                                        Map.of(),
+                                                        Duration.ofDays(1),
+                                                        cancellation);
+                                log.info("before_stop script exit code={}", result.code());
+                            } catch (IOException | IllegalArgumentException e) {
+                                log.error("before_stop script failed: {}", e.toString());
+                            }
+                        });
+    }
+}

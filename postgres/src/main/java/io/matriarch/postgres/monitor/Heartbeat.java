@@ -1,0 +1,123 @@
+package io.matriarch.postgres.monitor;
+
+import io.matriarch.engine.model.Lsn;
+import io.matriarch.postgres.server.ControlFile;
+import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.sql.Addresses;
+import io.matriarch.postgres.sql.Sql;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Map;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The kept connection for observations. Used by the observing lane; closed from anywhere. */
+public final class Heartbeat {
+    private static final Logger log = LoggerFactory.getLogger(Heartbeat.class);
+    private static final String ALWAYS_THERE = "postgres";
+    private static final String NO_SUCH_DATABASE = "3D000";
+
+    private final Instance instance;
+    private volatile Optional<StatusQuery> query = Optional.empty();
+    private Map<String, String> connectedWith = Map.of();
+    private Lsn timelineAt = Lsn.ZERO;
+    private int timeline;
+
+    public Heartbeat(Instance instance) {
+        this.instance = instance;
+    }
+
+    /** A broken connection is opened once more; a server that hangs is not asked twice. */
+    StatusQuery.Answer ask() throws SQLException {
+        boolean fresh = query.isEmpty();
+        long start = System.nanoTime();
+        try {
+            return complete(open().ask());
+        } catch (SQLException e) {
+            boolean quick = System.nanoTime() - start < 500_000_000L;
+            if (Sql.connectionLost(e) || query.isEmpty()) {
+                close();
+            }
+            if (fresh || !quick || !Sql.connectionLost(e)) {
+                throw e;
+            }
+        }
+        return complete(open().ask());
+    }
+
+    private StatusQuery open() throws SQLException {
+        Map<String, String> keys =
+                Addresses.local(instance.config(), instance.config().superuser());
+        if (query.isPresent() && !keys.equals(connectedWith)) {
+            close();
+        }
+        if (query.isEmpty()) {
+            query = Optional.of(new StatusQuery(connect(keys)));
+            connectedWith = keys;
+        }
+        return query.get();
+    }
+
+    /** One that was configured before this daemon started was never tried. */
+    private Connection connect(Map<String, String> keys) throws SQLException {
+        try {
+            return Sql.monitor(keys);
+        } catch (SQLException e) {
+            if (!NO_SUCH_DATABASE.equals(e.getSQLState())
+                    || ALWAYS_THERE.equals(keys.get("dbname"))) {
+                throw e;
+            }
+            log.warn("{}; {} is used instead", e.getMessage(), ALWAYS_THERE);
+            instance.use(ALWAYS_THERE);
+            keys.put("dbname", ALWAYS_THERE);
+            return Sql.monitor(keys);
+        }
+    }
+
+    /** Closes the socket: the server may be dead or hang. */
+    public void close() {
+        Optional<StatusQuery> old = query;
+        query = Optional.empty();
+        old.ifPresent(
+                each -> {
+                    try {
+                        each.abort();
+                    } catch (SQLException e) {
+                        log.debug("Closing a connection failed: {}", e.toString());
+                    }
+                });
+    }
+
+    /** A standby without a receiver does not know its timeline by SQL functions alone. */
+    private StatusQuery.Answer complete(StatusQuery.Answer answer) {
+        var status = answer.status();
+        if (!status.inRecovery() || status.timeline() > 0) {
+            return answer;
+        }
+        if (timeline == 0 || !timelineAt.equals(status.replayed())) {
+            timeline = identify().orElseGet(this::controlTimeline);
+            timelineAt = status.replayed();
+        }
+        return new StatusQuery.Answer(
+                StatusQuery.withTimeline(status, timeline), answer.connInfo(), answer.slotName());
+    }
+
+    private Optional<Integer> identify() {
+        var config = instance.config();
+        try (Connection replication = Sql.replication(Addresses.localReplication(config));
+                Statement statement = replication.createStatement();
+                ResultSet row = statement.executeQuery("IDENTIFY_SYSTEM")) {
+            return row.next() ? Optional.of(row.getInt("timeline")) : Optional.empty();
+        } catch (SQLException e) {
+            log.debug("IDENTIFY_SYSTEM failed: {}", e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    private int controlTimeline() {
+        return ControlFile.head(instance.dataPath()).map(ControlFile.Head::timeline).orElse(0);
+    }
+}

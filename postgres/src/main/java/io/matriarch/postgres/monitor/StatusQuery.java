@@ -1,0 +1,214 @@
+package io.matriarch.postgres.monitor;
+
+import io.matriarch.engine.codec.Json;
+import io.matriarch.engine.model.Lsn;
+import io.matriarch.engine.model.StandbyNames;
+import io.matriarch.engine.port.PostgresStatus;
+import io.matriarch.engine.port.SynchronousStandbys;
+import io.matriarch.engine.port.SynchronousStandbys.Standby;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * The one query that an observation asks a running server. It uses functions instead of views and
+ * yields exactly one row on a primary and on a standby. Used by one thread.
+ *
+ * <p>To plan it takes the server longer than to answer it, and every caller of the REST API that
+ * asks for positions makes it do so: it is prepared once a connection.
+ */
+final class StatusQuery {
+    private static final int TIMELINE_DIGITS = 8;
+    private static final String NAME = "matriarch_status";
+
+    private final Connection connection;
+    private boolean prepared;
+
+    /**
+     * @param connection for this query alone
+     */
+    StatusQuery(Connection connection) {
+        this.connection = connection;
+    }
+
+    /**
+     * An answer, and what is not part of the published status.
+     *
+     * @param connInfo primary_conninfo; empty text if none
+     * @param slotName primary_slot_name; empty text if none
+     */
+    record Answer(PostgresStatus status, String connInfo, String slotName) {}
+
+    private static String text(int version) {
+        String written = version >= 130000 ? "wr.written_lsn" : "wr.received_lsn";
+        return """
+        WITH st AS MATERIALIZED (SELECT pg_catalog.pg_is_in_recovery() AS rec)
+        SELECT st.rec,
+          CASE WHEN st.rec THEN NULL
+               ELSE pg_catalog.pg_walfile_name(pg_catalog.pg_current_wal_lsn()) END,
+          CASE WHEN st.rec THEN NULL ELSE pg_catalog.pg_current_wal_flush_lsn() END::text,
+          pg_catalog.pg_last_wal_receive_lsn()::text,
+          %s::text,
+          CASE WHEN st.rec THEN pg_catalog.pg_last_wal_replay_lsn() END::text,
+          CASE WHEN st.rec THEN pg_catalog.pg_is_wal_replay_paused() ELSE false END,
+          CASE WHEN st.rec THEN pg_catalog.to_char(pg_catalog.pg_last_xact_replay_timestamp(),
+                                                   'YYYY-MM-DD HH24:MI:SS.USTZH:TZM') END,
+          CASE WHEN wr.latest_end_lsn IS NOT NULL THEN wr.received_tli END,
+          wr.status,
+          wr.latest_end_lsn::text,
+          pg_catalog.current_setting('restore_command'),
+          pg_catalog.current_setting('primary_conninfo'),
+          pg_catalog.current_setting('primary_slot_name'),
+          pg_catalog.to_char(pg_catalog.pg_postmaster_start_time(),
+                             'YYYY-MM-DD HH24:MI:SS.USTZH:TZM'),
+          pg_catalog.current_setting('server_version_num')::int,
+          (SELECT pg_catalog.json_agg(pg_catalog.json_build_object(
+                    'usename', r.rolname, 'application_name', a.application_name,
+                    'client_addr', a.client_addr, 'state', ws.state,
+                    'sync_state', ws.sync_state, 'sync_priority', ws.sync_priority))
+             FROM pg_catalog.pg_stat_get_wal_senders() ws
+             JOIN LATERAL pg_catalog.pg_stat_get_activity(ws.pid) a ON true
+             LEFT JOIN pg_catalog.pg_roles r ON r.oid = a.usesysid),
+          (SELECT pg_catalog.json_object_agg(s.slot_name,
+                    CASE s.slot_type WHEN 'physical' THEN s.restart_lsn
+                                     ELSE s.confirmed_flush_lsn END::text)
+             FROM pg_catalog.pg_get_replication_slots() s WHERE NOT s.temporary),
+          CASE WHEN st.rec THEN false ELSE
+            EXISTS (SELECT FROM pg_catalog.pg_stat_get_activity(NULL) a
+                     WHERE a.wait_event IN ('WALWrite', 'WALSync', 'WalWrite', 'WalSync')) END,
+          (SELECT pg_catalog.max(ws.flush_lsn)::text
+             FROM pg_catalog.pg_stat_get_wal_senders() ws WHERE ws.state = 'streaming'),
+          pg_catalog.current_setting('synchronous_standby_names'),
+          (SELECT pg_catalog.json_agg(pg_catalog.json_build_object(
+                    'name', a.application_name, 'state', ws.sync_state, 'lsn',
+                    CASE pg_catalog.current_setting('synchronous_commit')
+                      WHEN 'remote_apply' THEN ws.replay_lsn
+                      WHEN 'remote_write' THEN ws.write_lsn
+                      ELSE ws.flush_lsn END::text))
+             FROM pg_catalog.pg_stat_get_wal_senders() ws
+             JOIN LATERAL pg_catalog.pg_stat_get_activity(ws.pid) a ON true
+            WHERE ws.state = 'streaming')
+        FROM st CROSS JOIN pg_catalog.pg_stat_get_wal_receiver() wr
+        """
+                .formatted(written);
+    }
+
+    Answer ask() throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            if (!prepared) {
+                statement.execute("PREPARE " + NAME + " AS " + text(version()));
+                prepared = true;
+            }
+            try (ResultSet row = statement.executeQuery("EXECUTE " + NAME)) {
+                if (!row.next()) {
+                    throw new SQLException("the status query gave no row");
+                }
+                return read(row);
+            }
+        }
+    }
+
+    /** The server's version decides the text; the connection knows it. */
+    private int version() throws SQLException {
+        return connection.getMetaData().getDatabaseMajorVersion() * 10000
+                + connection.getMetaData().getDatabaseMinorVersion();
+    }
+
+    /** Closes the socket, without a word to the server. */
+    void abort() throws SQLException {
+        connection.abort(Runnable::run);
+    }
+
+    private static Answer read(ResultSet row) throws SQLException {
+        boolean recovery = row.getBoolean(1);
+        Lsn replayed = lsn(row, 6);
+        PostgresStatus status =
+                new PostgresStatus(
+                        recovery,
+                        recovery ? row.getInt(9) : timeline(row.getString(2)),
+                        lsn(row, 3),
+                        row.getBoolean(19),
+                        Optional.ofNullable(row.getString(20)).map(Lsn::parse),
+                        recovery ? lsn(row, 4).max(lsn(row, 5)) : Lsn.ZERO,
+                        replayed,
+                        row.getBoolean(7),
+                        Optional.ofNullable(row.getString(8)),
+                        "streaming".equals(row.getString(10)),
+                        lsn(row, 11),
+                        !Optional.ofNullable(row.getString(12)).orElse("").isEmpty(),
+                        rows(row.getString(17)),
+                        new SynchronousStandbys(
+                                StandbyNames.parse(row.getString(21)), standbys(row.getString(22))),
+                        slots(row.getString(18)),
+                        row.getString(15),
+                        row.getInt(16));
+        return new Answer(
+                status,
+                Optional.ofNullable(row.getString(13)).orElse(""),
+                Optional.ofNullable(row.getString(14)).orElse(""));
+    }
+
+    private static Lsn lsn(ResultSet row, int column) throws SQLException {
+        return lsn(row.getString(column));
+    }
+
+    private static Lsn lsn(Object text) {
+        return text == null ? Lsn.ZERO : Lsn.parse(text.toString());
+    }
+
+    private static int timeline(String walFile) {
+        return walFile == null
+                ? 0
+                : Integer.parseUnsignedInt(walFile.substring(0, TIMELINE_DIGITS), 16);
+    }
+
+    /** An aggregate of no rows is null. */
+    private static List<Map<String, Object>> rows(String json) {
+        return json == null ? List.of() : Json.objects(json);
+    }
+
+    private static List<Standby> standbys(String json) {
+        return rows(json).stream()
+                .map(
+                        row ->
+                                new Standby(
+                                        (String) row.get("name"),
+                                        (String) row.get("state"),
+                                        lsn(row.get("lsn"))))
+                .toList();
+    }
+
+    private static Map<String, Lsn> slots(String json) {
+        Map<String, Lsn> slots = new TreeMap<>();
+        if (json != null) {
+            Json.object(json).forEach((name, text) -> slots.put(name, lsn(text)));
+        }
+        return slots;
+    }
+
+    static PostgresStatus withTimeline(PostgresStatus s, int timeline) {
+        return new PostgresStatus(
+                s.inRecovery(),
+                timeline,
+                s.position(),
+                s.flushAwaited(),
+                s.confirmed(),
+                s.received(),
+                s.replayed(),
+                s.replayPaused(),
+                s.replayedTimestamp(),
+                s.streaming(),
+                s.latestEnd(),
+                s.archiveRecovery(),
+                s.senders(),
+                s.synchronous(),
+                s.slots(),
+                s.postmasterStartTime(),
+                s.serverVersion());
+    }
+}

@@ -1,0 +1,162 @@
+package io.matriarch.postgres.monitor;
+
+import io.matriarch.postgres.os.Cancellation;
+import io.matriarch.postgres.os.Exits;
+import io.matriarch.postgres.os.OpenStat;
+import io.matriarch.postgres.os.ProcFs;
+import io.matriarch.postgres.os.ServerProcess;
+import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.PostmasterFile;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sees that the postmaster has ended, and that the server opens. It is no child of ours, and the
+ * JDK's own wait for such a process looks once a second or later. So its line in /proc is held open
+ * and read every 20 ms, until the server was open for a while: from then on its end is told, and
+ * hardly looked for. It also remembers the postmaster's children, to find them when it is gone.
+ */
+public final class Watcher {
+    private static final Logger log = LoggerFactory.getLogger(Watcher.class);
+    private static final int CHILDREN_EVERY = 10;
+
+    /** One that has just opened may be about to be restarted. */
+    private static final Duration SETTLED = Duration.ofSeconds(5);
+
+    /** So much later its end is seen if whoever should tell of it hangs. */
+    private static final Duration SELDOM = Duration.ofSeconds(5);
+
+    private final Instance instance;
+    private final Exits exits;
+    private final Consumer<String> changed;
+    private final ScheduledExecutorService timer;
+    private Optional<ServerProcess> watched = Optional.empty();
+    private Optional<OpenStat> line = Optional.empty();
+    private Future<?> next;
+    private boolean wasReady;
+    private long readySince;
+    private boolean told;
+    private int round;
+
+    /**
+     * @param timer does all of this on its one thread
+     */
+    public Watcher(
+            Instance instance,
+            Exits exits,
+            Consumer<String> changed,
+            ScheduledExecutorService timer) {
+        this.instance = instance;
+        this.exits = exits;
+        this.changed = changed;
+        this.timer = timer;
+    }
+
+    public void start() {
+        after(Duration.ZERO);
+    }
+
+    private void after(Duration pause) {
+        try {
+            next = timer.schedule(this::lookAndGoOn, pause.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (RejectedExecutionException e) {
+            log.debug("the daemon is ending: nobody watches the postmaster", e);
+        }
+    }
+
+    private void lookAndGoOn() {
+        try {
+            look();
+        } catch (RuntimeException e) {
+            // The top of the thread: one bad look must not end all later ones.
+            log.error("Watching the postmaster failed once", e);
+        } finally {
+            after(told ? SELDOM : Cancellation.TICK);
+        }
+    }
+
+    private void look() {
+        if (watched.isPresent() && !alive(watched.get())) {
+            watched = Optional.empty();
+            letGo();
+            changed.accept("postmaster ended");
+        }
+        round = (round + 1) % CHILDREN_EVERY;
+        if (watched.isEmpty()) {
+            watched = instance.postmaster();
+            watched.ifPresent(this::hold);
+            wasReady = false;
+        } else if (told || round == 0) {
+            rememberChildren(watched.get());
+        }
+        if (watched.isPresent() && !wasReady && round % 2 == 0) {
+            wasReady =
+                    PostmasterFile.read(instance.dataPath())
+                            .filter(PostmasterFile::ready)
+                            .isPresent();
+            if (wasReady) {
+                readySince = System.nanoTime();
+                changed.accept("PostgreSQL accepts connections");
+            }
+        }
+        if (wasReady && !told && System.nanoTime() - readySince >= SETTLED.toNanos()) {
+            told = exits.await(watched.get(), () -> timer.execute(this::lookNow));
+        }
+    }
+
+    private void lookNow() {
+        told = false;
+        readySince = System.nanoTime();
+        next.cancel(false);
+        lookAndGoOn();
+    }
+
+    private boolean alive(ServerProcess server) {
+        return line.isPresent() ? server.alive(pid -> line.get().read()) : server.alive();
+    }
+
+    private void hold(ServerProcess server) {
+        try {
+            line = Optional.of(OpenStat.of(server.pid()));
+        } catch (IOException e) {
+            log.debug("The line of {} is opened at each look", server, e);
+        }
+    }
+
+    private void letGo() {
+        told = false;
+        try {
+            if (line.isPresent()) {
+                line.get().close();
+            }
+        } catch (IOException e) {
+            log.debug("The line of a postmaster that ended could not be closed", e);
+        }
+        line = Optional.empty();
+    }
+
+    /** A child that is known already is not looked up again: there may be a thousand. */
+    private void rememberChildren(ServerProcess server) {
+        Map<Long, ServerProcess> known = new HashMap<>();
+        instance.knownChildren().forEach(child -> known.put(child.pid(), child));
+        Set<ServerProcess> children = new HashSet<>();
+        for (long pid : ProcFs.children(server.pid())) {
+            Optional.ofNullable(known.get(pid))
+                    .or(() -> ServerProcess.of(pid))
+                    .ifPresent(children::add);
+        }
+        instance.remember(children);
+    }
+}

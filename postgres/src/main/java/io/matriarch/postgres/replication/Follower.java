@@ -1,0 +1,138 @@
+package io.matriarch.postgres.replication;
+
+import io.matriarch.engine.model.MemberState;
+import io.matriarch.engine.model.Role;
+import io.matriarch.engine.port.ActionResult;
+import io.matriarch.engine.port.StopMode;
+import io.matriarch.engine.port.Upstream;
+import io.matriarch.postgres.conf.ConfigFiles;
+import io.matriarch.postgres.conf.Recovery;
+import io.matriarch.postgres.conf.Reloader;
+import io.matriarch.postgres.lifecycle.Starter;
+import io.matriarch.postgres.lifecycle.Stopper;
+import io.matriarch.postgres.os.Cancellation;
+import io.matriarch.postgres.server.Callbacks;
+import io.matriarch.postgres.server.Instance;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+
+/** Makes the server a standby of somebody, or of nobody: by reload where that is enough. */
+public final class Follower {
+    /** From this version on primary_conninfo and primary_slot_name are read at a reload. */
+    private static final int RELOADABLE_SINCE = 13;
+
+    private final Instance instance;
+    private final ConfigFiles files;
+    private final Callbacks callbacks;
+    private final Starter starter;
+    private final Stopper stopper;
+    private final Reloader reloader;
+
+    public Follower(
+            Instance instance,
+            ConfigFiles files,
+            Callbacks callbacks,
+            Starter starter,
+            Stopper stopper,
+            Reloader reloader) {
+        this.instance = instance;
+        this.files = files;
+        this.callbacks = callbacks;
+        this.starter = starter;
+        this.stopper = stopper;
+        this.reloader = reloader;
+    }
+
+    /** By postgresql.conf. */
+    public Optional<Upstream> configuredUpstream() {
+        return reloader.upstream();
+    }
+
+    /** Whoever follows another site leads a standby cluster. */
+    private static Role role(Optional<Upstream> upstream) {
+        return upstream.filter(Upstream::isOtherSite).isPresent()
+                ? Role.STANDBY_LEADER
+                : Role.REPLICA;
+    }
+
+    public ActionResult startStandby(
+            Optional<Upstream> upstream, Duration timeout, Cancellation cancellation) {
+        if (instance.postmaster().isPresent()) {
+            return follow(upstream, cancellation); // it runs, but perhaps as something else
+        }
+        Role role = role(upstream);
+        Callbacks.Event event = event(Callbacks.Event.ON_START, role);
+        ActionResult result =
+                starter.start(role, Recovery.standbyOf(upstream), timeout, cancellation);
+        called(event, role, result);
+        return result;
+    }
+
+    public ActionResult follow(Optional<Upstream> upstream, Cancellation cancellation) {
+        Duration timeout = instance.config().pgCtlTimeout();
+        if (instance.postmaster().isEmpty()) {
+            return startStandby(upstream, timeout, cancellation);
+        }
+        boolean reload =
+                instance.directory().standbyConfigured()
+                        && instance.role() != Role.PRIMARY
+                        && instance.role() != Role.PROMOTED
+                        && instance.directory().major() >= RELOADABLE_SINCE
+                        && files.readInstead().isEmpty();
+        return reload ? reload(upstream) : restart(upstream, timeout, cancellation);
+    }
+
+    private ActionResult reload(Optional<Upstream> upstream) {
+        try {
+            Role role = role(upstream);
+            Callbacks.Event event = event(Callbacks.Event.ON_RELOAD, role);
+            files.write(role, Recovery.standbyOf(upstream));
+            boolean signalled = reloader.signal();
+            instance.become(role);
+            ActionResult result =
+                    signalled
+                            ? new ActionResult.Succeeded()
+                            : new ActionResult.Failed("PostgreSQL could not be told to reload");
+            called(event, role, result);
+            return result;
+        } catch (IOException | IllegalArgumentException e) {
+            return new ActionResult.Failed("The upstream could not be changed: " + e.getMessage());
+        }
+    }
+
+    private ActionResult restart(
+            Optional<Upstream> upstream, Duration timeout, Cancellation cancellation) {
+        Role role = role(upstream);
+        Callbacks.Event event = event(Callbacks.Event.ON_RESTART, role);
+        instance.enter(MemberState.RESTARTING);
+        ActionResult stopped =
+                stopper.stop(StopMode.FAST, false, Optional.empty(), p -> {}, cancellation);
+        if (!stopped.succeeded()) {
+            return stopped;
+        }
+        ActionResult result =
+                starter.start(role, Recovery.standbyOf(upstream), timeout, cancellation);
+        called(event, role, result);
+        return result;
+    }
+
+    /** A former primary changes its role; first contact does not. */
+    private Callbacks.Event event(Callbacks.Event plain, Role next) {
+        boolean change =
+                callbacks.called()
+                        && switch (instance.role()) {
+                            case PRIMARY, PROMOTED, DEMOTED -> true;
+                            case REPLICA, STANDBY_LEADER -> instance.role() != next;
+                            case UNINITIALIZED -> false;
+                        };
+        return change ? Callbacks.Event.ON_ROLE_CHANGE : plain;
+    }
+
+    private void called(Callbacks.Event event, Role role, ActionResult result) {
+        // A change of role is told whatever came of the start; it has happened.
+        if (event == Callbacks.Event.ON_ROLE_CHANGE || result.succeeded()) {
+            callbacks.call(event, role);
+        }
+    }
+}

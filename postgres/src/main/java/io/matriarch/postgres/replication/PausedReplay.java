@@ -1,0 +1,42 @@
+package io.matriarch.postgres.replication;
+
+import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.sql.Addresses;
+import io.matriarch.postgres.sql.Sql;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Lets a standby go on whose replay somebody has paused. From version 13 on a request to promote
+ * does that itself; an older server would never notice the request.
+ */
+final class PausedReplay {
+    private static final Logger log = LoggerFactory.getLogger(PausedReplay.class);
+    private static final int ENDS_WITH_PROMOTION_SINCE = 13;
+
+    private final Instance instance;
+
+    PausedReplay(Instance instance) {
+        this.instance = instance;
+    }
+
+    void beforePromotion() {
+        if (instance.directory().major() < ENDS_WITH_PROMOTION_SINCE) {
+            resume();
+        }
+    }
+
+    void resume() {
+        try (Connection connection =
+                        Sql.monitor(
+                                Addresses.local(instance.config(), instance.config().superuser()));
+                Statement statement = connection.createStatement()) {
+            statement.execute("SELECT pg_catalog.pg_wal_replay_resume()");
+        } catch (SQLException e) {
+            log.warn("If replay is paused, this promotion will wait for it: {}", e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,177 @@
+package io.matriarch.postgres.replication;
+
+import io.matriarch.engine.model.Role;
+import io.matriarch.engine.port.ActionProgress;
+import io.matriarch.engine.port.ActionResult;
+import io.matriarch.engine.port.StopMode;
+import io.matriarch.postgres.conf.Reloader;
+import io.matriarch.postgres.lifecycle.Guardian;
+import io.matriarch.postgres.lifecycle.Stopper;
+import io.matriarch.postgres.os.Cancellation;
+import io.matriarch.postgres.os.Commands;
+import io.matriarch.postgres.os.ServerProcess;
+import io.matriarch.postgres.os.ShellWords;
+import io.matriarch.postgres.server.Callbacks;
+import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.PromoteRequest;
+import io.matriarch.postgres.slots.Headway;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Ends recovery. Not bounded in time: the caller cancels when it has waited enough. The change of
+ * role is told to the scripts when the server is open for writes.
+ */
+public final class Promoter {
+    private static final Logger log = LoggerFactory.getLogger(Promoter.class);
+    private static final Duration SCRIPT_LIMIT = Duration.ofDays(1);
+
+    /** For the end of a server whose promotion is given up; most of it is for an orderly one. */
+    private static final Duration END = Duration.ofSeconds(1);
+
+    private final Instance instance;
+    private final Callbacks callbacks;
+    private final Stopper stopper;
+    private final Guardian guardian;
+    private final PromoteRequest request;
+    private final Headway headway;
+
+    /**
+     * Also takes back the request of an earlier daemon. A server that may have heard it counts as
+     * promoted.
+     */
+    public Promoter(
+            Instance instance,
+            Callbacks callbacks,
+            Stopper stopper,
+            Guardian guardian,
+            Reloader reloader) {
+        this.instance = instance;
+        this.callbacks = callbacks;
+        this.stopper = stopper;
+        this.guardian = guardian;
+        this.request = new PromoteRequest(instance);
+        this.headway = new Headway(instance, reloader);
+        request.withdraw();
+        if (request.concernsRunningServer() && !request.isDone()) {
+            instance.become(Role.PROMOTED);
+        } else {
+            request.forget();
+        }
+    }
+
+    public ActionResult promote(Consumer<ActionProgress> progress, Cancellation cancellation) {
+        if (instance.role() == Role.PRIMARY) {
+            return new ActionResult.Succeeded();
+        }
+        // For an earlier daemon's promotion the script has run.
+        Optional<String> objection =
+                instance.role() == Role.PROMOTED ? Optional.empty() : prePromote(cancellation);
+        if (cancellation.cancelled()) {
+            return new ActionResult.Cancelled();
+        }
+        if (objection.isPresent()) {
+            log.error("{}", objection.get());
+            return new ActionResult.PrePromoteFailed(objection.get());
+        }
+        progress.accept(new ActionProgress.Promoting());
+        Optional<String> refusal = guardian.engage();
+        if (refusal.isPresent()) {
+            guardian.release();
+            return new ActionResult.Failed(refusal.get());
+        }
+        headway.hold();
+        // From here on the server may open at any moment: for every fence it counts as a primary.
+        instance.become(Role.PROMOTED);
+        ActionResult result = request(progress, cancellation);
+        if (!result.succeeded()) {
+            giveUp(result);
+        } else if (!cancellation.cancelled()) {
+            // Not earlier: a promotion that is fenced meanwhile has changed no role.
+            callbacks.call(Callbacks.Event.ON_ROLE_CHANGE, Role.PRIMARY);
+        }
+        request.forget();
+        return result;
+    }
+
+    private ActionResult request(Consumer<ActionProgress> progress, Cancellation cancellation) {
+        Optional<ServerProcess> postmaster = instance.postmaster();
+        if (postmaster.isEmpty()) {
+            return new ActionResult.Failed(
+                    "PostgreSQL is not running: there is nothing to promote");
+        }
+        try {
+            if (!request.isDone()) {
+                new PausedReplay(instance).beforePromotion();
+                request.make(postmaster.get());
+            }
+        } catch (IOException e) {
+            return new ActionResult.Failed("PostgreSQL cannot be asked to promote: " + e);
+        }
+        if (cancellation.cancelled()) {
+            return new ActionResult.Cancelled();
+        }
+        boolean told = request.tell(postmaster.get());
+        progress.accept(new ActionProgress.Promoted());
+        return awaitProduction(postmaster.get(), told, cancellation);
+    }
+
+    /**
+     * Whether the server has heard the request can not be told, and once it has, nothing but its
+     * end keeps it from opening for writes.
+     */
+    private void giveUp(ActionResult result) {
+        request.withdraw();
+        instance.holdWrites(false);
+        if (instance.postmaster().isPresent()) {
+            log.warn(
+                    "The promotion is given up ({}): stopping PostgreSQL, which may have begun it",
+                    result);
+        }
+        stopper.fence(StopMode.IMMEDIATE, END, new Cancellation());
+    }
+
+    private Optional<String> prePromote(Cancellation cancellation) {
+        if (instance.config().prePromote().isEmpty()) {
+            return Optional.empty();
+        }
+        try {
+            Commands.Result result =
+                    instance.commands()
+                            .run(
+                                    ShellWords.split(instance.config().prePromote().get()),
+                                    Map.of(),
+                                    SCRIPT_LIMIT,
+                                    cancellation);
+            return result.ok()
+                    ? Optional.empty()
+                    : Optional.of("pre_promote script ended with code " + result.code());
+        } catch (IOException | IllegalArgumentException e) {
+            return Optional.of("pre_promote script cannot be run: " + e.getMessage());
+        }
+    }
+
+    private ActionResult awaitProduction(
+            ServerProcess postmaster, boolean alreadyTold, Cancellation cancellation) {
+        boolean told = alreadyTold;
+        while (true) {
+            if (request.isDone()) {
+                instance.become(Role.PRIMARY);
+                headway.gain(cancellation);
+                return new ActionResult.Succeeded();
+            }
+            if (!postmaster.alive()) {
+                return new ActionResult.Failed("PostgreSQL ended while it was promoted");
+            }
+            told = told || request.tell(postmaster);
+            if (!cancellation.tick()) {
+                return new ActionResult.Cancelled();
+            }
+        }
+    }
+}

@@ -1,0 +1,201 @@
+package io.matriarch.postgres.replication;
+
+import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.Member;
+import io.matriarch.engine.port.Upstream;
+import io.matriarch.postgres.os.Exits;
+import io.matriarch.postgres.os.ProcFs;
+import io.matriarch.postgres.os.ServerProcess;
+import io.matriarch.postgres.server.Instance;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Lets a standby stream again as soon as its upstream is open.
+ *
+ * <p>After an attempt that failed PostgreSQL waits for {@code wal_retrieve_retry_interval}, 5 s as
+ * a rule: right for an upstream that is gone, long for one that was only restarted. A SIGHUP to the
+ * startup process ends that wait and changes nothing else; neither the other processes of the
+ * server nor its log notice it. A shorter interval would also call {@code restore_command} so
+ * often, for ever, where there is nobody to stream from.
+ *
+ * <p>Ever more rarely: after some twenty seconds the server's own pace is all that is left, until
+ * the cluster's picture shows that the upstream runs again. What it shows before that does not
+ * count: it may be as old as a loop, and a server that was restarted is stopped there for so long.
+ *
+ * <p>Who looks at the member shall not learn a loop later that it streams again: that is told at
+ * once. Used by one lane.
+ */
+public final class Reconnector {
+    private static final Logger log = LoggerFactory.getLogger(Reconnector.class);
+    private static final Pattern RECEIVER = title("walreceiver");
+    private static final Pattern STARTUP = title("startup");
+
+    private static final Duration FIRST_PAUSE = Duration.ofMillis(250);
+
+    /** The server's own pace. */
+    private static final Duration LAST_PAUSE = Duration.ofSeconds(5);
+
+    /** A pause is this part of the time that was waited already. */
+    private static final int PART = 4;
+
+    private final Instance instance;
+    private final Exits exits;
+    private final Executor lane;
+    private final Supplier<Optional<Upstream>> upstream;
+    private final Runnable streams;
+    private Optional<ClusterView> view = Optional.empty();
+    private Optional<ServerProcess> receiver = Optional.empty();
+    private OptionalLong waitingSince = OptionalLong.empty();
+    private boolean upstreamRan;
+    private long receiverSince;
+    private boolean told;
+    private boolean lookingAgain;
+
+    /** Whose end will be told. */
+    private Optional<ServerProcess> awaited = Optional.empty();
+
+    /**
+     * @param exits tells that the standby has lost its upstream
+     * @param upstream whom the server is configured to stream from
+     * @param streams hears that the standby has found its upstream, a moment after that
+     */
+    public Reconnector(
+            Instance instance,
+            Exits exits,
+            Executor lane,
+            Supplier<Optional<Upstream>> upstream,
+            Runnable streams) {
+        this.instance = instance;
+        this.exits = exits;
+        this.lane = lane;
+        this.upstream = upstream;
+        this.streams = streams;
+    }
+
+    /** With a cluster_name it stands before the kind of the process. */
+    private static Pattern title(String kind) {
+        return Pattern.compile("postgres: (\\S+: )?" + kind + "\\b.*");
+    }
+
+    /** Looks at the standby, and from then on by itself. */
+    public void see(ClusterView next) {
+        view = Optional.of(next);
+        if (!lookingAgain) {
+            look();
+        }
+    }
+
+    /** The WAL receiver that was found last; it may have ended since. */
+    public Optional<ServerProcess> receiver() {
+        return receiver;
+    }
+
+    private void again() {
+        lookingAgain = false;
+        try {
+            look();
+        } catch (RuntimeException e) {
+            // The top of the lane; the next picture of the cluster begins anew.
+            log.warn("Whether the standby streams could not be seen: {}", e.toString());
+        }
+    }
+
+    private void look() {
+        Optional<ServerProcess> postmaster = instance.postmaster();
+        if (postmaster.isEmpty() || !instance.directory().standbyConfigured()) {
+            waitingSince = OptionalLong.empty();
+            return;
+        }
+        if (receiver.filter(ServerProcess::alive).isEmpty()) {
+            List<Long> children = ProcFs.children(postmaster.get().pid());
+            receiver = find(RECEIVER, children).flatMap(ServerProcess::of);
+            if (receiver.isEmpty()) {
+                wake(find(STARTUP, children));
+                return;
+            }
+            receiverSince = System.nanoTime();
+            told = false;
+        }
+        // One that is still connecting looks the same: to a machine that is off that takes seconds.
+        long connected = System.nanoTime() - receiverSince;
+        if (connected >= LAST_PAUSE.toNanos()) {
+            waitingSince = OptionalLong.empty();
+        }
+        if (connected >= FIRST_PAUSE.toNanos() && !told) {
+            told = true;
+            streams.run();
+        }
+        // Its end is told. Where nobody can, a look costs one small read.
+        if (connected < LAST_PAUSE.toNanos() || !hearOfItsEnd(receiver.get())) {
+            lookAgainAfter(FIRST_PAUSE.toNanos());
+        }
+    }
+
+    private boolean hearOfItsEnd(ServerProcess process) {
+        if (awaited.filter(process::equals).isEmpty()) {
+            boolean willBeTold = exits.await(process, () -> lane.execute(this::ended));
+            awaited = Optional.of(process).filter(each -> willBeTold);
+        }
+        return awaited.isPresent();
+    }
+
+    private void ended() {
+        awaited = Optional.empty();
+        if (!lookingAgain) {
+            again();
+        }
+    }
+
+    private void wake(Optional<Long> startup) {
+        if (startup.isEmpty() || upstream.get().isEmpty()) {
+            waitingSince = OptionalLong.empty();
+            return;
+        }
+        long now = System.nanoTime();
+        boolean runs = upstreamRuns();
+        boolean lost = waitingSince.isEmpty();
+        if (lost || (runs && !upstreamRan)) {
+            waitingSince = OptionalLong.of(now);
+            log.info("The standby does not stream: it is woken for a while");
+        }
+        upstreamRan = runs;
+        if (lost) {
+            // The server has just tried by itself; and in a switchover there is enough to do.
+            lookAgainAfter(FIRST_PAUSE.toNanos());
+            return;
+        }
+        long pause = Math.max(FIRST_PAUSE.toNanos(), (now - waitingSince.getAsLong()) / PART);
+        if (pause <= LAST_PAUSE.toNanos()) {
+            instance.commands().signal("HUP", startup.get());
+            lookAgainAfter(pause);
+        }
+    }
+
+    private void lookAgainAfter(long nanos) {
+        lookingAgain = true;
+        CompletableFuture.delayedExecutor(nanos, TimeUnit.NANOSECONDS, lane).execute(this::again);
+    }
+
+    private static Optional<Long> find(Pattern kind, List<Long> processes) {
+        return processes.stream()
+                .filter(pid -> kind.matcher(ProcFs.title(pid)).matches())
+                .findFirst();
+    }
+
+    private boolean upstreamRuns() {
+        return upstream.get()
+                .flatMap(from -> view.map(seen -> seen.members().get(from.member())))
+                .filter(Member::isRunning)
+                .isPresent();
+    }
+}

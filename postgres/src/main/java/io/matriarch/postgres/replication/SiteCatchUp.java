@@ -1,0 +1,166 @@
+package io.matriarch.postgres.replication;
+
+import io.matriarch.engine.config.PostgresConfig;
+import io.matriarch.engine.model.HistoryLine;
+import io.matriarch.engine.model.Lsn;
+import io.matriarch.engine.port.ActionResult;
+import io.matriarch.engine.port.Upstream;
+import io.matriarch.postgres.os.Cancellation;
+import io.matriarch.postgres.rewind.LeaderProbe;
+import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.sql.Addresses;
+import io.matriarch.postgres.sql.ConnInfo;
+import io.matriarch.postgres.sql.Sql;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Before this server takes writes in place of another site: has anybody there more of the common
+ * WAL? Whoever has is streamed from, though he takes no writes.
+ */
+public final class SiteCatchUp {
+    private static final Logger log = LoggerFactory.getLogger(SiteCatchUp.class);
+
+    private final Instance instance;
+    private final Follower follower;
+    private final Executor threads;
+
+    /**
+     * @param threads on which all are asked at one time
+     */
+    public SiteCatchUp(Instance instance, Follower follower, Executor threads) {
+        this.instance = instance;
+        this.follower = follower;
+        this.threads = threads;
+    }
+
+    /**
+     * What a server says of itself.
+     *
+     * @param position up to which it has written or received, on its timeline
+     */
+    private record Answer(
+            String url, String systemId, int timeline, Lsn position, boolean takesWrites) {
+        boolean hasMoreThan(Answer other) {
+            return timeline > other.timeline
+                    || timeline == other.timeline && position.after(other.position);
+        }
+    }
+
+    public ActionResult run(Upstream site, Cancellation cancellation) {
+        Optional<Answer> mine = ask("here", Addresses.localReplication(instance.config()));
+        if (mine.isEmpty()) {
+            return new ActionResult.NotYet("the local server does not tell what it has received");
+        }
+        List<Answer> others = ask(mine.get(), ConnInfo.eachAddress(site.connUrl()));
+        Optional<Answer> writer = others.stream().filter(Answer::takesWrites).findFirst();
+        if (others.isEmpty()) {
+            log.warn(
+                    "Nobody of the other site answers: this site takes writes without what it may not"
+                            + " have received");
+        } else if (writer.isPresent()) {
+            log.warn(
+                    "{} of the other site takes writes, and this site is about to: what one of them"
+                            + " writes from now on the other one never gets. If that is not meant,"
+                            + " demote one of the two clusters at once",
+                    writer.get().url());
+        } else {
+            Optional<Answer> best =
+                    others.stream()
+                            .filter(other -> other.hasMoreThan(mine.get()))
+                            .max(
+                                    Comparator.comparing(Answer::timeline)
+                                            .thenComparing(Answer::position));
+            if (best.isPresent()) {
+                return fetch(best.get(), mine.get(), cancellation);
+            }
+        }
+        return new ActionResult.Succeeded();
+    }
+
+    private ActionResult fetch(Answer from, Answer mine, Cancellation cancellation) {
+        if (!follower.configuredUpstream().map(Upstream::connUrl).equals(Optional.of(from.url()))) {
+            ActionResult turned =
+                    follower.follow(Optional.of(Upstream.otherSite(from.url())), cancellation);
+            if (!turned.succeeded()) {
+                return turned;
+            }
+        }
+        return new ActionResult.Behind(
+                "%s of the other site has WAL up to %s on timeline %d, and this member up to %s on"
+                                .formatted(
+                                        from.url(),
+                                        from.position(),
+                                        from.timeline(),
+                                        mine.position())
+                        + " timeline %d; the rest is being fetched. To lead without it stop"
+                                .formatted(mine.timeline())
+                        + " PostgreSQL there",
+                from.timeline() > mine.timeline() ? history(from) : List.of());
+    }
+
+    private List<HistoryLine> history(Answer of) {
+        try {
+            return new LeaderProbe(instance.config(), Upstream.otherSite(of.url()).asPrimary())
+                    .timelines(of.timeline())
+                    .history();
+        } catch (SQLException | IllegalArgumentException e) {
+            log.info("{} does not tell its history: {}", of.url(), e.getMessage());
+            return List.of();
+        }
+    }
+
+    /** All at one time: one that is gone costs the whole time for an answer. */
+    private List<Answer> ask(Answer mine, List<String> urls) {
+        PostgresConfig config = instance.config();
+        List<CompletableFuture<Optional<Answer>>> asked =
+                urls.stream()
+                        .map(
+                                url ->
+                                        CompletableFuture.supplyAsync(
+                                                () ->
+                                                        ask(
+                                                                url,
+                                                                Addresses.remote(
+                                                                        config,
+                                                                        url,
+                                                                        config.replication())),
+                                                threads))
+                        .toList();
+        return asked.stream()
+                .flatMap(answer -> answer.join().stream())
+                .filter(answer -> answer.systemId().equals(mine.systemId()))
+                .toList();
+    }
+
+    /** By the account for replication, which is known to be let in. */
+    private static Optional<Answer> ask(String url, Map<String, String> keys) {
+        try (Connection connection = Sql.replication(keys);
+                Statement statement = connection.createStatement()) {
+            boolean takesWrites = Sql.takesWrites(connection);
+            try (ResultSet row = statement.executeQuery("IDENTIFY_SYSTEM")) {
+                row.next();
+                return Optional.of(
+                        new Answer(
+                                url,
+                                row.getString("systemid"),
+                                row.getInt("timeline"),
+                                Lsn.parse(row.getString("xlogpos")),
+                                takesWrites));
+            }
+        } catch (SQLException e) {
+            log.info("{} does not tell how far it is: {}", url, e.getMessage());
+            return Optional.empty();
+        }
+    }
+}

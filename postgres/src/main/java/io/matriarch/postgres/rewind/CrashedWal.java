@@ -1,0 +1,122 @@
+package io.matriarch.postgres.rewind;
+
+import io.matriarch.engine.model.Lsn;
+import io.matriarch.postgres.lifecycle.ShutdownCheckpoint;
+import io.matriarch.postgres.os.Commands;
+import io.matriarch.postgres.server.Instance;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.channels.FileChannel;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * The WAL of a primary that ended without a shutdown: pg_control does not say where it ends. It is
+ * only read, because a recovery as primary would add records that no other server has.
+ */
+final class CrashedWal {
+    private static final Pattern NOTHING =
+            Pattern.compile("could not find a valid record after", Pattern.CASE_INSENSITIVE);
+
+    /** Where a page's header has the position at which the page begins. */
+    private static final int PAGE_ADDRESS = 8;
+
+    private final Instance instance;
+
+    CrashedWal(Instance instance) {
+        this.instance = instance;
+    }
+
+    /**
+     * @param timeline the last one that the server wrote on
+     * @param checkpoint the last one that was completed; the WAL goes on after it
+     */
+    record Start(int timeline, Lsn checkpoint) {}
+
+    /** By pg_controldata; empty unless the server ended as a primary, without a shutdown. */
+    static Optional<Start> start(Map<String, String> control) {
+        String state = control.getOrDefault("Database cluster state", "");
+        if (!List.of("in production", "shutting down", "in crash recovery").contains(state)) {
+            return Optional.empty();
+        }
+        try {
+            int timeline =
+                    Integer.parseInt(control.getOrDefault("Latest checkpoint's TimeLineID", ""));
+            // Between a promotion and its first checkpoint only this one is the new timeline.
+            int recovered =
+                    Integer.parseInt(
+                            control.getOrDefault("Min recovery ending loc's timeline", "0"));
+            return Optional.of(
+                    new Start(
+                            Math.max(timeline, recovered),
+                            Lsn.parse(control.getOrDefault("Latest checkpoint location", ""))));
+        } catch (IllegalArgumentException e) {
+            return Optional.empty(); // damaged pg_control: nothing is known
+        }
+    }
+
+    /**
+     * Whether there is a record at or after the position, which lies behind the checkpoint.
+     *
+     * @param at where a record ends
+     */
+    boolean goesOn(int timeline, Lsn at) throws IOException {
+        long size = segmentSize();
+        Path directory = instance.dataPath().resolve("pg_wal");
+        long segment = at.bytes() / size;
+        String file = name(timeline, segment, size);
+        if (!begun(directory.resolve(file), segment * size)) {
+            return false;
+        }
+        List<String> words =
+                new ArrayList<>(
+                        List.of("-p", directory.toString(), "-s", at.toString(), "-n", "1"));
+        // Without a name pg_waldump looks into any file to learn the size of all, also into one
+        // that was only prepared. The record may go on in the next file.
+        words.add(file);
+        String next = name(timeline, segment + 1, size);
+        if (begun(directory.resolve(next), (segment + 1) * size)) {
+            words.add(next);
+        }
+        Commands.Result result = instance.runTool("pg_waldump", words);
+        if (ShutdownCheckpoint.Record.parse(result.output()).isPresent()) {
+            return true;
+        }
+        if (NOTHING.matcher(result.output()).find()) {
+            return false;
+        }
+        throw new IOException("pg_waldump: " + result.lastLine());
+    }
+
+    private long segmentSize() throws IOException {
+        String size = instance.control().getOrDefault("Bytes per WAL segment", "");
+        try {
+            return Long.parseLong(size);
+        } catch (NumberFormatException e) {
+            throw new IOException("pg_controldata does not tell the size of WAL segments", e);
+        }
+    }
+
+    static String name(int timeline, long segment, long size) {
+        long each = (1L << 32) / size;
+        return "%08X%08X%08X".formatted(timeline, segment / each, segment % each);
+    }
+
+    /** Segments are made, or renamed from old ones, before they are written. */
+    private static boolean begun(Path file, long start) throws IOException {
+        ByteBuffer header = ByteBuffer.allocate(PAGE_ADDRESS + 8).order(ByteOrder.nativeOrder());
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
+            while (header.hasRemaining() && channel.read(header) >= 0) {}
+        } catch (NoSuchFileException e) {
+            return false;
+        }
+        return !header.hasRemaining() && header.getLong(PAGE_ADDRESS) == start;
+    }
+}

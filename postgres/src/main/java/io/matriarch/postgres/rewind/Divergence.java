@@ -1,0 +1,237 @@
+package io.matriarch.postgres.rewind;
+
+import io.matriarch.engine.model.HistoryLine;
+import io.matriarch.engine.model.Lsn;
+import io.matriarch.engine.model.Member;
+import io.matriarch.engine.model.Role;
+import io.matriarch.engine.port.ActionResult;
+import io.matriarch.postgres.lifecycle.ShutdownCheckpoint;
+import io.matriarch.postgres.server.HalfRewound;
+import io.matriarch.postgres.server.HistoryFile;
+import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.sql.Addresses;
+import io.matriarch.postgres.sql.Sql;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Finds out whether the local WAL left the leader's timeline. */
+public final class Divergence {
+    private static final Logger log = LoggerFactory.getLogger(Divergence.class);
+
+    private final Instance instance;
+    private final ShutdownCheckpoint checkpoint;
+    private final CrashedWal crashedWal;
+
+    public Divergence(Instance instance) {
+        this.instance = instance;
+        this.checkpoint = new ShutdownCheckpoint(instance);
+        this.crashedWal = new CrashedWal(instance);
+    }
+
+    /**
+     * Where the local WAL ends.
+     *
+     * @param recovery of a standby; a former primary's is the place of its shutdown checkpoint
+     */
+    record Position(int timeline, Lsn lsn, boolean recovery) {}
+
+    public ActionResult check(Member leader) {
+        if (leader.role().filter(role -> role == Role.PRIMARY).isEmpty()
+                || leader.connUrl().isEmpty()) {
+            return new ActionResult.NotYet(leader.name() + " does not say that it is the primary");
+        }
+        if (new HalfRewound(instance).present()) {
+            return new ActionResult.Divergence(true); // whatever its control file says by now
+        }
+        Optional<Position> local = running().or(this::stopped);
+        if (local.isEmpty() && instance.directory().restoredCopy()) {
+            log.info("backup_label exists: a copy that was never started has left no timeline");
+            return new ActionResult.Divergence(false);
+        }
+        Optional<CrashedWal.Start> crashed =
+                local.isPresent() || instance.postmaster().isPresent()
+                        ? Optional.empty()
+                        : CrashedWal.start(instance.control());
+        if (local.isEmpty() && crashed.isEmpty()) {
+            return new ActionResult.NotYet("The end of the local WAL is not known");
+        }
+        int timeline = local.map(Position::timeline).orElseGet(() -> crashed.get().timeline());
+        log.info("Local timeline={} {}", timeline, local.map(Object::toString).orElse("crashed"));
+        try {
+            LeaderProbe probe = new LeaderProbe(instance.config(), leader);
+            if (!probe.readiness().writable()) {
+                return new ActionResult.NotYet(leader.name() + " is still in recovery");
+            }
+            LeaderProbe.Timelines there = probe.timelines(timeline);
+            log.info("primary_timeline={}", there.timeline());
+            if (isNamesake(timeline, there.history())) {
+                log.warn(
+                        "Timeline {} of {} began elsewhere than the one of that number here: two"
+                                + " clusters have taken writes",
+                        timeline,
+                        leader.name());
+                return new ActionResult.Divergence(true);
+            }
+            return new ActionResult.Divergence(
+                    local.isPresent()
+                            ? rewindNeeded(
+                                    local.get(),
+                                    there.timeline(),
+                                    there.history(),
+                                    () -> checkpoint.end(timeline, local.get().lsn()))
+                            : crashedNeedsRewind(crashed.get(), there));
+        } catch (SQLException | IllegalArgumentException e) {
+            return new ActionResult.NotYet(
+                    leader.name() + " could not be asked: " + e.getMessage());
+        } catch (IOException | UncheckedIOException e) {
+            // A standby that has left the timeline does not get to stream, and is then asked
+            // itself.
+            log.warn(
+                    "Where the local WAL ends cannot be read, so PostgreSQL is left to find out"
+                            + " whether it can follow {}: {}",
+                    leader.name(),
+                    e.getMessage());
+            return new ActionResult.Divergence(false);
+        }
+    }
+
+    private boolean isNamesake(int timeline, List<HistoryLine> theirs) throws IOException {
+        Path file = HistoryFile.of(instance.dataPath(), timeline);
+        return Files.exists(file)
+                && isNamesake(timeline, HistoryFile.parse(Files.readString(file)), theirs);
+    }
+
+    /** Two sites may each have made a timeline of one number, and nothing but its begin tells. */
+    static boolean isNamesake(int timeline, List<HistoryLine> mine, List<HistoryLine> theirs) {
+        Optional<Lsn> here = begin(timeline, mine);
+        Optional<Lsn> there = begin(timeline, theirs);
+        return here.isPresent() && there.isPresent() && !here.equals(there);
+    }
+
+    private static Optional<Lsn> begin(int timeline, List<HistoryLine> history) {
+        return history.stream()
+                .filter(line -> line.timeline() < timeline)
+                .reduce((earlier, later) -> later)
+                .map(HistoryLine::switchedAt);
+    }
+
+    /** What the leader has of the common timeline ends at the switch; any record there is ours. */
+    private boolean crashedNeedsRewind(CrashedWal.Start local, LeaderProbe.Timelines there)
+            throws IOException {
+        if (local.timeline() >= there.timeline()) {
+            return local.timeline() > there.timeline();
+        }
+        Optional<Lsn> left =
+                there.history().stream()
+                        .filter(line -> line.timeline() == local.timeline())
+                        .map(HistoryLine::switchedAt)
+                        .findFirst();
+        return left.isEmpty()
+                || local.checkpoint().compareTo(left.get()) >= 0
+                || crashedWal.goesOn(local.timeline(), left.get());
+    }
+
+    /** The rule itself. The end of the checkpoint record is asked for only if it matters. */
+    static boolean rewindNeeded(
+            Position local,
+            int leaderTimeline,
+            List<HistoryLine> history,
+            Supplier<Optional<Lsn>> checkpointEnd) {
+        if (local.timeline() >= leaderTimeline) {
+            return local.timeline() > leaderTimeline;
+        }
+        for (HistoryLine line : history) {
+            if (line.timeline() > local.timeline()) {
+                return true;
+            }
+            if (line.timeline() == local.timeline()) {
+                int compared = local.lsn().compareTo(line.switchedAt());
+                if (local.recovery()) {
+                    return compared > 0;
+                }
+                // A former primary's checkpoint record may itself be the last thing before the
+                // switch.
+                return compared >= 0
+                        || checkpointEnd.get().filter(line.switchedAt()::equals).isEmpty();
+            }
+        }
+        return true;
+    }
+
+    private Optional<Position> running() {
+        if (instance.postmaster().isEmpty()) {
+            return Optional.empty();
+        }
+        var config = instance.config();
+        try (Connection sql = Sql.monitor(Addresses.local(config, config.superuser()));
+                Connection replication = Sql.replication(Addresses.localReplication(config))) {
+            Optional<String> replayed =
+                    one(sql, "SELECT pg_catalog.pg_last_wal_replay_lsn()::text", 1);
+            Optional<String> timeline = one(replication, "IDENTIFY_SYSTEM", 2);
+            return replayed.isPresent() && timeline.isPresent()
+                    ? Optional.of(
+                            new Position(
+                                    Integer.parseInt(timeline.get()),
+                                    Lsn.parse(replayed.get()),
+                                    true))
+                    : Optional.empty();
+        } catch (SQLException e) {
+            log.info("The local server did not tell its position: {}", e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    private static Optional<String> one(Connection connection, String sql, int column)
+            throws SQLException {
+        try (Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery(sql)) {
+            return row.next() ? Optional.ofNullable(row.getString(column)) : Optional.empty();
+        }
+    }
+
+    private Optional<Position> stopped() {
+        return position(instance.control());
+    }
+
+    /** By pg_controldata; only a clean end, or one in recovery, says where the WAL ends. */
+    static Optional<Position> position(Map<String, String> control) {
+        try {
+            String state = control.getOrDefault("Database cluster state", "");
+            boolean recovery =
+                    state.equals("shut down in recovery") || state.equals("in archive recovery");
+            if (recovery) {
+                Lsn end = Lsn.parse(control.getOrDefault("Minimum recovery ending location", ""));
+                int timeline =
+                        Integer.parseInt(
+                                control.getOrDefault("Min recovery ending loc's timeline", "0"));
+                if (!end.isZero() && timeline > 0) {
+                    return Optional.of(new Position(timeline, end, true));
+                }
+            }
+            return recovery || state.equals("shut down")
+                    ? Optional.of(
+                            new Position(
+                                    Integer.parseInt(
+                                            control.getOrDefault(
+                                                    "Latest checkpoint's TimeLineID", "")),
+                                    Lsn.parse(
+                                            control.getOrDefault("Latest checkpoint location", "")),
+                                    false))
+                    : Optional.empty();
+        } catch (IllegalArgumentException e) {
+            return Optional.empty(); // damaged pg_control: nothing is known
+        }
+    }
+}

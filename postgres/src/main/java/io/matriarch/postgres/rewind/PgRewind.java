@@ -1,0 +1,137 @@
+package io.matriarch.postgres.rewind;
+
+import io.matriarch.engine.config.PostgresConfig;
+import io.matriarch.engine.model.Member;
+import io.matriarch.postgres.conf.ConfigFiles;
+import io.matriarch.postgres.conf.StoppedSettings;
+import io.matriarch.postgres.os.Cancellation;
+import io.matriarch.postgres.os.Commands;
+import io.matriarch.postgres.server.HalfRewound;
+import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.sql.Addresses;
+import io.matriarch.postgres.sql.ConnInfo;
+import io.matriarch.postgres.sql.PasswordFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The program, with the options of its version and all WAL that it needs. */
+final class PgRewind {
+    private static final Logger log = LoggerFactory.getLogger(PgRewind.class);
+    private static final Duration LIMIT = Duration.ofDays(7);
+    private static final int FETCHES_SINCE = 13;
+    private static final int CONFIG_FILE_SINCE = 15;
+
+    /** A line a second, which nobody wants in a log. */
+    private static final Pattern PROGRESS =
+            Pattern.compile("(?m)^ *\\d+/\\d+ kB \\(\\d+%\\) copied\\R?");
+
+    private final Instance instance;
+    private final ConfigFiles files;
+    private final StoppedSettings settings;
+    private final HalfRewound halfRewound;
+    private final MissingWal missingWal;
+
+    PgRewind(
+            Instance instance,
+            ConfigFiles files,
+            StoppedSettings settings,
+            HalfRewound halfRewound) {
+        this.instance = instance;
+        this.files = files;
+        this.settings = settings;
+        this.halfRewound = halfRewound;
+        this.missingWal = new MissingWal(instance);
+    }
+
+    Commands.Result run(Member leader, Cancellation cancellation) throws IOException {
+        PostgresConfig config = instance.config();
+        Map<String, String> keys =
+                Addresses.remote(config, leader.connUrl().orElseThrow(), Addresses.rewind(config));
+        keys.put("target_session_attrs", "read-write");
+        Path passwords = Path.of(config.pgpass());
+        if (keys.containsKey("password")) {
+            instance.files().writePrivate(passwords, PasswordFile.lines(keys));
+            keys.remove("password");
+        }
+        Map<String, String> environment = new HashMap<>(instance.staleOwner());
+        environment.putAll(halfRewound.environment());
+        environment.put("LANG", "C");
+        environment.put("LC_ALL", "C");
+        environment.put("PGPASSFILE", passwords.toString());
+        environment.put("PGOPTIONS", "-c statement_timeout=0");
+        Optional<String> restoreCommand = settings.known("restore_command");
+        boolean fetches = restoreCommand.isPresent() && fetchesItself();
+        List<String> words = words(config, keys, fetches);
+        log.info("running pg_rewind from {}", leader.name());
+        Commands.Result result = run(words, environment, cancellation);
+        while (!result.ok()
+                && !fetches
+                && restoreCommand.isPresent()
+                && missingWal.fetch(result.output(), restoreCommand.get(), cancellation)) {
+            result = run(words, environment, cancellation);
+        }
+        return result;
+    }
+
+    private Commands.Result run(
+            List<String> words, Map<String, String> environment, Cancellation cancellation)
+            throws IOException {
+        boolean again = halfRewound.present();
+        halfRewound.begin();
+        Commands.Result result = instance.commands().run(words, environment, LIMIT, cancellation);
+        if (result.code() < 0) {
+            halfRewound.end(); // the shell does not pass on that it was cancelled
+        } else if (!result.ok() && !again) {
+            halfRewound.failed(result);
+        }
+        return new Commands.Result(result.code(), PROGRESS.matcher(result.output()).replaceAll(""));
+    }
+
+    /** pg_rewind can fetch missing WAL from the archive, if it finds the configuration. */
+    private boolean fetchesItself() {
+        int major = instance.directory().major();
+        return major >= CONFIG_FILE_SINCE || (major >= FETCHES_SINCE && usualFile());
+    }
+
+    private boolean usualFile() {
+        return files.main().equals(instance.dataPath().resolve("postgresql.conf"));
+    }
+
+    private List<String> words(PostgresConfig config, Map<String, String> keys, boolean fetches) {
+        int major = instance.directory().major();
+        String data = instance.dataPath().toAbsolutePath().toString();
+        List<String> words = new ArrayList<>();
+        // The shell takes the mark away also when this daemon does not live to see the end.
+        words.addAll(List.of("/bin/sh", "-c", "cd \"$1\" && shift && \"$@\" && rm -f \"$0\""));
+        words.add(halfRewound.file().toString());
+        // There PostgreSQL runs restore_command, which may name places relative to it.
+        words.add(data);
+        words.add(instance.tool("pg_rewind"));
+        if (fetches) {
+            words.add("--restore-target-wal");
+        }
+        if (fetches && !usualFile()) {
+            words.add("--config-file=" + files.main().toAbsolutePath());
+        }
+        if (halfRewound.present() && major >= FETCHES_SINCE) {
+            // Else it would start a server from the mixture.
+            words.add("--no-ensure-shutdown");
+        }
+        words.add("--progress");
+        words.add("-D");
+        words.add(data);
+        words.add("--source-server");
+        words.add(ConnInfo.write(keys, major));
+        words.addAll(config.rewindOptions());
+        return words;
+    }
+}

@@ -1,0 +1,56 @@
+package io.matriarch.postgres.rewind;
+
+import io.matriarch.postgres.os.Cancellation;
+import io.matriarch.postgres.os.Commands;
+import io.matriarch.postgres.server.Instance;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Runs archive_command and restore_command as PostgreSQL does: by a shell in the data directory, to
+ * which they may name places relative.
+ */
+public final class WalCommand {
+    private static final Pattern PLACEHOLDER = Pattern.compile("%([%pfr])");
+    private static final String FIRST_SEGMENT = "000000010000000000000001";
+    private static final Duration LIMIT = Duration.ofHours(1);
+
+    private WalCommand() {}
+
+    /**
+     * @param file to be archived, or to be written
+     * @param name of the segment
+     */
+    static Commands.Result run(
+            Instance instance, String command, Path file, String name, Cancellation cancellation)
+            throws IOException {
+        Path data = instance.dataPath().toAbsolutePath();
+        // As PostgreSQL names it: a space in the path of the directory breaks no command.
+        String line = fill(command, data.relativize(file.toAbsolutePath()).toString(), name);
+        return instance.commands()
+                .run(
+                        List.of("/bin/sh", "-c", "cd \"$0\" || exit\n" + line, data.toString()),
+                        Map.of(),
+                        LIMIT,
+                        cancellation);
+    }
+
+    public static String fill(String command, String path, String name) {
+        return PLACEHOLDER
+                .matcher(command)
+                .replaceAll(
+                        match ->
+                                Matcher.quoteReplacement(
+                                        switch (match.group(1)) {
+                                            case "p" -> path;
+                                            case "f" -> name;
+                                            case "r" -> FIRST_SEGMENT;
+                                            default -> "%";
+                                        }));
+    }
+}

@@ -1,0 +1,403 @@
+package io.matriarch.postgres.server;
+
+import io.matriarch.engine.port.LocalState;
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The data directory as a thing on disk. It is removed only on order, never by guess. */
+public record DataDirectory(Path path) {
+    private static final Logger log = LoggerFactory.getLogger(DataDirectory.class);
+    private static final Pattern VERSION_OUTPUT = Pattern.compile("PostgreSQL\\)? (\\d+)");
+
+    /** Begins the name of a file in the directory that {@link UnfinishedCopy} puts there. */
+    public static final String TOKEN = "matriarch.unfinished.";
+
+    private static final String LOST_AND_FOUND = "lost+found";
+
+    /** Before it, a primary that crashed during a backup had a backup_label too. */
+    private static final int NO_EXCLUSIVE_BACKUP_SINCE = 15;
+
+    /** As many symbolic links as the kernel follows. */
+    private static final int LINKS = 40;
+
+    static final int OLDEST_MAJOR = 12;
+    public static final int NEWEST_MAJOR = 18;
+
+    /** What lies there, and why it cannot be told if so. */
+    public record Look(LocalState.DataDirectory kind, String problem) {}
+
+    public Look look() {
+        if (Files.exists(path.resolve("global/pg_control"))) {
+            return new Look(LocalState.DataDirectory.PRESENT, "");
+        }
+        if (!Files.exists(path)) {
+            return Files.notExists(path)
+                    ? new Look(LocalState.DataDirectory.EMPTY, "")
+                    : unreadable("it cannot be looked at; check the rights of its parents");
+        }
+        try (Stream<Path> entries = Files.list(path)) {
+            boolean empty =
+                    entries.map(entry -> entry.getFileName().toString())
+                            .allMatch(name -> name.startsWith(".") || name.equals(LOST_AND_FOUND));
+            return new Look(
+                    empty ? LocalState.DataDirectory.EMPTY : LocalState.DataDirectory.PRESENT, "");
+        } catch (IOException e) {
+            return unreadable(
+                    foreign(System.getProperty("user.name"))
+                            .map(why -> "it " + why)
+                            .orElse(e.toString()));
+        }
+    }
+
+    private Look unreadable(String why) {
+        return new Look(
+                LocalState.DataDirectory.UNREADABLE,
+                "The data directory " + path + " is not readable: " + why);
+    }
+
+    boolean empty() {
+        return look().kind() == LocalState.DataDirectory.EMPTY;
+    }
+
+    /**
+     * The one name of this directory, whatever symbolic links lead to it, and whether it is there
+     * or not.
+     */
+    public Path realPath() {
+        return resolved(path.toAbsolutePath().normalize(), LINKS);
+    }
+
+    private static Path resolved(Path name, int links) {
+        try {
+            return name.toRealPath();
+        } catch (IOException e) {
+            // Something of it is not there: the rest is resolved by hand.
+            if (name.getParent() == null) {
+                return name;
+            }
+            Optional<Path> target = links > 0 ? target(name) : Optional.empty();
+            return target.isPresent()
+                    ? resolved(target.get(), links - 1)
+                    : resolved(name.getParent(), links).resolve(name.getFileName());
+        }
+    }
+
+    private static Optional<Path> target(Path link) {
+        try {
+            return Files.isSymbolicLink(link)
+                    ? Optional.of(link.resolveSibling(Files.readSymbolicLink(link)).normalize())
+                    : Optional.empty();
+        } catch (IOException e) {
+            log.debug("{} cannot be followed: {}", link, e.toString());
+            return Optional.empty();
+        }
+    }
+
+    /** Nothing at all lies there: what pg_basebackup asks of a directory that it fills. */
+    boolean vacant() {
+        if (Files.notExists(path)) {
+            return true;
+        }
+        try (Stream<Path> entries = Files.list(path)) {
+            return entries.findAny().isEmpty();
+        } catch (IOException e) {
+            log.debug("{} cannot be listed: {}", path, e.toString());
+            return false;
+        }
+    }
+
+    /** A link that leads nowhere is mostly one to a volume that is not mounted. */
+    void checkLink() throws IOException {
+        if (Files.isSymbolicLink(path) && Files.notExists(path)) {
+            throw new IOException(
+                    "the data directory %s leads to %s, which is not there; mount its volume, or"
+                                    .formatted(path, Files.readSymbolicLink(path))
+                            + " create it");
+        }
+    }
+
+    /**
+     * No server starts in a directory of another user, as an installer or a mount leaves it. Empty,
+     * it is taken away where its parent allows that, and made anew by whoever fills it.
+     *
+     * @param user the number of the server's user
+     */
+    void replaceIfForeign(int user) throws IOException {
+        if (!Files.isDirectory(path) || !empty()) {
+            return;
+        }
+        Path real = path.toRealPath();
+        if (Files.getAttribute(real, "unix:uid").equals(user)) {
+            return;
+        }
+        String owner = Files.getOwner(real).getName();
+        try {
+            if (Files.isSymbolicLink(path)) {
+                throw new FileSystemException(path.toString(), null, "it is a symbolic link");
+            }
+            Files.delete(path);
+            log.info("Removed {}, which was empty and belonged to {}", path, owner);
+        } catch (FileSystemException e) {
+            throw new IOException(
+                    "the data directory "
+                            + path
+                            + " belongs to "
+                            + owner
+                            + " and cannot be replaced; run: chown "
+                            + System.getProperty("user.name")
+                            + " "
+                            + real,
+                    e);
+        }
+    }
+
+    /**
+     * Whose it is and what to do, if it is not this user's.
+     *
+     * @param user the name of the server's user
+     */
+    public Optional<String> foreign(String user) {
+        try {
+            String owner = Files.getOwner(path).getName();
+            return owner.equals(user)
+                    ? Optional.empty()
+                    : Optional.of(
+                            "belongs to %s and the server runs as %s; run: chown -R %s %s"
+                                    .formatted(owner, user, user, path.toRealPath()));
+        } catch (IOException e) {
+            log.debug("The owner of {} is unknown: {}", path, e.toString());
+            return Optional.empty();
+        }
+    }
+
+    /** No server starts in such a directory. */
+    public boolean openToOthers() throws IOException {
+        return !PosixFilePermissions.fromString("rwxr-x---")
+                .containsAll(Files.getPosixFilePermissions(path));
+    }
+
+    /**
+     * A file system has this directory at its root. The server may not read it, so no copy can be
+     * made from here, and nothing is copied to a directory that is not empty. Whatever repairs file
+     * systems makes it again when it needs it.
+     */
+    public void removeLostAndFound() throws IOException {
+        Path remains = path.resolve(LOST_AND_FOUND);
+        try {
+            if (Files.deleteIfExists(remains)) {
+                log.info(
+                        "Removed {}, which was empty: PostgreSQL copies no directory with it",
+                        remains);
+            }
+        } catch (FileSystemException e) {
+            throw new IOException(
+                    "%s keeps PostgreSQL from copying this directory and cannot be removed (%s);"
+                                    .formatted(remains, e)
+                            + " move away what it holds and run: rmdir "
+                            + remains,
+                    e);
+        }
+    }
+
+    /** A directory that people made is open to others, and no server starts in it. */
+    public void closeToOthers() throws IOException {
+        if (openToOthers()) {
+            Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwx------"));
+        }
+    }
+
+    /** Major version by PG_VERSION; 0 if there is none. */
+    public int major() {
+        try {
+            return Integer.parseInt(
+                    Files.readString(path.resolve("PG_VERSION")).trim().split("\\.")[0]);
+        } catch (IOException | NumberFormatException e) {
+            return 0; // absent or garbage: unknown either way
+        }
+    }
+
+    /** The major version in what {@code postgres --version} says. */
+    public static OptionalInt majorIn(String version) {
+        Matcher matcher = VERSION_OUTPUT.matcher(version);
+        return matcher.find()
+                ? OptionalInt.of(Integer.parseInt(matcher.group(1)))
+                : OptionalInt.empty();
+    }
+
+    /** Whether this is a base backup that was never started, which only a start can recover. */
+    public boolean restoredCopy() {
+        return major() >= NO_EXCLUSIVE_BACKUP_SINCE && Files.exists(path.resolve("backup_label"));
+    }
+
+    public static boolean supported(int major) {
+        return major >= OLDEST_MAJOR && major <= NEWEST_MAJOR;
+    }
+
+    public static String unsupported(int major) {
+        return "PostgreSQL "
+                + major
+                + " is not supported; use a version from "
+                + OLDEST_MAJOR
+                + " to "
+                + NEWEST_MAJOR;
+    }
+
+    public boolean standbyConfigured() {
+        return Files.exists(path.resolve("standby.signal"));
+    }
+
+    public boolean recoveryConfigured() {
+        return standbyConfigured() || Files.exists(path.resolve("recovery.signal"));
+    }
+
+    public void removeRecoverySignals() throws IOException {
+        Files.deleteIfExists(path.resolve("standby.signal"));
+        Files.deleteIfExists(path.resolve("recovery.signal"));
+    }
+
+    /**
+     * Removes everything, also what lies behind the links of pg_wal and of the tablespaces. Where
+     * the directory itself is a link, the place to which it leads stays: the next data belong there
+     * too.
+     */
+    void remove() throws IOException {
+        log.info("Removing data directory: {}", path);
+        for (Path link : outsideLinks()) {
+            deleteTree(link.toRealPath());
+        }
+        for (Path entry : entries()) {
+            if (!isToken(entry)) {
+                deleteTree(entry);
+            }
+        }
+        removeTokens();
+        if (!Files.isSymbolicLink(path)) {
+            deleteTree(path);
+        }
+    }
+
+    private List<Path> entries() throws IOException {
+        if (!Files.isDirectory(path)) {
+            return List.of();
+        }
+        try (Stream<Path> entries = Files.list(path)) {
+            return entries.toList();
+        }
+    }
+
+    private static boolean isToken(Path entry) {
+        return entry.getFileName().toString().startsWith(TOKEN);
+    }
+
+    boolean hasToken() {
+        try {
+            return entries().stream().anyMatch(DataDirectory::isToken);
+        } catch (IOException e) {
+            log.debug("{} cannot be listed: {}", path, e.toString());
+            return false;
+        }
+    }
+
+    void removeTokens() throws IOException {
+        for (Path entry : entries()) {
+            if (isToken(entry)) {
+                Files.deleteIfExists(entry);
+            }
+        }
+    }
+
+    /** Renames everything to {@code .failed}, for people to look at. One failed copy is kept. */
+    public void moveAside() throws IOException {
+        for (Path link : outsideLinks()) {
+            Path target = link.toRealPath();
+            Path aside = moveAside(target);
+            Files.delete(link);
+            Files.createSymbolicLink(link, aside);
+        }
+        boolean link = Files.isSymbolicLink(path);
+        Path real = link ? path.toRealPath() : path;
+        log.info("Renamed data directory to {}", moveAside(real));
+        if (link) {
+            // The next data belong on the same volume.
+            Files.createDirectory(
+                    real,
+                    PosixFilePermissions.asFileAttribute(
+                            PosixFilePermissions.fromString("rwx------")));
+        }
+    }
+
+    private static Path moveAside(Path from) throws IOException {
+        Path to = from.resolveSibling(from.getFileName() + ".failed");
+        deleteTree(to);
+        return Files.move(from, to);
+    }
+
+    /** The links of pg_wal and of the tablespaces that lead to something. */
+    List<Path> outsideLinks() throws IOException {
+        List<Path> links = new ArrayList<>();
+        Path wal = path.resolve("pg_wal");
+        if (Files.isSymbolicLink(wal) && Files.exists(wal)) {
+            links.add(wal);
+        }
+        Path tablespaces = path.resolve("pg_tblspc");
+        if (Files.isDirectory(tablespaces)) {
+            try (Stream<Path> entries = Files.list(tablespaces)) {
+                entries.filter(Files::isSymbolicLink).filter(Files::exists).forEach(links::add);
+            }
+        }
+        return links;
+    }
+
+    static void deleteTree(Path root) throws IOException {
+        if (Files.notExists(root, java.nio.file.LinkOption.NOFOLLOW_LINKS)) {
+            return;
+        }
+        Files.walkFileTree(
+                root,
+                new SimpleFileVisitor<>() {
+                    @Override
+                    public FileVisitResult visitFile(Path file, BasicFileAttributes attributes)
+                            throws IOException {
+                        Files.deleteIfExists(file);
+                        return FileVisitResult.CONTINUE;
+                    }
+
+                    @Override
+                    public FileVisitResult postVisitDirectory(Path directory, IOException failure)
+                            throws IOException {
+                        if (failure != null) {
+                            throw failure;
+                        }
+                        deleteDirectory(directory, directory.equals(root));
+                        return FileVisitResult.CONTINUE;
+                    }
+                });
+    }
+
+    /** The root may be a mount point, or lie in a directory of another owner: it stays, empty. */
+    private static void deleteDirectory(Path directory, boolean root) throws IOException {
+        try {
+            Files.deleteIfExists(directory);
+        } catch (FileSystemException e) {
+            if (!root || !new DataDirectory(directory).vacant()) {
+                throw e;
+            }
+            log.info("{} is empty but stays: {}", directory, e.getReason());
+        }
+    }
+}

@@ -1,0 +1,43 @@
+package io.matriarch.postgres.server;
+
+import io.matriarch.engine.codec.Json;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The last dynamic configuration, kept in the data directory for a start without the store. */
+public final class DynamicCache {
+    private static final Logger log = LoggerFactory.getLogger(DynamicCache.class);
+
+    private static final String NAME = "patroni.dynamic.json";
+
+    private DynamicCache() {}
+
+    /** Empty if there is none or it is unusable. */
+    public static Map<String, Object> read(Path dataDirectory) {
+        Path file = dataDirectory.resolve(NAME);
+        try {
+            return Files.exists(file) ? Json.object(Files.readString(file)) : Map.of();
+        } catch (IOException | IllegalArgumentException e) {
+            log.warn("{} is unusable: {}", file, e.toString());
+            return Map.of();
+        }
+    }
+
+    /** False if it must be tried again. */
+    public static boolean write(Instance instance, Map<String, Object> document) {
+        Path directory = instance.dataPath();
+        try {
+            if (Files.exists(directory.resolve("PG_VERSION"))) {
+                instance.files().update(directory.resolve(NAME), Json.compact(document));
+            }
+            return true;
+        } catch (IOException e) {
+            log.warn("The dynamic configuration could not be cached: {}", e.toString());
+            return false;
+        }
+    }
+}

@@ -1,0 +1,134 @@
+package io.matriarch.postgres.server;
+
+import io.matriarch.postgres.os.Commands;
+import io.matriarch.postgres.os.SignedProcesses;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Knows a data directory whose rewind has not ended: its files are partly its own and partly the
+ * leader's, and a server that starts from them may serve a mixture without a word. The mark lies
+ * beside the directory, because pg_rewind removes what the leader does not have.
+ */
+public final class HalfRewound {
+    private static final Logger log = LoggerFactory.getLogger(HalfRewound.class);
+
+    /** What pg_rewind has started bears the directory in its environment. */
+    private static final String VARIABLE = "MATRIARCH_REWINDS";
+
+    /** With {@code --progress} it says this last before it changes anything. */
+    private static final String POINT_OF_NO_RETURN = "need to copy";
+
+    private final Instance instance;
+
+    public HalfRewound(Instance instance) {
+        this.instance = instance;
+    }
+
+    public Path file() {
+        Path directory = instance.dataPath().toAbsolutePath();
+        return directory.resolveSibling(directory.getFileName() + ".rewinding");
+    }
+
+    private String sign() {
+        return instance.dataPath().toAbsolutePath().toString();
+    }
+
+    public Map<String, String> environment() {
+        return Map.of(VARIABLE, sign());
+    }
+
+    public boolean present() {
+        return Files.exists(file());
+    }
+
+    private SignedProcesses rewinders() {
+        return new SignedProcesses(VARIABLE + "=" + sign());
+    }
+
+    /** One that a daemon has begun which ended since. */
+    public boolean underWay() {
+        return present() && rewinders().any();
+    }
+
+    /** Ends a pg_rewind that goes on although nobody waits for it. */
+    public void end() throws IOException {
+        if (present()) {
+            rewinders().end();
+        }
+    }
+
+    /** Why no server is started here; empty if nothing speaks against it. */
+    public Optional<String> objection() {
+        if (!present()) {
+            return Optional.empty();
+        }
+        if (underWay()) {
+            return Optional.of("pg_rewind still works on " + instance.dataPath());
+        }
+        return Optional.of(
+                "pg_rewind of %s broke off, so no server is started from it: it is rewound again"
+                                .formatted(instance.dataPath())
+                        + " when there is a leader; to copy this member anew run: matriarchctl"
+                        + " reinit %s %s; if you have put other data there, remove %s"
+                                .formatted(
+                                        instance.setup().scope(),
+                                        instance.setup().memberName(),
+                                        file()));
+    }
+
+    /** Without the mark nothing may be changed. */
+    public void begin() throws Unmarked {
+        try {
+            instance.files()
+                    .writePrivate(
+                            file(),
+                            "# pg_rewind of "
+                                    + sign()
+                                    + " is under way or broke off.\n"
+                                    + "# Remove this file if you have put other data there.\n");
+        } catch (IOException e) {
+            throw new Unmarked(file(), e);
+        }
+    }
+
+    /** The mark cannot be written. It is tried again: the disk may have room then. */
+    public static final class Unmarked extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        private Unmarked(Path file, IOException cause) {
+            super(
+                    "pg_rewind waits until %s can be written: %s".formatted(file, cause.toString()),
+                    cause);
+        }
+    }
+
+    /**
+     * After a rewind that failed: it may have done so before it changed anything.
+     *
+     * @param result of pg_rewind with {@code --progress}
+     */
+    public void failed(Commands.Result result) {
+        // One that was ended from outside may have said more than was read.
+        if (result.code() > 0 && !result.output().contains(POINT_OF_NO_RETURN)) {
+            forget();
+        }
+    }
+
+    /** Nothing of that directory is left. */
+    void forget() {
+        try {
+            Files.deleteIfExists(file());
+        } catch (IOException e) {
+            log.error(
+                    "{} cannot be removed, and no server starts while it is there: {}",
+                    file(),
+                    e.toString());
+        }
+    }
+}

@@ -1,0 +1,393 @@
+package io.matriarch.postgres.server;
+
+import io.matriarch.engine.config.PostgresConfig;
+import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.CopyProgress;
+import io.matriarch.engine.model.MemberState;
+import io.matriarch.engine.model.PendingChange;
+import io.matriarch.engine.model.Role;
+import io.matriarch.engine.model.StandbyNames;
+import io.matriarch.engine.port.ControlData;
+import io.matriarch.postgres.os.Commands;
+import io.matriarch.postgres.os.ProcFs;
+import io.matriarch.postgres.os.ServerProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The one local server: where it lies, what it is, whether it runs. Shared by all lanes of the
+ * module; every method may be called from any thread.
+ *
+ * <p>Fencing asks {@link #lastSeen()}, {@link #knownChildren()} and {@link #remains()}, which read
+ * nothing but memory and /proc. The data directory may lie on a disk that hangs, so nothing is read
+ * from it, and nothing is logged, under the lock of this object.
+ */
+public final class Instance {
+    private static final Logger log = LoggerFactory.getLogger(Instance.class);
+    private static final Duration TOOL_LIMIT = Duration.ofSeconds(30);
+
+    private final LocalPostgresSetup setup;
+    private final Commands commands;
+    private final LongSupplier clock;
+    private final ServerFiles files;
+    private final UnfinishedCopy unfinished = new UnfinishedCopy(this);
+    private final MemberNote agreement = new MemberNote(this, FailsafeNotes.AGREEMENT);
+
+    private volatile PostgresConfig configured;
+    private volatile PostgresConfig config;
+    private Optional<Reach> reach = Optional.empty();
+    private volatile Optional<ClusterView> view = Optional.empty();
+    private volatile boolean paused;
+    private volatile boolean replayPaused;
+    private volatile boolean writesHeld;
+    private volatile Optional<StandbyNames> awaited = Optional.empty();
+    private volatile Optional<CopyMeter> copying = Optional.empty();
+
+    private final AtomicReference<Optional<ServerProcess>> postmaster =
+            new AtomicReference<>(Optional.empty());
+
+    private final ServerProcesses processes;
+
+    private Optional<Long> lastPid = Optional.empty();
+    private Set<ServerProcess> knownChildren = Set.of();
+    private MemberState state = MemberState.STOPPED;
+    private long stateSince;
+    private Role role;
+    private String problem = "";
+    private Map<String, PendingChange> pendingRestart = Map.of();
+    private Map<String, PendingChange> startPending = Map.of();
+
+    private final Object controlLock = new Object();
+    private long controlStamp;
+    private Map<String, String> control = Map.of();
+
+    /**
+     * @param clock monotonic nanoseconds of the engine
+     */
+    public Instance(
+            LocalPostgresSetup setup,
+            Commands commands,
+            PostgresConfig config,
+            LongSupplier clock) {
+        this.setup = setup;
+        this.clock = clock;
+        this.stateSince = clock.getAsLong();
+        this.commands = commands;
+        this.files = new ServerFiles(commands.hasPrefix());
+        this.configured = config;
+        this.config = config;
+        this.processes = new ServerProcesses(this::config);
+        this.role = initialRole();
+    }
+
+    private Role initialRole() {
+        DataDirectory directory = directory();
+        if (directory.empty()) {
+            return Role.UNINITIALIZED;
+        }
+        if (directory.recoveryConfigured()) {
+            return Role.REPLICA;
+        }
+        return postmaster().isPresent() ? Role.PRIMARY : Role.DEMOTED;
+    }
+
+    public LocalPostgresSetup setup() {
+        return setup;
+    }
+
+    public Commands commands() {
+        return commands;
+    }
+
+    public ServerFiles files() {
+        return files;
+    }
+
+    /** In force: the running server is reached as it was started. */
+    public PostgresConfig config() {
+        return config;
+    }
+
+    /** What a start takes. */
+    public PostgresConfig configured() {
+        return configured;
+    }
+
+    public synchronized void configure(PostgresConfig next) {
+        configured = next;
+        config = reach.map(each -> each.in(next)).orElse(next);
+    }
+
+    private synchronized void reached(Reach next) {
+        // A start says nothing of the database that was found to work.
+        Reach now = reach.map(before -> next.with(before.database())).orElse(next);
+        reach = Optional.of(now);
+        config = now.in(configured);
+    }
+
+    /** From now on own connections use this database. */
+    public synchronized void use(String database) {
+        reach = Optional.of(reach.orElseGet(() -> Reach.of(configured)).with(database));
+        config = reach.get().in(configured);
+    }
+
+    public Optional<ClusterView> view() {
+        return view;
+    }
+
+    /** Whom commits wait for, if not for whom the configuration says. */
+    public Optional<StandbyNames> awaited() {
+        return awaited;
+    }
+
+    public void await(StandbyNames names) {
+        awaited = Optional.of(names);
+    }
+
+    public void awaitAsConfigured() {
+        awaited = Optional.empty();
+    }
+
+    /** How far the copy is that is being made. */
+    public Optional<CopyProgress> copying() {
+        return copying.flatMap(CopyMeter::progress);
+    }
+
+    public void copying(Optional<CopyMeter> meter) {
+        copying = meter;
+    }
+
+    public void saw(Optional<ClusterView> next, boolean pause) {
+        next.ifPresent(seen -> view = next);
+        paused = pause;
+    }
+
+    public boolean paused() {
+        return paused;
+    }
+
+    /** As the last answer of the server said. */
+    public boolean replayPaused() {
+        return replayPaused;
+    }
+
+    public void replayPaused(boolean now) {
+        replayPaused = now;
+    }
+
+    /** Whether clients may only read, whatever the server's role. */
+    public boolean writesHeld() {
+        return writesHeld;
+    }
+
+    public void holdWrites(boolean now) {
+        writesHeld = now;
+    }
+
+    public DataDirectory directory() {
+        return new DataDirectory(Path.of(config.dataDir()));
+    }
+
+    /** The mark of copies that were never finished. */
+    public UnfinishedCopy unfinished() {
+        return unfinished;
+    }
+
+    /** It has to be there before data are used that were not: see {@link MemberNote#restore}. */
+    public MemberNote agreement() {
+        return agreement;
+    }
+
+    /** Nothing lies in the data directory but perhaps the rest of an own unfinished copy. */
+    public boolean vacant() {
+        return directory().empty() || (unfinished.leftBehind() && postmaster().isEmpty());
+    }
+
+    public Path dataPath() {
+        return Path.of(config.dataDir());
+    }
+
+    /** Path of a PostgreSQL program. */
+    public String tool(String name) {
+        String file = config.binNames().getOrDefault(name, name);
+        return config.binDir().isEmpty() ? file : Path.of(config.binDir(), file).toString();
+    }
+
+    public Commands.Result runTool(String name, List<String> arguments) throws IOException {
+        List<String> words = new java.util.ArrayList<>();
+        words.add(tool(name));
+        words.addAll(arguments);
+        return commands.run(words, Map.of("PGDATA", config.dataDir()), TOOL_LIMIT);
+    }
+
+    /** The running postmaster. A zombie does not run. */
+    public Optional<ServerProcess> postmaster() {
+        Optional<ServerProcess> before = postmaster.get();
+        if (before.filter(server -> server.known() && server.alive()).isPresent()) {
+            return before;
+        }
+        processes.find();
+        Optional<PostmasterFile> file =
+                PostmasterFile.read(dataPath()).filter(each -> !each.singleUser());
+        Optional<ServerProcess> found = file.flatMap(processes::identify);
+        if (!postmaster.compareAndSet(before, found)) {
+            return lastSeen(); // one was launched while the file was read
+        }
+        if (found.isPresent() && !found.equals(before)) {
+            rememberPid(found.get());
+            reached(Reach.of(file.get(), configured));
+        }
+        return found;
+    }
+
+    /** Likewise, as far as it is known without a look at the data directory. */
+    public Optional<ServerProcess> lastSeen() {
+        return postmaster.get().filter(ServerProcess::alive);
+    }
+
+    /** Those that work in the data directory. */
+    public ServerProcesses processes() {
+        return processes;
+    }
+
+    private synchronized void rememberPid(ServerProcess server) {
+        lastPid = Optional.of(server.pid());
+    }
+
+    private synchronized Optional<Long> lastPostmaster() {
+        return lastPid;
+    }
+
+    /** The server that was just started, before it has written its file. */
+    public synchronized void launched(ServerProcess process) {
+        postmaster.set(Optional.of(process));
+        lastPid = Optional.of(process.pid());
+        knownChildren = Set.of();
+    }
+
+    public synchronized void remember(Set<ServerProcess> children) {
+        knownChildren = children;
+    }
+
+    public synchronized Set<ServerProcess> knownChildren() {
+        return knownChildren;
+    }
+
+    /**
+     * The pid of a stale lock file may belong to a process of another kind, or to the zombie of the
+     * old postmaster that nobody has reaped yet. A server takes both for the owner of the directory
+     * unless this environment tells it. A live server is never denied.
+     */
+    public Map<String, String> staleOwner() {
+        // The lock of the socket names the last postmaster even when postmaster.pid is gone.
+        return PostmasterFile.read(dataPath())
+                .map(PostmasterFile::pid)
+                .or(this::lastPostmaster)
+                .filter(ProcFs::exists)
+                .filter(
+                        pid ->
+                                processes.inDirectory().stream()
+                                        .noneMatch(process -> process.pid() == pid))
+                .map(pid -> Map.of("PG_GRANDPARENT_PID", Long.toString(pid)))
+                .orElse(Map.of());
+    }
+
+    /** pg_controldata, read again only when the file has changed; empty if it cannot be read. */
+    public Map<String, String> control() {
+        synchronized (controlLock) {
+            return readControl();
+        }
+    }
+
+    private Map<String, String> readControl() {
+        try {
+            long stamp =
+                    Files.getLastModifiedTime(dataPath().resolve("global/pg_control")).toMillis();
+            if (stamp != controlStamp || control.isEmpty()) {
+                Commands.Result result = runTool("pg_controldata", List.of(config.dataDir()));
+                control = result.ok() ? ControlFile.parse(result.output()) : Map.of();
+                controlStamp = stamp;
+                if (!result.ok()) {
+                    log.warn("pg_controldata failed: {}", result.lastLine());
+                }
+            }
+        } catch (java.nio.file.NoSuchFileException e) {
+            control = Map.of();
+        } catch (IOException e) {
+            log.warn("Cannot read pg_control: {}", e.toString());
+            control = Map.of();
+        }
+        return control;
+    }
+
+    public Optional<ControlData> controlData() {
+        return ControlFile.data(control());
+    }
+
+    public synchronized MemberState state() {
+        return state;
+    }
+
+    public synchronized long stateSince() {
+        return stateSince;
+    }
+
+    public void enter(MemberState next) {
+        MemberState before = change(next);
+        if (next != before) {
+            log.debug("State {} -> {}", before.text(), next.text());
+        }
+    }
+
+    private synchronized MemberState change(MemberState next) {
+        MemberState before = state;
+        if (next != before) {
+            state = next;
+            stateSince = clock.getAsLong();
+        }
+        return before;
+    }
+
+    public synchronized Role role() {
+        return role;
+    }
+
+    public synchronized void become(Role next) {
+        role = next;
+    }
+
+    public synchronized String problem() {
+        return problem;
+    }
+
+    public synchronized void problem(String text) {
+        problem = text;
+    }
+
+    public synchronized Map<String, PendingChange> pendingRestart() {
+        Map<String, PendingChange> all = new java.util.TreeMap<>(startPending);
+        all.putAll(pendingRestart);
+        return all;
+    }
+
+    public synchronized void pendingRestart(Map<String, PendingChange> next) {
+        pendingRestart = Map.copyOf(next);
+    }
+
+    /** A start forgets what waited for it; what it had to take from pg_control waits on. */
+    public synchronized void started(Map<String, PendingChange> fromControl) {
+        pendingRestart = Map.of();
+        startPending = Map.copyOf(fromControl);
+        reached(Reach.of(configured));
+    }
+}

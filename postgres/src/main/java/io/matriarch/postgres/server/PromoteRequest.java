@@ -1,0 +1,110 @@
+package io.matriarch.postgres.server;
+
+import io.matriarch.postgres.os.BootClock;
+import io.matriarch.postgres.os.ServerProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The file by which PostgreSQL is asked to end its recovery. Its postmaster looks for it whenever a
+ * child signals it, perhaps hours later, and removes only what lay there before it started. So the
+ * file must not outlive the wish: a standby would be promoted without a lease.
+ *
+ * <p>A server that has taken the request up removes the file and shows nothing of it. So a note
+ * beside it tells the next daemon which postmaster was asked.
+ */
+public final class PromoteRequest {
+    private static final Logger log = LoggerFactory.getLogger(PromoteRequest.class);
+    private static final String FILE = "promote";
+
+    /** The second one is read up to PostgreSQL 12. */
+    private static final List<String> FILES = List.of(FILE, "fallback_promote");
+
+    private static final String NOTE = "matriarch.promotion";
+
+    private final Instance instance;
+    private final MemberNote note;
+
+    public PromoteRequest(Instance instance) {
+        this.instance = instance;
+        this.note = new MemberNote(instance, NOTE);
+    }
+
+    /**
+     * Asks as pg_ctl does, but not through it: a pg_ctl that stands still may go on when the lease
+     * is somebody else's, and would promote whatever server runs by then. To be followed by {@link
+     * #tell}.
+     */
+    public void make(ServerProcess postmaster) throws IOException {
+        note.write(identity(postmaster));
+        Files.write(instance.dataPath().resolve(FILE), new byte[0]); // its existence is all
+    }
+
+    /**
+     * Lets the postmaster look for the request. Once more does no harm.
+     *
+     * @return false if that is not certain, as on a machine that hardly starts a process
+     */
+    public boolean tell(ServerProcess postmaster) {
+        return instance.commands().signal("USR1", postmaster.pid());
+    }
+
+    /** The server that runs was asked, by whichever daemon. In doubt it was. */
+    public boolean concernsRunningServer() {
+        Optional<ServerProcess> postmaster = instance.postmaster();
+        if (postmaster.isEmpty()) {
+            return false;
+        }
+        try {
+            return note.read().contains(identity(postmaster.get()));
+        } catch (IOException e) {
+            log.warn(
+                    "{} cannot be read, so PostgreSQL counts as promoted: {}", note.file(), e + "");
+            return true;
+        }
+    }
+
+    /** The server is open for writes. */
+    public boolean isDone() {
+        return ControlFile.head(instance.dataPath())
+                .filter(head -> head.state() == ControlFile.State.IN_PRODUCTION)
+                .isPresent();
+    }
+
+    /** The server has opened or ended. */
+    public void forget() {
+        try {
+            Files.deleteIfExists(note.file());
+        } catch (IOException e) {
+            // Harmless: it names one process.
+            log.warn("{} could not be removed: {}", note.file(), e.toString());
+        }
+    }
+
+    private static String identity(ServerProcess postmaster) throws IOException {
+        return BootClock.boot() + " " + postmaster.pid() + " " + postmaster.startTicks();
+    }
+
+    /** Nothing asks for a promotion any more, whoever began it: a daemon may be killed halfway. */
+    public void withdraw() {
+        for (String name : FILES) {
+            Path file = instance.dataPath().resolve(name);
+            try {
+                if (Files.deleteIfExists(file)) {
+                    log.warn("Removed {}: nobody waits for this promotion any more", file);
+                }
+            } catch (IOException e) {
+                log.error(
+                        "{} cannot be removed and may promote this standby without a lease: {};"
+                                + " remove it",
+                        file,
+                        e.toString());
+            }
+        }
+    }
+}

@@ -1,0 +1,134 @@
+package io.matriarch.postgres.server;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Writes files for the server: complete or not at all, with the mode that the data directory asks
+ * for, and with its owner when that is another user than ours (tests that run as root).
+ */
+public final class ServerFiles {
+    private static final Set<PosixFilePermission> PRIVATE =
+            PosixFilePermissions.fromString("rw-------");
+    private static final Set<PosixFilePermission> GROUP =
+            PosixFilePermissions.fromString("rw-r-----");
+
+    private final boolean givesAway;
+
+    /**
+     * @param givesAway new files get the owner of their directory
+     */
+    ServerFiles(boolean givesAway) {
+        this.givesAway = givesAway;
+    }
+
+    /** Replaces a file of the data or configuration directory. */
+    public void write(Path file, String content) throws IOException {
+        write(file, content, mode(file.toAbsolutePath().getParent()));
+    }
+
+    /** Replaces a file that holds a secret. */
+    public void writePrivate(Path file, String content) throws IOException {
+        write(file, content, PRIVATE);
+    }
+
+    private void write(Path file, String content, Set<PosixFilePermission> mode)
+            throws IOException {
+        write(file, content.getBytes(StandardCharsets.UTF_8), mode);
+    }
+
+    private void write(Path file, byte[] content, Set<PosixFilePermission> mode)
+            throws IOException {
+        Path temporary = file.resolveSibling(file.getFileName() + ".new");
+        Files.deleteIfExists(temporary);
+        Files.createFile(temporary, PosixFilePermissions.asFileAttribute(mode));
+        Files.setPosixFilePermissions(temporary, mode);
+        Files.write(temporary, content, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+        giveAway(temporary);
+        Files.move(
+                temporary,
+                file,
+                StandardCopyOption.ATOMIC_MOVE,
+                StandardCopyOption.REPLACE_EXISTING);
+    }
+
+    /**
+     * Makes a directory with one file, whole on the disk or not there at all. What an interrupted
+     * call leaves has a name that ends in {@code .tmp}.
+     */
+    public void writeDirectory(Path directory, String file, byte[] content) throws IOException {
+        Path temporary = directory.resolveSibling(directory.getFileName() + ".tmp");
+        if (Files.exists(temporary)) {
+            Files.deleteIfExists(temporary.resolve(file));
+            Files.deleteIfExists(temporary.resolve(file + ".new"));
+            Files.delete(temporary);
+        }
+        Set<PosixFilePermission> mode = mode(directory.toAbsolutePath().getParent());
+        Files.createDirectory(temporary);
+        Files.setPosixFilePermissions(
+                temporary,
+                PosixFilePermissions.fromString(mode.equals(GROUP) ? "rwxr-x---" : "rwx------"));
+        giveAway(temporary);
+        write(temporary.resolve(file), content, mode);
+        sync(temporary);
+        Files.move(temporary, directory, StandardCopyOption.ATOMIC_MOVE);
+        sync(directory.toAbsolutePath().getParent());
+    }
+
+    private static void sync(Path directory) throws IOException {
+        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+            channel.force(true);
+        }
+    }
+
+    /** Replaces the file only if its content differs; true if it did. */
+    public boolean update(Path file, String content) throws IOException {
+        if (read(file).filter(content::equals).isPresent()) {
+            return false;
+        }
+        write(file, content);
+        return true;
+    }
+
+    public static Optional<String> read(Path file) throws IOException {
+        return Files.exists(file)
+                ? Optional.of(Files.readString(file, StandardCharsets.UTF_8))
+                : Optional.empty();
+    }
+
+    public void copy(Path from, Path to) throws IOException {
+        if (Files.isRegularFile(from)) {
+            update(to, Files.readString(from, StandardCharsets.UTF_8));
+        }
+    }
+
+    public void createDirectory(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            Files.createDirectories(directory);
+            giveAway(directory);
+        }
+    }
+
+    private void giveAway(Path file) throws IOException {
+        if (givesAway) {
+            Files.setOwner(file, Files.getOwner(file.toAbsolutePath().getParent()));
+        }
+    }
+
+    private static Set<PosixFilePermission> mode(Path directory) throws IOException {
+        return Files.getPosixFilePermissions(directory, LinkOption.NOFOLLOW_LINKS)
+                        .contains(PosixFilePermission.GROUP_READ)
+                ? GROUP
+                : PRIVATE;
+    }
+}

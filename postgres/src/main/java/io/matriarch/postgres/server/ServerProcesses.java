@@ -1,0 +1,86 @@
+package io.matriarch.postgres.server;
+
+import io.matriarch.engine.config.PostgresConfig;
+import io.matriarch.postgres.os.ProcFs;
+import io.matriarch.postgres.os.ServerProcess;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Tells the processes of PostgreSQL that work in one data directory from all others. */
+public final class ServerProcesses {
+    /** Seconds between a process's start and what its lock file says of it. */
+    private static final long START_TIME_SLACK = 3;
+
+    private final Supplier<PostgresConfig> config;
+
+    /** The data directory without symbolic links, as the kernel names it. */
+    private volatile Path realPath;
+
+    ServerProcesses(Supplier<PostgresConfig> config) {
+        this.config = config;
+        find();
+    }
+
+    /** Looks where the data directory is. */
+    void find() {
+        realPath = new DataDirectory(Path.of(config.get().dataDir())).realPath();
+    }
+
+    /** The data directory as it was last seen: nothing is read from its disk. */
+    public Path knownPath() {
+        return realPath;
+    }
+
+    /** The postmaster that a lock file names, if the process is one. */
+    Optional<ServerProcess> identify(PostmasterFile file) {
+        long own = ProcessHandle.current().pid();
+        Optional<ServerProcess> process = ServerProcess.of(file.pid());
+        boolean related =
+                file.pid() == own
+                        || ProcessHandle.current()
+                                .parent()
+                                .filter(parent -> parent.pid() == file.pid())
+                                .isPresent();
+        if (process.isEmpty() || related) {
+            return Optional.empty();
+        }
+        boolean sameStart =
+                ProcessHandle.of(file.pid())
+                        .flatMap(handle -> handle.info().startInstant())
+                        .filter(
+                                start ->
+                                        Math.abs(start.getEpochSecond() - file.startEpoch())
+                                                < START_TIME_SLACK)
+                        .isPresent();
+        return sameStart || looksLikeServer(file.pid()) ? process : Optional.empty();
+    }
+
+    /** The start time can differ after a change of the clock; program and directory do not. */
+    private boolean looksLikeServer(long pid) {
+        boolean program = ProcFs.executable(pid).filter(this::isServerProgram).isPresent();
+        return program && ProcFs.directory(pid).map(realPath::equals).orElse(true);
+    }
+
+    boolean isServerProgram(String name) {
+        return name.equals("postgres")
+                || name.equals("postmaster")
+                || name.equals(config.get().binNames().getOrDefault("postgres", "postgres"));
+    }
+
+    /** Every process of a PostgreSQL program that works in the data directory. */
+    public List<ServerProcess> inDirectory() {
+        find();
+        return remains();
+    }
+
+    /** Likewise, in the directory as it was last seen: nothing is read from its disk. */
+    public List<ServerProcess> remains() {
+        return ProcFs.all().stream()
+                .filter(pid -> ProcFs.directory(pid).filter(realPath::equals).isPresent())
+                .filter(pid -> ProcFs.executable(pid).filter(this::isServerProgram).isPresent())
+                .flatMap(pid -> ServerProcess.of(pid).stream())
+                .toList();
+    }
+}

@@ -1,0 +1,381 @@
+package io.matriarch.postgres.server;
+
+import io.matriarch.engine.model.ClusterView;
+import io.matriarch.postgres.os.ProcFs;
+import io.matriarch.postgres.os.SignedProcesses;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Knows a data directory again whose filling was never finished, because the daemon or the machine
+ * ended meanwhile.
+ *
+ * <p>The mark has two halves that carry one random number: a file beside the directory, which is on
+ * disk before anything in the directory is touched, and a token inside, which is put there as soon
+ * as there is something (pg_basebackup and initdb want to begin with an empty directory). Only both
+ * together say that the directory is ours to remove: whoever puts other data there, by hand or by a
+ * restore, has none of our tokens in it, and a token that a base backup carried to another member
+ * has no file beside it. In doubt nothing is removed.
+ *
+ * <p>The mark ends with its reason. A copy whose server has opened is whole. A new cluster that
+ * somebody relies on (its identifier stands in the store, or this member leads) is never taken for
+ * a rest, finished or not.
+ *
+ * <p>{@link #begin}, {@link #witness}, {@link #clear} and {@link #finished} run on the action lane;
+ * the others on any thread.
+ */
+public final class UnfinishedCopy {
+    private static final Logger log = LoggerFactory.getLogger(UnfinishedCopy.class);
+
+    /** What an interrupted copy has started bears the number in its environment. */
+    private static final String VARIABLE = "MATRIARCH_UNFINISHED";
+
+    /** The directory of one version of the catalog in a tablespace. */
+    private static final Pattern VERSION_DIRECTORY = Pattern.compile("PG_[0-9.]+_[0-9]+");
+
+    private static final String KEPT = "kept=true";
+
+    private final Instance instance;
+    private volatile Optional<Mark> current = Optional.empty();
+    private boolean told;
+
+    UnfinishedCopy(Instance instance) {
+        this.instance = instance;
+    }
+
+    /** What is being made. */
+    public enum Work {
+        COPY("a copy"),
+        BOOTSTRAP("a new cluster");
+
+        private final String text;
+
+        Work(String text) {
+            this.text = text;
+        }
+
+        private static Work of(String name) {
+            return name.equals(BOOTSTRAP.name()) ? BOOTSTRAP : COPY;
+        }
+    }
+
+    /**
+     * @param work what is being made
+     * @param number names the token
+     * @param kept older data are among what lies there, which an operator wants to be made use of
+     * @param outside tablespace directories that were empty before the copy
+     */
+    private record Mark(Work work, String number, boolean kept, List<Path> outside) {
+        static Optional<Mark> read(Path file) {
+            try {
+                if (Files.notExists(file)) {
+                    return Optional.empty();
+                }
+                List<String> lines = Files.readAllLines(file);
+                List<Path> outside = values(lines, "outside=").map(Path::of).toList();
+                Work work = values(lines, "work=").findFirst().map(Work::of).orElse(Work.COPY);
+                boolean kept = lines.contains(KEPT);
+                return values(lines, "number=")
+                        .findFirst()
+                        .map(number -> new Mark(work, number, kept, outside));
+            } catch (IOException e) {
+                log.warn("{} cannot be read, so nothing is removed: {}", file, e.toString());
+                return Optional.empty();
+            }
+        }
+
+        private static Stream<String> values(List<String> lines, String key) {
+            return lines.stream()
+                    .filter(line -> line.startsWith(key))
+                    .map(line -> line.substring(key.length()));
+        }
+
+        String text(Path directory) {
+            StringBuilder text = new StringBuilder("# Making ").append(work.text);
+            text.append(" in ").append(directory);
+            text.append(" is under way or was never finished.\n");
+            text.append("# Remove this file if you have put other data there.\n");
+            text.append("work=").append(work).append('\n');
+            text.append("number=").append(number).append('\n');
+            text.append(kept ? KEPT + "\n" : "");
+            outside.forEach(path -> text.append("outside=").append(path).append('\n'));
+            return text.toString();
+        }
+    }
+
+    private Path file() {
+        Path directory = instance.dataPath().toAbsolutePath();
+        return directory.resolveSibling(directory.getFileName() + ".unfinished");
+    }
+
+    private Path token(Mark mark) {
+        return instance.dataPath().resolve(DataDirectory.TOKEN + mark.number());
+    }
+
+    private Optional<Mark> recognised() {
+        return Mark.read(file()).filter(mark -> Files.exists(token(mark)));
+    }
+
+    /** Whether what lies in the data directory is an unfinished copy of this member. */
+    public boolean leftBehind() {
+        return recognised().filter(mark -> !reliedOn(mark)).isPresent();
+    }
+
+    private boolean reliedOn(Mark mark) {
+        Optional<ClusterView> view = instance.view();
+        return mark.work() == Work.BOOTSTRAP
+                && (view.filter(v -> v.isLeader(instance.setup().memberName())).isPresent()
+                        || view.flatMap(ClusterView::systemId)
+                                .filter(id -> ownSystemId().filter(id::equals).isPresent())
+                                .isPresent());
+    }
+
+    private Optional<String> ownSystemId() {
+        return ControlFile.head(instance.dataPath()).map(ControlFile.Head::systemId);
+    }
+
+    /**
+     * The server answers queries: removes the mark if that shows that its reason is over.
+     *
+     * @param busy whether an action is under way, to which the mark may belong
+     */
+    public synchronized void outlived(BooleanSupplier busy) {
+        if (busy.getAsBoolean() || Files.notExists(file())) {
+            return;
+        }
+        Optional<Mark> mark = recognised();
+        if (mark.filter(m -> m.work() == Work.COPY || reliedOn(m)).isEmpty()) {
+            return;
+        }
+        try {
+            finished();
+            log.info(
+                    "{} is in use, so it does not count as {} that was never finished any more",
+                    instance.dataPath(),
+                    mark.get().work().text);
+        } catch (IOException e) {
+            log.warn("{} could not be removed, which is tried again: {}", file(), e.toString());
+        }
+    }
+
+    /** Says once what was found when nothing is under way. */
+    public synchronized void tell() {
+        boolean beside = Files.exists(file());
+        if (told || !(beside || instance.directory().hasToken())) {
+            return;
+        }
+        told = true;
+        Optional<Mark> mark = recognised();
+        if (mark.isPresent()) {
+            log.warn(
+                    "The data directory {} holds {} that was never finished: {} when the next one"
+                            + " begins",
+                    instance.dataPath(),
+                    mark.get().work().text,
+                    mark.get().kept() ? "keep_data says what becomes of it" : "it is removed");
+        } else if (!beside) {
+            log.warn(
+                    "{} bears the token of a copy that was never finished, but {} is not there, so"
+                            + " nothing is removed; reinitialize this member if it does not start",
+                    instance.dataPath(),
+                    file());
+        } else if (!instance.directory().empty()) {
+            log.warn(
+                    "{} tells of a copy that was never finished, but {} does not bear its token, so"
+                            + " nothing is removed; reinitialize this member if it does not start,"
+                            + " else remove that file",
+                    file(),
+                    instance.dataPath());
+        }
+    }
+
+    /** Before anything is removed or written. Without a mark the copy is made all the same. */
+    public synchronized void begin(Work work) {
+        begin(work, false);
+    }
+
+    /**
+     * Likewise for a copy that makes use of what lies there. Whoever still writes there for an
+     * earlier one is ended.
+     *
+     * @return whether there is anything but the rest of a copy that began with nothing
+     */
+    public synchronized boolean beginOver() throws IOException {
+        Optional<Mark> before = known();
+        if (before.isPresent()) {
+            endCopiers(before.get());
+        }
+        boolean kept = before.map(Mark::kept).orElseGet(() -> !instance.directory().empty());
+        begin(Work.COPY, kept);
+        return kept;
+    }
+
+    private void begin(Work work, boolean kept) {
+        Optional<Mark> before = known();
+        mark(
+                new Mark(
+                        work,
+                        before.map(Mark::number).orElseGet(() -> UUID.randomUUID().toString()),
+                        kept,
+                        before.map(Mark::outside).orElse(List.of())));
+        witness();
+    }
+
+    /** While a copy is made its mark holds, also if a script has removed the token. */
+    private Optional<Mark> known() {
+        return recognised().or(() -> current);
+    }
+
+    /** Among what an unfinished copy left there are older data, which it made use of. */
+    public boolean keeps() {
+        return known().filter(Mark::kept).isPresent();
+    }
+
+    /** The copy failed, and what lies there is left to the next one. */
+    public synchronized void leave() {
+        current = Optional.empty();
+    }
+
+    /** What the copy will fill outside of the data directory; only what is empty now is noted. */
+    public void outside(List<Path> directories) {
+        current.ifPresent(
+                mark -> {
+                    List<Path> vacant =
+                            directories.stream()
+                                    .filter(each -> new DataDirectory(each).vacant())
+                                    .toList();
+                    if (!vacant.isEmpty()) {
+                        mark(new Mark(mark.work(), mark.number(), mark.kept(), vacant));
+                    }
+                });
+    }
+
+    private void mark(Mark mark) {
+        try {
+            instance.files().createDirectory(file().getParent());
+            instance.files().writePrivate(file(), mark.text(instance.dataPath()));
+            sync(file().getParent());
+            current = Optional.of(mark);
+        } catch (IOException e) {
+            current = Optional.empty();
+            log.warn(
+                    "{} cannot be written: if the daemon ends during this copy, its rest will not"
+                            + " be known and this member will have to be reinitialized: {}",
+                    file(),
+                    e.toString());
+        }
+    }
+
+    /** Where the copy's tablespaces lie, as far as they were empty before. */
+    public List<Path> outside() {
+        return current.map(Mark::outside).orElse(List.of());
+    }
+
+    /** For the processes that make the copy. */
+    public Map<String, String> environment() {
+        return current.map(mark -> Map.of(VARIABLE, mark.number())).orElse(Map.of());
+    }
+
+    /** Called again and again while the copy is made: puts the token into what has begun. */
+    public void witness() {
+        if (current.isEmpty()
+                || Files.exists(token(current.get()))
+                || instance.directory().empty()) {
+            return;
+        }
+        try {
+            instance.files().write(token(current.get()), "");
+            sync(instance.dataPath());
+        } catch (FileAlreadyExistsException e) {
+            log.debug("the token is just being written by the copy itself", e);
+        } catch (IOException e) {
+            log.debug("the token cannot be written yet: {}", e.toString());
+        }
+    }
+
+    /**
+     * Removes whatever lies in the data directory, what an interrupted copy left in tablespaces,
+     * and the processes that may still fill them. The token goes last.
+     */
+    public void clear() throws IOException {
+        HalfRewound halfRewound = new HalfRewound(instance);
+        halfRewound.end();
+        Optional<Mark> mark = known();
+        if (mark.isPresent()) {
+            endCopiers(mark.get());
+            for (Path directory : mark.get().outside()) {
+                for (Path version : versions(directory)) {
+                    log.info("Removing {} of an unfinished copy", version);
+                    DataDirectory.deleteTree(version);
+                }
+            }
+        }
+        if (!instance.directory().empty()) {
+            instance.directory().remove();
+        } else {
+            makeRoom();
+        }
+        halfRewound.forget();
+    }
+
+    /** Fails with what to do if nobody can fill the directory, whatever the method. */
+    public void makeRoom() throws IOException {
+        instance.directory().checkLink();
+        // With a prefix the server has another user than this process.
+        if (!instance.commands().hasPrefix()) {
+            instance.directory().replaceIfForeign(ProcFs.ownUser());
+        }
+        instance.directory().removeLostAndFound();
+    }
+
+    private static List<Path> versions(Path tablespace) throws IOException {
+        if (!Files.isDirectory(tablespace)) {
+            return List.of();
+        }
+        try (Stream<Path> entries = Files.list(tablespace)) {
+            return entries.filter(
+                            entry ->
+                                    VERSION_DIRECTORY
+                                            .matcher(entry.getFileName().toString())
+                                            .matches())
+                    .toList();
+        }
+    }
+
+    /** pg_basebackup outlives a killed daemon and would go on writing. */
+    private static void endCopiers(Mark mark) throws IOException {
+        new SignedProcesses(VARIABLE + "=" + mark.number()).end();
+    }
+
+    /** The directory is whole, or nothing of it is left. The token goes first. */
+    public synchronized void finished() throws IOException {
+        new HalfRewound(instance).forget();
+        if (Files.isDirectory(instance.dataPath())) {
+            instance.directory().removeTokens();
+            sync(instance.dataPath());
+        }
+        if (Files.deleteIfExists(file())) {
+            sync(file().getParent());
+        }
+        current = Optional.empty();
+    }
+
+    private static void sync(Path directory) throws IOException {
+        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+            channel.force(true);
+        }
+    }
+}

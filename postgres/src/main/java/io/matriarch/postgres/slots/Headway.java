@@ -1,0 +1,125 @@
+package io.matriarch.postgres.slots;
+
+import io.matriarch.engine.model.Lsn;
+import io.matriarch.postgres.conf.Reloader;
+import io.matriarch.postgres.conf.SlotMinimums;
+import io.matriarch.postgres.os.Cancellation;
+import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.sql.Addresses;
+import io.matriarch.postgres.sql.Sql;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps consumers of logical slots from missing rows after a failover. One that got more from the
+ * last leader than this server ever did asks for what comes after its own position, and would not
+ * be sent what is written here up to there. So a promoted server first takes its WAL beyond any
+ * such position, and only then lets clients write.
+ */
+public final class Headway {
+    private static final Logger log = LoggerFactory.getLogger(Headway.class);
+
+    /**
+     * So much WAL may a consumer have got that the best standby lacked, after the leader had last
+     * published how far it was: that of a moment.
+     */
+    private static final long MOMENT = 4L << 20;
+
+    /** Whoever lacks more than that leads because an operator wants it so. */
+    private static final long MOST = 64L << 20;
+
+    private final Instance instance;
+    private final Reloader reloader;
+
+    public Headway(Instance instance, Reloader reloader) {
+        this.instance = instance;
+        this.reloader = reloader;
+    }
+
+    /** Before the promotion: the server will open for reading only, if it has logical slots. */
+    public void hold() {
+        if (!SlotMinimums.anyLogical(instance.dataPath())) {
+            return;
+        }
+        instance.holdWrites(true);
+        try {
+            reloader.write();
+            // Nobody waits: the postmaster passes this on before the request to promote.
+            reloader.signal();
+        } catch (IOException e) {
+            instance.holdWrites(false);
+            log.warn(
+                    "Clients may write before the WAL is beyond the position of all consumers of"
+                            + " logical slots: {}",
+                    e.toString());
+        }
+    }
+
+    /** After the promotion. Returns when clients may write, or when it is cancelled. */
+    public void gain(Cancellation cancellation) {
+        if (SlotMinimums.anyLogical(instance.dataPath())) {
+            advance();
+        }
+        if (instance.writesHeld()) {
+            release(cancellation);
+        }
+    }
+
+    private void advance() {
+        try (Connection connection =
+                        Sql.unhurried(
+                                Addresses.local(instance.config(), instance.config().superuser()));
+                Statement statement = connection.createStatement()) {
+            connection.setAutoCommit(false);
+            // Rolled back, so that no consumer is sent it.
+            statement.execute(
+                    "SELECT pg_catalog.pg_logical_emit_message(true, 'matriarch',"
+                            + " pg_catalog.repeat(' ', "
+                            + (lacking(statement) + MOMENT)
+                            + "))");
+            connection.rollback();
+        } catch (SQLException e) {
+            log.error(
+                    "The WAL could not be taken beyond the position of all consumers of logical"
+                            + " slots: one that was ahead of this member may lack its first changes"
+                            + " and should be filled anew: {}",
+                    e.getMessage());
+        }
+    }
+
+    /** How many bytes the last leader had published beyond the end of the WAL here. */
+    private long lacking(Statement statement) throws SQLException {
+        try (ResultSet row =
+                statement.executeQuery("SELECT pg_catalog.pg_current_wal_lsn()::text")) {
+            row.next();
+            Lsn here = Lsn.parse(row.getString(1));
+            Lsn published =
+                    instance.view().stream()
+                            .flatMap(view -> view.status().slots().values().stream())
+                            .reduce(here, Lsn::max);
+            return Math.min(published.minus(here), MOST);
+        }
+    }
+
+    private void release(Cancellation cancellation) {
+        instance.holdWrites(false);
+        try {
+            reloader.write();
+            while (!reloader.signal() && instance.postmaster().isPresent()) {
+                if (!cancellation.tick()) {
+                    return;
+                }
+            }
+        } catch (IOException e) {
+            log.error(
+                    "The server takes no writes until its configuration can be written, which is"
+                            + " tried again: {}",
+                    e.toString());
+        }
+    }
+}

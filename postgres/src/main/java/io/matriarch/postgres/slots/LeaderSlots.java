@@ -1,0 +1,102 @@
+package io.matriarch.postgres.slots;
+
+import io.matriarch.engine.config.PostgresConfig;
+import io.matriarch.engine.model.Lsn;
+import io.matriarch.engine.model.Member;
+import io.matriarch.engine.model.SlotSettings.Decoding;
+import io.matriarch.postgres.sql.Addresses;
+import io.matriarch.postgres.sql.Sql;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Collection;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** Asks the leader's server for its slots. */
+final class LeaderSlots {
+    private static final int FIRST_WITH_SYNCHRONISATION = 17;
+    private static final String STATES =
+            "SELECT s.slot_name, d.datname, s.plugin, s.restart_lsn::text,"
+                    + " pg_catalog.pg_read_binary_file('pg_replslot/' || s.slot_name || '/state')"
+                    + " FROM pg_catalog.pg_get_replication_slots() s"
+                    + " JOIN pg_catalog.pg_database d ON d.oid = s.datoid"
+                    + " WHERE s.restart_lsn IS NOT NULL AND NOT pg_catalog.pg_is_in_recovery()"
+                    + " AND s.slot_name IN (%s)";
+    private static final String HORIZONS =
+            "SELECT slot_name, catalog_xmin::text FROM pg_catalog.pg_get_replication_slots()"
+                    + " WHERE NOT pg_catalog.pg_is_in_recovery() AND slot_name IN (%s)";
+
+    private final PostgresConfig config;
+    private final Member leader;
+
+    LeaderSlots(PostgresConfig config, Member leader) {
+        this.config = config;
+        this.leader = leader;
+    }
+
+    /**
+     * A logical slot as it lies on the leader's disk.
+     *
+     * @param restart the oldest WAL that it needs
+     */
+    record Saved(Decoding decoding, Lsn restart, byte[] state) {}
+
+    /**
+     * Those that PostgreSQL itself brings to the standbys are left out.
+     *
+     * @param major the local version: another one may save slots in another form
+     */
+    Map<String, Saved> saved(Collection<String> names, int major) throws SQLException {
+        Map<String, Saved> saved = new TreeMap<>();
+        try (Connection connection = connect();
+                Statement statement = connection.createStatement()) {
+            int theirs = connection.getMetaData().getDatabaseMajorVersion();
+            if (theirs != major) {
+                throw new SQLException(
+                        "the leader runs PostgreSQL " + theirs + " and this member " + major);
+            }
+            String others = theirs >= FIRST_WITH_SYNCHRONISATION ? " AND NOT s.failover" : "";
+            try (ResultSet row = statement.executeQuery(STATES.formatted(list(names)) + others)) {
+                while (row.next()) {
+                    saved.put(
+                            row.getString(1),
+                            new Saved(
+                                    new Decoding(row.getString(2), row.getString(3)),
+                                    Lsn.parse(row.getString(4)),
+                                    row.getBytes(5)));
+                }
+            }
+        }
+        return saved;
+    }
+
+    /** The oldest transaction whose catalog rows a slot keeps on the leader; empty if none. */
+    Map<String, OptionalLong> horizons(Collection<String> names) throws SQLException {
+        Map<String, OptionalLong> horizons = new TreeMap<>();
+        try (Connection connection = connect();
+                Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery(HORIZONS.formatted(list(names)))) {
+            while (row.next()) {
+                horizons.put(row.getString(1), xid(row.getString(2)));
+            }
+        }
+        return horizons;
+    }
+
+    static OptionalLong xid(String text) {
+        return text == null ? OptionalLong.empty() : OptionalLong.of(Long.parseLong(text));
+    }
+
+    private Connection connect() throws SQLException {
+        return Sql.monitor(
+                Addresses.remote(config, leader.connUrl().orElse(""), Addresses.rewind(config)));
+    }
+
+    private static String list(Collection<String> names) {
+        return names.stream().map(Sql::literal).collect(Collectors.joining(", "));
+    }
+}

@@ -1,0 +1,79 @@
+package io.matriarch.postgres.slots;
+
+import io.matriarch.engine.model.Lsn;
+import io.matriarch.engine.model.SlotSettings.Decoding;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+
+/**
+ * A slot that the server has.
+ *
+ * @param decoding of a logical slot; empty = physical
+ * @param active somebody streams through it
+ * @param restart what it holds back begins here; zero = nothing
+ * @param confirmed how far the consumer of a logical slot says that it has come
+ * @param holdsRows it keeps rows from being vacuumed for a standby
+ * @param horizon the oldest transaction whose catalog rows it needs
+ * @param lost WAL that it needs is gone
+ * @param serversOwn a logical one that the server itself brings to the standbys
+ * @param brought this server got it so
+ */
+record Slot(
+        Optional<Decoding> decoding,
+        boolean active,
+        Lsn restart,
+        Lsn confirmed,
+        boolean holdsRows,
+        OptionalLong horizon,
+        boolean lost,
+        boolean serversOwn,
+        boolean brought) {
+    private static final int FIRST_WITH_STATUS = 13;
+    private static final int FIRST_WITH_SYNCHRONISATION = 17;
+
+    private static final String LIST =
+            "SELECT slot_name, database, plugin, active, restart_lsn::text,"
+                    + " confirmed_flush_lsn::text, xmin IS NOT NULL, catalog_xmin::text, %s, %s"
+                    + " FROM pg_catalog.pg_replication_slots WHERE NOT temporary";
+
+    static Map<String, Slot> list(Connection sql) throws SQLException {
+        int major = sql.getMetaData().getDatabaseMajorVersion();
+        String text =
+                LIST.formatted(
+                        major >= FIRST_WITH_STATUS ? "wal_status = 'lost'" : "false",
+                        major >= FIRST_WITH_SYNCHRONISATION ? "failover, synced" : "false, false");
+        Map<String, Slot> slots = new TreeMap<>();
+        try (PreparedStatement statement = sql.prepareStatement(text);
+                ResultSet row = statement.executeQuery()) {
+            while (row.next()) {
+                slots.put(
+                        row.getString(1),
+                        new Slot(
+                                decoding(row.getString(2), row.getString(3)),
+                                row.getBoolean(4),
+                                lsn(row.getString(5)),
+                                lsn(row.getString(6)),
+                                row.getBoolean(7),
+                                LeaderSlots.xid(row.getString(8)),
+                                row.getBoolean(9),
+                                row.getBoolean(10),
+                                row.getBoolean(11)));
+            }
+        }
+        return slots;
+    }
+
+    private static Optional<Decoding> decoding(String database, String plugin) {
+        return plugin == null ? Optional.empty() : Optional.of(new Decoding(database, plugin));
+    }
+
+    private static Lsn lsn(String text) {
+        return text == null ? Lsn.ZERO : Lsn.parse(text);
+    }
+}

@@ -1,0 +1,198 @@
+package io.matriarch.postgres.slots;
+
+import io.matriarch.engine.config.value.GucNumber;
+import io.matriarch.engine.model.Lsn;
+import io.matriarch.engine.model.Member;
+import io.matriarch.engine.model.SlotSettings.Decoding;
+import io.matriarch.postgres.server.Instance;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Copies of the leader's logical slots. A standby cannot make one, and reads them from its disk
+ * only when it starts; so they are fetched while it runs, and written when it is stopped anyway, or
+ * restarted for them. May be used by any thread.
+ *
+ * <p>A slot is whole on the disk or not there at all: the server removes what was left half
+ * written, and the next round fetches it again.
+ */
+public final class SlotCopies {
+    private static final Logger log = LoggerFactory.getLogger(SlotCopies.class);
+    private static final String SUBJECT = "Logical replication slots cannot be copied";
+    private static final String NO_PLACE =
+            "This member cannot have the logical slots of the leader";
+
+    /** After that the leader's slot may have moved on, or another member may lead. */
+    private static final Duration FRESH = Duration.ofMinutes(1);
+
+    /** A copy that does not last must not restart the server again and again: doubled each time. */
+    private static final Duration AGAIN = Duration.ofMinutes(5);
+
+    private static final int MOST_DOUBLED = 8;
+
+    private final Instance instance;
+    private final SlotTroubles troubles;
+    private final Map<String, Attempt> attempts = new HashMap<>();
+    private Map<String, LeaderSlots.Saved> fetched = Map.of();
+    private long fetchedAt;
+
+    private record Attempt(int number, long at) {
+        boolean isOver(long now) {
+            return now - at >= AGAIN.toNanos() << Math.min(number - 1, MOST_DOUBLED);
+        }
+    }
+
+    public SlotCopies(Instance instance, SlotTroubles troubles) {
+        this.instance = instance;
+        this.troubles = troubles;
+    }
+
+    /** Slots that would be there after a restart. */
+    public synchronized Set<String> waiting() {
+        return fetched.isEmpty() || System.nanoTime() - fetchedAt > FRESH.toNanos()
+                ? Set.of()
+                : new TreeSet<>(fetched.keySet());
+    }
+
+    /**
+     * @param missing names of slots that this standby lacks, and what they decode
+     */
+    void fetch(Member leader, Map<String, Decoding> missing) {
+        Map<String, LeaderSlots.Saved> usable = new TreeMap<>();
+        Map<String, Decoding> due = due(missing);
+        try {
+            if (!due.isEmpty()) {
+                new LeaderSlots(instance.config(), leader)
+                        .saved(due.keySet(), instance.directory().major())
+                        .forEach(
+                                (name, saved) -> {
+                                    if (saved.decoding().equals(due.get(name))
+                                            && hasWal(name, saved.restart())) {
+                                        usable.put(name, saved);
+                                    }
+                                });
+            }
+            troubles.over(SUBJECT);
+        } catch (SQLException e) {
+            troubles.tell(SUBJECT, e.getMessage() + "; the leader is asked again in a while");
+        }
+        synchronized (this) {
+            fetched = usable;
+            fetchedAt = System.nanoTime();
+        }
+    }
+
+    private Map<String, Decoding> due(Map<String, Decoding> missing) {
+        Map<String, Decoding> due = new TreeMap<>(missing);
+        long now = System.nanoTime();
+        synchronized (this) {
+            // A copy that has lasted is no reason to wait after the next rewind.
+            attempts.entrySet()
+                    .removeIf(
+                            attempt ->
+                                    !missing.containsKey(attempt.getKey())
+                                            && now - attempt.getValue().at() >= AGAIN.toNanos());
+            due.keySet()
+                    .removeIf(
+                            name -> attempts.containsKey(name) && !attempts.get(name).isOver(now));
+        }
+        // Decisions ask what waits, and must not wait for the disk.
+        return due.isEmpty() || !isAllowed() ? Map.of() : due;
+    }
+
+    /** The server does not start with slots that its parameters do not allow. */
+    private boolean isAllowed() {
+        Map<String, String> parameters = instance.config().parameters();
+        if (!parameters.getOrDefault("wal_level", "").equalsIgnoreCase("logical")) {
+            troubles.tell(NO_PLACE, "wal_level must be logical in the dynamic configuration");
+            return false;
+        }
+        long most =
+                GucNumber.integer(parameters.getOrDefault("max_replication_slots", "10"), "")
+                        .orElse(0L);
+        try (Stream<Path> present = Files.list(directory())) {
+            if (present.count() < most) {
+                troubles.over(NO_PLACE);
+                return true;
+            }
+            troubles.tell(NO_PLACE, SlotTroubles.advice(new SQLException("", "53400")));
+        } catch (IOException e) {
+            troubles.tell(NO_PLACE, "the slots of this server cannot be counted: " + e);
+        }
+        return false;
+    }
+
+    private Path directory() {
+        return instance.dataPath().resolve("pg_replslot");
+    }
+
+    /** A slot whose WAL is not here would break its consumer after a failover. */
+    private boolean hasWal(String name, Lsn restart) {
+        String subject = "Logical replication slot '" + name + "' cannot be copied yet";
+        String segment = segment(restart);
+        try (Stream<Path> files = Files.list(instance.dataPath().resolve("pg_wal"))) {
+            if (files.anyMatch(
+                    file -> file.getFileName().toString().matches("[0-9A-F]{8}" + segment))) {
+                troubles.over(subject);
+                return true;
+            }
+            troubles.tell(
+                    subject,
+                    "this member was made later than the WAL that the slot needs; it can be copied"
+                            + " when its consumer has moved on");
+        } catch (IOException e) {
+            troubles.tell(subject, "pg_wal cannot be read: " + e);
+        }
+        return false;
+    }
+
+    /** The end of the name of the file that holds a position. */
+    private String segment(Lsn position) {
+        long size =
+                Long.parseLong(
+                        instance.control().getOrDefault("Bytes per WAL segment", "16777216"));
+        long number = Long.divideUnsigned(position.bytes(), size);
+        long inGroup = (1L << 32) / size;
+        return "%08X%08X".formatted(number / inGroup, number % inGroup);
+    }
+
+    /** Called while no server runs, before a standby is started. */
+    public void write() {
+        take().forEach(
+                        (name, saved) -> {
+                            if (isAllowed()) {
+                                write(name, saved);
+                            }
+                        });
+    }
+
+    private void write(String name, LeaderSlots.Saved saved) {
+        try {
+            instance.files().writeDirectory(directory().resolve(name), "state", saved.state());
+            log.info("Copied logical replication slot '{}' from the leader", name);
+        } catch (IOException e) {
+            troubles.tell(SUBJECT, e.toString());
+        }
+    }
+
+    private synchronized Map<String, LeaderSlots.Saved> take() {
+        Map<String, LeaderSlots.Saved> taken = waiting().isEmpty() ? Map.of() : fetched;
+        fetched = Map.of();
+        for (String name : taken.keySet()) {
+            int number = attempts.containsKey(name) ? attempts.get(name).number() + 1 : 1;
+            attempts.put(name, new Attempt(number, System.nanoTime()));
+        }
+        return taken;
+    }
+}

@@ -1,0 +1,276 @@
+package io.matriarch.postgres.slots;
+
+import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.Role;
+import io.matriarch.engine.model.Settings;
+import io.matriarch.engine.model.SlotName;
+import io.matriarch.engine.model.SlotSettings;
+import io.matriarch.engine.model.SlotSettings.Decoding;
+import io.matriarch.postgres.os.ServerProcess;
+import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.slots.WantedSlots.Wanted;
+import io.matriarch.postgres.sql.Addresses;
+import io.matriarch.postgres.sql.Sql;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Creates, moves and drops slots until they are as wanted. Used by one lane. */
+public final class SlotKeeper {
+    private static final Logger log = LoggerFactory.getLogger(SlotKeeper.class);
+    private static final String ALL = "Replication slots could not be kept";
+    private static final String CREATE =
+            "SELECT pg_catalog.pg_create_%s WHERE NOT EXISTS (SELECT FROM"
+                    + " pg_catalog.pg_replication_slots WHERE slot_name = %s)";
+    private static final String DROP =
+            "SELECT pg_catalog.pg_drop_replication_slot(slot_name)"
+                    + " FROM pg_catalog.pg_replication_slots WHERE slot_name = ? AND NOT active";
+
+    private final Instance instance;
+    private final SlotTroubles troubles;
+    private final SlotJobs jobs;
+    private final SlotReadiness readiness;
+    private final StandbySlots standby;
+
+    /** Logical slots that were permanent since this process began. */
+    private final Set<String> configured = new HashSet<>();
+
+    /**
+     * Slots that were here since this server was promoted: one that is gone was dropped by hand.
+     */
+    private final Set<String> hadAsPrimary = new HashSet<>();
+
+    private Optional<Connection> connection = Optional.empty();
+    private Optional<ServerProcess> server = Optional.empty();
+
+    /**
+     * @param background for what may take long
+     * @param copies where a start of the server finds what it brings a standby
+     */
+    public SlotKeeper(
+            Instance instance, Executor background, SlotCopies copies, SlotTroubles troubles) {
+        this.instance = instance;
+        this.troubles = troubles;
+        this.jobs = new SlotJobs(instance, background, troubles);
+        this.readiness = new SlotReadiness(instance, troubles);
+        this.standby = new StandbySlots(instance, background, jobs, copies, readiness);
+    }
+
+    /** Failures are logged; the next call starts anew. */
+    public void keep(Settings settings, ClusterView view) {
+        Optional<ServerProcess> running = instance.postmaster();
+        if (!running.equals(server)) {
+            close();
+            server = running;
+        }
+        try {
+            if (connection.isEmpty()) {
+                connection =
+                        Optional.of(
+                                Sql.monitor(
+                                        Addresses.local(
+                                                instance.config(), instance.config().superuser())));
+            }
+            keep(connection.get(), settings, view);
+            troubles.over(ALL);
+        } catch (SQLException e) {
+            troubles.failed(ALL, e);
+            close();
+        }
+    }
+
+    public void close() {
+        Optional<Connection> old = connection;
+        connection = Optional.empty();
+        old.ifPresent(
+                each -> {
+                    try {
+                        each.abort(Runnable::run);
+                    } catch (SQLException e) {
+                        log.debug("Closing a connection failed: {}", e.toString());
+                    }
+                });
+    }
+
+    private void keep(Connection sql, Settings settings, ClusterView view) throws SQLException {
+        Role role = instance.role();
+        Map<String, Wanted> wanted =
+                instance.config().useSlots()
+                        ? WantedSlots.of(instance.setup().memberName(), role, settings, view)
+                        : Map.of();
+        Map<String, Slot> present = Slot.list(sql);
+        wanted.forEach(
+                (name, slot) -> {
+                    if (slot.decoding().isPresent()) {
+                        configured.add(name);
+                    }
+                });
+        // Whoever makes one of that name later does it by hand.
+        configured.removeIf(name -> !wanted.containsKey(name) && !present.containsKey(name));
+        for (Map.Entry<String, Slot> slot : present.entrySet()) {
+            if (!wanted.containsKey(slot.getKey())
+                    && !settings.pause()
+                    && isUseless(slot.getKey(), slot.getValue(), settings, view)) {
+                each(slot.getKey(), () -> drop(sql, slot.getKey(), slot.getValue()));
+            }
+        }
+        for (Map.Entry<String, Wanted> each : wanted.entrySet()) {
+            Optional<Slot> slot = Optional.ofNullable(present.get(each.getKey()));
+            each(each.getKey(), () -> adjust(sql, each.getKey(), each.getValue(), slot, view));
+        }
+        if (role == Role.PRIMARY) {
+            readiness.promoted();
+            hadAsPrimary.addAll(present.keySet());
+        } else {
+            hadAsPrimary.clear();
+            standby.keep(wanted, present, view);
+        }
+    }
+
+    /** Whether a slot that nobody has asked for is to go. */
+    private boolean isUseless(String name, Slot slot, Settings settings, ClusterView view) {
+        if (SlotSettings.of(settings.document()).ignores(name, slot.decoding())) {
+            return false;
+        }
+        if (!instance.config().useSlots()) {
+            return slot.decoding().isEmpty() && isOfMember(name, view);
+        }
+        if (slot.decoding().isEmpty()) {
+            return true;
+        }
+        // A consumer whose slot is gone has lost changes, so one made by hand stays where it is
+        // used. On a standby nobody moves it, and it would hold back WAL for ever.
+        boolean byHand = instance.role() == Role.PRIMARY && !configured.contains(name);
+        return !byHand && !slot.brought();
+    }
+
+    private static boolean isOfMember(String slot, ClusterView view) {
+        return view.status().retainSlots().contains(slot)
+                || view.members().keySet().stream().map(SlotName::of).anyMatch(slot::equals);
+    }
+
+    private interface Step {
+        void run() throws SQLException;
+    }
+
+    /** One slot that cannot be had keeps no other one from being made. */
+    private void each(String slot, Step step) throws SQLException {
+        String subject = SlotJobs.subject(slot);
+        try {
+            step.run();
+        } catch (SQLException e) {
+            if (Sql.connectionLost(e)) {
+                throw e;
+            }
+            troubles.failed(subject, e);
+        }
+    }
+
+    private void adjust(
+            Connection sql, String name, Wanted wanted, Optional<Slot> slot, ClusterView view)
+            throws SQLException {
+        if (slot.isPresent() && !slot.get().decoding().equals(wanted.decoding())) {
+            drop(sql, name, slot.get()); // created as it should be at the next call
+        } else if (wanted.decoding().isPresent()) {
+            adjustLogical(sql, name, wanted, slot);
+        } else {
+            adjustPhysical(sql, name, wanted, slot, view);
+        }
+    }
+
+    private void adjustLogical(Connection sql, String name, Wanted wanted, Optional<Slot> slot)
+            throws SQLException {
+        Decoding decoding = wanted.decoding().orElseThrow();
+        boolean broken = slot.filter(Slot::lost).isPresent() || jobs.foundBroken(name);
+        if (instance.role() != Role.PRIMARY) {
+            // It is copied again, or PostgreSQL brings its own where a former leader's is in the
+            // way.
+            boolean inTheWay = slot.filter(s -> s.serversOwn() && !s.brought()).isPresent();
+            if (slot.isPresent() && (broken || inTheWay)) {
+                drop(sql, name, slot.get());
+            }
+        } else if (slot.isEmpty()) {
+            String arguments = Sql.literal(name) + ", " + Sql.literal(decoding.plugin());
+            String create =
+                    CREATE.formatted(
+                            "logical_replication_slot(" + arguments + ")", Sql.literal(name));
+            if (jobs.run(name, decoding, create)) {
+                log.info("Creating logical replication slot '{}'", name);
+                if (!wanted.position().isZero() && !hadAsPrimary.contains(name)) {
+                    log.error(
+                            "Logical replication slot '{}' was at {} on the last leader and had not"
+                                    + " been copied here: its consumer lacks what came after that;"
+                                    + " fill it anew",
+                            name,
+                            wanted.position());
+                }
+            }
+        } else if (broken) {
+            // With a new one the consumer would go on, and never hear of what it lacks.
+            troubles.tell(
+                    SlotJobs.subject(name),
+                    "WAL that its consumer needs is gone; fill the consumer anew, and drop the"
+                            + " slot: it is made again");
+        }
+    }
+
+    private void adjustPhysical(
+            Connection sql, String name, Wanted wanted, Optional<Slot> present, ClusterView view)
+            throws SQLException {
+        if (present.filter(Slot::lost).isPresent()) {
+            drop(sql, name, present.get());
+        }
+        if (present.filter(slot -> !slot.lost()).isEmpty()) {
+            run(
+                    sql,
+                    CREATE.formatted(
+                            "physical_replication_slot(" + Sql.literal(name) + ", true)",
+                            Sql.literal(name)));
+            log.info("Created replication slot '{}'", name);
+            return;
+        }
+        Slot slot = present.get();
+        if (wanted.inUse() || slot.active()) {
+            return;
+        }
+        boolean outdated = slot.holdsRows() && view.leader().isPresent();
+        if (outdated || slot.restart().isZero()) {
+            drop(sql, name, slot); // created again, holding no rows, at the next call
+        } else if (!slot.holdsRows() && wanted.position().after(slot.restart())) {
+            run(
+                    sql,
+                    "SELECT pg_catalog.pg_replication_slot_advance("
+                            + Sql.literal(name)
+                            + ", "
+                            + Sql.literal(wanted.position().toString())
+                            + ")");
+        }
+    }
+
+    private void drop(Connection sql, String name, Slot slot) throws SQLException {
+        String subject = "Unable to drop replication slot '" + name + "'";
+        if (slot.active()) {
+            troubles.tell(subject, "slot is active");
+            return;
+        }
+        try (PreparedStatement statement = sql.prepareStatement(DROP)) {
+            statement.setString(1, name);
+            statement.execute();
+        }
+        troubles.over(subject);
+        log.info("Dropped replication slot '{}'", name);
+    }
+
+    private static void run(Connection sql, String text) throws SQLException {
+        try (PreparedStatement statement = sql.prepareStatement(text)) {
+            statement.execute();
+        }
+    }
+}

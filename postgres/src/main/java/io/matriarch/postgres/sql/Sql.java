@@ -1,0 +1,188 @@
+package io.matriarch.postgres.sql;
+
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Properties;
+import java.util.Set;
+import org.postgresql.Driver;
+import org.postgresql.PGProperty;
+
+/** Opens JDBC connections from libpq keys, and quotes what cannot be a parameter. */
+public final class Sql {
+    private static final Duration CONNECT = Duration.ofSeconds(3);
+    private static final String HEARTBEAT = "Patroni heartbeat";
+    private static final Set<String> CONNECTION_CLASSES = Set.of("08", "57");
+    private static final String CANNOT_CONNECT_NOW = "57P03";
+    private static final String DIRECT = "direct";
+
+    private Sql() {}
+
+    /** Statements end after 2 s and no answer is awaited for more than 3 s. */
+    public static Connection monitor(Map<String, String> keys) throws SQLException {
+        Properties properties = properties(keys, HEARTBEAT);
+        PGProperty.OPTIONS.set(properties, "-c statement_timeout=2000 -c search_path=pg_catalog");
+        PGProperty.SOCKET_TIMEOUT.set(properties, (int) CONNECT.toSeconds());
+        return connect(keys, properties);
+    }
+
+    /** For CHECKPOINT, roles and the like: may take as long as it takes. */
+    public static Connection unhurried(Map<String, String> keys) throws SQLException {
+        Properties properties = properties(keys, "Patroni");
+        PGProperty.OPTIONS.set(
+                properties,
+                "-c statement_timeout=0 -c synchronous_commit=local -c search_path=pg_catalog");
+        return connect(keys, properties);
+    }
+
+    /** A connection that speaks the replication commands; of several hosts to one that writes. */
+    public static Connection replication(Map<String, String> keys) throws SQLException {
+        String host = keys.getOrDefault("host", "localhost");
+        if (!host.contains(",")) {
+            return singleReplication(keys);
+        }
+        // The driver would ask who writes in words that such a connection does not know.
+        SQLException failure = new SQLException("none of " + host + " takes writes");
+        String all = ConnInfo.addresses(host, keys.getOrDefault("port", "5432"));
+        for (String url : ConnInfo.eachAddress("postgres://" + all)) {
+            Map<String, String> one = new HashMap<>(keys);
+            one.putAll(ConnInfo.ofUrl(url, keys.getOrDefault("dbname", "postgres")));
+            try {
+                Connection connection = singleReplication(one);
+                boolean writes = false;
+                try {
+                    writes = takesWrites(connection);
+                } finally {
+                    if (!writes) {
+                        connection.close();
+                    }
+                }
+                if (writes) {
+                    return connection;
+                }
+            } catch (SQLException e) {
+                failure.addSuppressed(e);
+            }
+        }
+        throw failure;
+    }
+
+    /** Asked in capitals, as the replication protocol wants it. */
+    public static boolean takesWrites(Connection connection) throws SQLException {
+        try (Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery("SHOW transaction_read_only")) {
+            return row.next() && row.getString(1).equals("off");
+        }
+    }
+
+    private static Connection singleReplication(Map<String, String> keys) throws SQLException {
+        Properties properties = properties(keys, "Patroni");
+        PGProperty.REPLICATION.set(properties, "true");
+        PGProperty.SOCKET_TIMEOUT.set(properties, (int) CONNECT.toSeconds());
+        return connect(keys, properties);
+    }
+
+    private static Connection connect(Map<String, String> keys, Properties properties)
+            throws SQLException {
+        String host = keys.getOrDefault("host", "localhost");
+        boolean socket = host.startsWith("/");
+        if (socket) {
+            String file = host + "/.s.PGSQL." + keys.getOrDefault("port", "5432");
+            PGProperty.SOCKET_FACTORY.set(properties, UnixSocketFactory.class.getName());
+            PGProperty.SOCKET_FACTORY_ARG.set(properties, file);
+            PGProperty.SSL_MODE.set(properties, "disable");
+            PGProperty.GSS_ENC_MODE.set(properties, "disable");
+            // Without a certificate there is nothing to bind to, and nobody in between.
+            PGProperty.CHANNEL_BINDING.set(properties, "disable");
+            host = "localhost";
+        }
+        int hosts = host.split(",").length;
+        if (hosts > 1) {
+            PGProperty.TARGET_SERVER_TYPE.set(properties, "primary");
+            PGProperty.LOGIN_TIMEOUT.set(properties, (int) CONNECT.toSeconds() * hosts);
+        }
+        String url =
+                "jdbc:postgresql://"
+                        + ConnInfo.addresses(host, keys.getOrDefault("port", "5432"))
+                        + "/"
+                        + java.net.URLEncoder.encode(
+                                keys.getOrDefault("dbname", "postgres"),
+                                java.nio.charset.StandardCharsets.UTF_8);
+        if (DIRECT.equals(keys.get("sslnegotiation")) && !socket) {
+            try {
+                PGProperty.SSL_NEGOTIATION.set(properties, DIRECT);
+                return connect(url, properties);
+            } catch (SQLException e) {
+                if (!connectionLost(e)) {
+                    throw e;
+                }
+                // Servers before version 17 know only the other way.
+                PGProperty.SSL_NEGOTIATION.set(properties, "postgres");
+            }
+        }
+        return connect(url, properties);
+    }
+
+    private static Connection connect(String url, Properties properties) throws SQLException {
+        Connection connection = new Driver().connect(url, properties);
+        if (connection == null) {
+            throw new SQLException("the driver refuses the address " + url);
+        }
+        return connection;
+    }
+
+    private static Properties properties(Map<String, String> keys, String application) {
+        Properties properties = new Properties();
+        PGProperty.USER.set(properties, keys.getOrDefault("user", System.getProperty("user.name")));
+        set(properties, PGProperty.PASSWORD, keys.get("password"));
+        ServerTrust.set(properties, keys);
+        set(properties, PGProperty.SSL_CERT, keys.get("sslcert"));
+        set(properties, PGProperty.SSL_KEY, keys.get("sslkey"));
+        set(properties, PGProperty.SSL_PASSWORD, keys.get("sslpassword"));
+        set(properties, PGProperty.GSS_ENC_MODE, keys.get("gssencmode"));
+        set(properties, PGProperty.CHANNEL_BINDING, keys.get("channel_binding"));
+        set(properties, PGProperty.KERBEROS_SERVER_NAME, keys.get("krbsrvname"));
+        PGProperty.APPLICATION_NAME.set(properties, application);
+        PGProperty.ASSUME_MIN_SERVER_VERSION.set(properties, "12");
+        PGProperty.PREFER_QUERY_MODE.set(properties, "simple");
+        PGProperty.CONNECT_TIMEOUT.set(properties, (int) CONNECT.toSeconds());
+        PGProperty.LOGIN_TIMEOUT.set(properties, (int) CONNECT.toSeconds());
+        PGProperty.TCP_KEEP_ALIVE.set(properties, true);
+        return properties;
+    }
+
+    private static void set(Properties properties, PGProperty property, String value) {
+        if (value != null) {
+            property.set(properties, value);
+        }
+    }
+
+    public static String identifier(String name) {
+        return "\"" + name.replace("\"", "\"\"") + "\"";
+    }
+
+    /** A string constant that means the same whatever standard_conforming_strings is. */
+    public static String literal(String text) {
+        String quoted = "'" + text.replace("'", "''") + "'";
+        return text.contains("\\") ? " E" + quoted.replace("\\", "\\\\") : quoted;
+    }
+
+    /** The connection is gone or was refused, as opposed to a statement that failed. */
+    public static boolean connectionLost(SQLException failure) {
+        String state = failure.getSQLState();
+        return state != null
+                && state.length() == 5
+                && CONNECTION_CLASSES.contains(state.substring(0, 2).toUpperCase(Locale.ROOT))
+                && !state.equals("57014");
+    }
+
+    /** The server is there but starts, stops or recovers. */
+    public static boolean notYetOpen(SQLException failure) {
+        return CANNOT_CONNECT_NOW.equals(failure.getSQLState());
+    }
+}

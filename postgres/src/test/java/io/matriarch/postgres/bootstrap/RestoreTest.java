@@ -1,0 +1,271 @@
+package io.matriarch.postgres.bootstrap;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.matriarch.engine.model.MemberState;
+import io.matriarch.engine.model.Role;
+import io.matriarch.engine.port.ActionResult;
+import io.matriarch.engine.port.LocalState;
+import io.matriarch.engine.port.PostgresAction;
+import io.matriarch.engine.port.PostgresPort;
+import io.matriarch.engine.port.StopMode;
+import io.matriarch.postgres.Backup;
+import io.matriarch.postgres.DoomedMember;
+import io.matriarch.postgres.Node;
+import io.matriarch.postgres.clone.UnfinishedCopyTest;
+import io.matriarch.postgres.os.ServerProcess;
+import io.matriarch.postgres.server.PostmasterFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A new cluster from a backup and an archive. */
+@Tag("real")
+public class RestoreTest {
+    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final String ROWS = "SELECT string_agg(a::text, ',' ORDER BY a) FROM t";
+
+    @TempDir static Path shared;
+    private static Backup backup;
+
+    @TempDir Path base;
+
+    @BeforeAll
+    static void backUp() throws Exception {
+        UnfinishedCopyTest.own(shared);
+        backup = Backup.make(shared);
+    }
+
+    private static String copying(Path from, Node to) {
+        return "sh -c 'cp -a " + from + " " + to.data() + "'";
+    }
+
+    /** Up to the restore point {@code before}. */
+    public static Map<String, Object> method(String command, String restoreCommand) {
+        return method(command, upTo("before", restoreCommand));
+    }
+
+    private static Map<String, Object> method(String command, Map<String, String> recovery) {
+        return Map.of("command", command, "no_params", true, "recovery_conf", recovery);
+    }
+
+    private static Map<String, String> upTo(String target, String restoreCommand) {
+        return Map.of("recovery_target_name", target, "restore_command", restoreCommand);
+    }
+
+    private static void isRestored(Node node) throws Exception {
+        assertThat(node.sql(ROWS)).isEqualTo("1,2");
+        assertThat(node.sql("SELECT timeline_id FROM pg_control_checkpoint()")).isEqualTo("2");
+        assertThat(node.sql("SELECT 'replicator'::regrole, 'rewinder'::regrole")).isNotEmpty();
+        assertThat(node.observe().role()).isEqualTo(Role.PRIMARY);
+        assertThat(node.home).isDirectoryNotContaining("glob:**.unfinished");
+        assertThat(node.data()).isDirectoryNotContaining("glob:**matriarch*");
+    }
+
+    /** Also with a backup that would start without the archive, and lack a row. */
+    @Test
+    void theClusterBeginsAtTheTargetAndAReplicaJoins() throws Exception {
+        try (Node a = new Node(base, "a");
+                Node b = new Node(base, "b")) {
+            a.parameters.put("archive_mode", "on");
+            a.parameters.put("archive_command", "cp %p " + a.home + "/%f");
+            reopen(a);
+            a.method = method(copying(backup.whole(), a), backup.restoreCommand());
+            a.mustRun(new PostgresAction.Bootstrap());
+
+            isRestored(a);
+            await().atMost(LIMIT).until(() -> Files.exists(a.home.resolve("00000002.history")));
+            b.useSlots = false;
+            b.mustRun(new PostgresAction.Clone(a.member(Role.PRIMARY), true, a.upstream()));
+            await().atMost(LIMIT).until(() -> b.sql(ROWS).equals("1,2"));
+        }
+    }
+
+    @Test
+    void whatTheToolHasSetUpIsKept() throws Exception {
+        try (Node a = new Node(base, "a")) {
+            Path settings = base.resolve("settings");
+            Files.writeString(
+                    settings,
+                    "restore_command = '%s'\nrecovery_target_lsn = '%s'\n"
+                            .formatted(backup.restoreCommand(), backup.restorePoint()));
+            String tool =
+                    "sh -c 'cp -a %s $0 && cat %s >>$0/postgresql.auto.conf && touch $0/recovery.signal' %s"
+                            .formatted(backup.whole(), settings, a.data());
+            a.method =
+                    Map.of(
+                            "command",
+                            tool,
+                            "no_params",
+                            true,
+                            "keep_existing_recovery_conf",
+                            "yes");
+            a.mustRun(new PostgresAction.Bootstrap());
+
+            isRestored(a);
+            assertThat(a.data().resolve("postgresql.auto.conf")).content().doesNotContain("cp ");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    never  | cp ARCHIVE/%f %p    | before configured recovery target was reached
+                    before | /no/such/program %p | /no/such/program: not found
+                    before | false               | restore_command gave no WAL at all
+                    before | sleep 1000          | recovery stood still and was given up
+                    """)
+    void aRestoreThatFailsSaysWhyAndLeavesRoomForTheNext(String target, String command, String why)
+            throws Exception {
+        try (Node a = new Node(base, "a")) {
+            a.startTimeout = Duration.ofSeconds(1);
+            reopen(a);
+            String used = command.replace("ARCHIVE", backup.archive().toString());
+            a.method = method(copying(backup.bare(), a), upTo(target, used));
+            ActionResult result = a.run(new PostgresAction.Bootstrap());
+
+            assertThat(result).isInstanceOf(ActionResult.Failed.class);
+            assertThat(result.toString()).contains(why);
+            LocalState left = a.observe();
+            assertThat(left.postmasterAlive()).isFalse();
+            assertThat(left.dataDirectory()).isEqualTo(LocalState.DataDirectory.EMPTY);
+            assertThat(left.problem()).contains(why);
+            assertThat(a.home.resolve("data.failed/PG_VERSION")).exists();
+        }
+    }
+
+    @Test
+    void anArchiveThatGivesNothingIsNoEndOfTheArchive() throws Exception {
+        try (Node a = new Node(base, "a")) {
+            a.method = method(copying(backup.whole(), a), Map.of("restore_command", "false"));
+
+            assertThat(a.run(new PostgresAction.Bootstrap()).toString())
+                    .contains("restore_command gave no WAL at all");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "recovery_target_nam, x, recovery_target_nam is no setting of a recovery",
+        "recovery_target_xid, 7, 'several targets (recovery_target_name, recovery_target_xid)'",
+        "restore_command, '', has no restore_command"
+    })
+    void aMistakeInTheSettingsIsToldBeforeTheCopy(String name, String value, String why)
+            throws Exception {
+        try (Node a = new Node(base, "a")) {
+            Map<String, String> settings = new LinkedHashMap<>(upTo("before", "false"));
+            settings.put(name, value);
+            a.method = method(copying(backup.whole(), a), settings);
+
+            assertThat(a.run(new PostgresAction.Bootstrap()).toString()).contains(why);
+            assertThat(a.data()).doesNotExist();
+        }
+    }
+
+    /** A backup may take hours to come back: people see what goes on, and can end it. */
+    @Test
+    void aToolThatHangsIsSeenAndEndsWithItsOrder() throws Exception {
+        try (Node a = new Node(base, "a")) {
+            Path words = a.home.resolve("words");
+            String command = "sh -c 'echo \"$@\" >%s; exec sleep 1000' sh".formatted(words);
+            a.method = Map.of("command", command, "stanza", "main");
+            CompletableFuture<ActionResult> result = new CompletableFuture<>();
+            PostgresPort.Running restore = a.begin(new PostgresAction.Bootstrap(), result);
+            await().atMost(LIMIT).until(() -> Files.exists(words) && Files.size(words) > 0);
+            assertThat(words).hasContent("--scope=demo --datadir=" + a.data() + " --stanza=main\n");
+            assertThat(a.observe().state()).isEqualTo(MemberState.CUSTOM_BOOTSTRAP);
+
+            restore.cancel();
+            assertThat(result.get(LIMIT.toSeconds(), TimeUnit.SECONDS).succeeded()).isFalse();
+            assertThat(a.observe().dataDirectory()).isEqualTo(LocalState.DataDirectory.EMPTY);
+        }
+    }
+
+    /** As of Debian's packages, which keep them elsewhere. */
+    @Test
+    void aBackupWithoutRulesForClientsIsNamedBeforeItsRecovery() throws Exception {
+        try (Node a = new Node(base, "a")) {
+            String command =
+                    "sh -c 'cp -a %s $0 && rm $0/pg_hba.conf' %s"
+                            .formatted(backup.whole(), a.data());
+            a.method = method(command, "false");
+            a.rules = List.of();
+
+            assertThat(a.run(new PostgresAction.Bootstrap()).toString())
+                    .contains("no pg_hba.conf", "set postgresql.pg_hba");
+        }
+    }
+
+    @Test
+    void aMissingProgramIsNamed() throws Exception {
+        try (Node a = new Node(base, "a")) {
+            a.method = Map.of("command", "/no/such/tool restore");
+
+            assertThat(a.run(new PostgresAction.Bootstrap()).toString()).contains("/no/such/tool");
+            a.method = Map.of();
+            a.mustRun(new PostgresAction.Bootstrap());
+        }
+    }
+
+    /** The restore waits for its archive while the daemon ends, and another one begins. */
+    @Test
+    @Tag("long")
+    void aRestoreWhoseDaemonWasKilledBeginsAgain() throws Exception {
+        Path held = UnfinishedCopyTest.own(Files.createDirectory(base.resolve("held")));
+        String command = "test -e " + held + "/go || sleep 1000; " + backup.restoreCommand();
+        try (Node a = new Node(base, "a")) {
+            a.method = method(copying(backup.bare(), a), command);
+            Process doomed = DoomedMember.restores(base, "a", copying(backup.bare(), a), command);
+            ServerProcess recovering = await().atMost(LIMIT).until(() -> server(a), s -> s != null);
+            doomed.destroyForcibly().waitFor();
+            assertThat(recovering.alive()).as("the server outlives the daemon").isTrue();
+
+            Files.createFile(held.resolve("go"));
+            reopen(a);
+            await().atMost(LIMIT).until(() -> !recovering.alive());
+            await().atMost(LIMIT)
+                    .until(() -> a.observe().dataDirectory() == LocalState.DataDirectory.EMPTY);
+            a.mustRun(new PostgresAction.Bootstrap());
+            isRestored(a);
+        }
+    }
+
+    private static void reopen(Node node) {
+        node.postgres.close();
+        node.open();
+    }
+
+    private static ServerProcess server(Node node) throws IOException {
+        return PostmasterFile.read(node.data())
+                .flatMap(file -> ServerProcess.of(file.pid()))
+                .orElse(null);
+    }
+
+    @Test
+    void aRestoreThatIsFencedEndsAtOnce() throws Exception {
+        try (Node a = new Node(base, "a")) {
+            a.method = method(copying(backup.bare(), a), "sleep 1000");
+            CompletableFuture<ActionResult> restore = a.begin(new PostgresAction.Bootstrap());
+            ServerProcess recovering = await().atMost(LIMIT).until(() -> server(a), s -> s != null);
+            a.postgres.fence(StopMode.IMMEDIATE, Duration.ofSeconds(5), () -> {});
+
+            await().atMost(LIMIT).until(() -> !recovering.alive());
+            assertThat(restore.get(LIMIT.toSeconds(), TimeUnit.SECONDS).succeeded()).isFalse();
+        }
+    }
+}

@@ -1,0 +1,50 @@
+package io.matriarch.postgres.bootstrap;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.matriarch.engine.port.PostgresAction;
+import io.matriarch.postgres.Node;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A real server is asked what it is, as for a first configuration. */
+@Tag("real")
+class RunningServerTest {
+    @TempDir Path base;
+
+    @Test
+    void tellsItsSettingsAndRulesToASuperuser() throws Exception {
+        try (Node a = new Node(base, "a")) {
+            a.mustRun(new PostgresAction.Bootstrap());
+            String address = "host=127.0.0.1 port=" + a.port;
+            String user = a.config().superuser().username().orElseThrow();
+            String password = a.config().superuser().password().orElseThrow();
+            RunningServer server =
+                    RunningServer.ask(
+                            address + " user=" + user, Map.of("PGPASSWORD", password), "");
+            assertThat(server.settings())
+                    .containsEntry("unix_socket_directories", a.home.toString())
+                    .containsEntry("data_directory", a.data().toString())
+                    .containsEntry("port", Integer.toString(a.port))
+                    .doesNotContainKey("enable_seqscan");
+            assertThat(server.accessRules())
+                    .contains("host all all 127.0.0.1/32 scram-sha-256")
+                    .noneMatch(line -> line.startsWith("#"));
+            assertThat(Path.of(server.binDir(), "postgres")).matches(Files::isExecutable);
+            assertThat(RunningServer.listens(a.data(), a.port)).isTrue();
+            assertThat(RunningServer.listens(a.data(), a.port + 1)).isFalse();
+            assertThatThrownBy(() -> RunningServer.ask(address + " user=" + user, Map.of(), ""))
+                    .isInstanceOf(RunningServer.PasswordNeeded.class);
+            a.sql("CREATE ROLE clerk LOGIN PASSWORD 'x'");
+            assertThatThrownBy(() -> RunningServer.ask(address + " user=clerk", Map.of(), "x"))
+                    .isInstanceOf(SQLException.class)
+                    .hasMessageContaining("does not have superuser privilege");
+        }
+    }
+}

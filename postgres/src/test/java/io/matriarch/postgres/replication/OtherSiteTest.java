@@ -1,0 +1,188 @@
+package io.matriarch.postgres.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.matriarch.conformance.server.LoopbackPorts;
+import io.matriarch.engine.model.OtherSite;
+import io.matriarch.engine.model.Role;
+import io.matriarch.engine.port.ActionResult;
+import io.matriarch.engine.port.LocalState;
+import io.matriarch.engine.port.PostgresAction;
+import io.matriarch.engine.port.StopMode;
+import io.matriarch.engine.port.Upstream;
+import io.matriarch.postgres.Node;
+import io.matriarch.postgres.clone.UnfinishedCopyTest;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A server that leads a standby cluster: it follows another site, until it takes writes itself. */
+@Tag("real")
+class OtherSiteTest {
+    private static final Duration LIMIT = Duration.ofSeconds(60);
+
+    @TempDir Path base;
+
+    private static void follow(Node node, Node site) throws Exception {
+        List<String> ports =
+                List.of(
+                        Integer.toString(LoopbackPorts.free(1).get(0)),
+                        Integer.toString(site.port));
+        node.site =
+                Optional.of(
+                        new OtherSite(
+                                List.of("127.0.0.1", "127.0.0.1"),
+                                ports,
+                                Optional.empty(),
+                                Optional.of("0"),
+                                Map.of(),
+                                List.of()));
+        node.reopen();
+    }
+
+    private static PostgresAction start(Optional<Upstream> upstream) {
+        return new PostgresAction.StartStandby(upstream, LIMIT, "starting");
+    }
+
+    private static void stop(Node node) {
+        node.mustRun(new PostgresAction.Stop(StopMode.FAST, false, Optional.empty(), "stopping"));
+    }
+
+    @Test
+    void itLeadsAsAStandbyAndTakesWritesWhenItHasEverything() throws Exception {
+        try (Node site = new Node(base, "site");
+                Node node = new Node(base, "node")) {
+            Path calls = UnfinishedCopyTest.own(Files.createFile(base.resolve("calls")));
+            for (String event : List.of("on_start", "on_restart", "on_role_change")) {
+                node.callbacks.put(event, "sh -c 'echo \"$@\" >> " + calls + "' sh");
+            }
+            site.mustRun(new PostgresAction.Bootstrap());
+            site.sql("CREATE TABLE t (a int)");
+            follow(node, site);
+            Upstream elsewhere = Upstream.of(node.site.orElseThrow());
+            node.mustRun(new PostgresAction.CloneOtherSite(elsewhere));
+            assertLeads(node, elsewhere);
+            node.mustRun(new PostgresAction.Restart(LIMIT));
+            assertLeads(node, elsewhere);
+            node.reopen();
+            assertLeads(node, elsewhere);
+
+            PostgresAction fetch = new PostgresAction.CatchUp(elsewhere);
+            assertThat(node.run(fetch)).as("it takes writes").isInstanceOf(succeeded());
+            fetchTheLast(site, node, fetch, elsewhere);
+            stop(site);
+            assertThat(node.run(fetch)).as("it does not answer").isInstanceOf(succeeded());
+            node.mustRun(new PostgresAction.Promote());
+            assertThat(node.sql("SELECT sum(a) FROM t")).isEqualTo("3");
+            await().atMost(LIMIT)
+                    .until(
+                            () ->
+                                    Files.readAllLines(calls)
+                                            .equals(
+                                                    List.of(
+                                                            "on_start standby_leader demo",
+                                                            "on_restart standby_leader demo",
+                                                            "on_start standby_leader demo",
+                                                            "on_start standby_leader demo",
+                                                            "on_role_change primary demo")));
+        }
+    }
+
+    /** Both have taken writes, and nothing but the begin of their timelines differs. */
+    @Test
+    void aTimelineOfTheSameNumberIsNotTakenForThatOfTheOtherSite() throws Exception {
+        try (Node site = new Node(base, "site");
+                Node node = new Node(base, "node")) {
+            site.mustRun(new PostgresAction.Bootstrap());
+            follow(node, site);
+            Upstream elsewhere = Upstream.of(node.site.orElseThrow());
+            node.mustRun(new PostgresAction.CloneOtherSite(elsewhere));
+            node.mustRun(new PostgresAction.Promote());
+            site.sql("CREATE TABLE t AS SELECT 1 AS a");
+            stop(site);
+            site.mustRun(start(Optional.empty()));
+            site.mustRun(new PostgresAction.Promote());
+            site.sql("CHECKPOINT");
+
+            assertThat(node.run(new PostgresAction.CheckDivergence(elsewhere.asPrimary())))
+                    .isEqualTo(new ActionResult.Divergence(true));
+            assertThat(node.run(new PostgresAction.Rewind(elsewhere.asPrimary())))
+                    .isInstanceOfSatisfying(
+                            ActionResult.Failed.class,
+                            failed -> assertThat(failed.reason()).contains("the same number"));
+        }
+    }
+
+    /** It has rows that the other site went on without, and can fetch nothing. */
+    @Test
+    void whoHasLeftTheOtherSiteLearnsWhere() throws Exception {
+        try (Node site = new Node(base, "site");
+                Node heir = new Node(base, "heir");
+                Node node = new Node(base, "node")) {
+            site.mustRun(new PostgresAction.Bootstrap());
+            for (Node copy : List.of(heir, node)) {
+                follow(copy, site);
+                copy.mustRun(
+                        new PostgresAction.CloneOtherSite(Upstream.of(copy.site.orElseThrow())));
+            }
+            heir.mustRun(new PostgresAction.Promote());
+            site.sql("CREATE TABLE t AS SELECT 1 AS a");
+            await().atMost(LIMIT).until(() -> "t".equals(node.sql("SELECT to_regclass('t')")));
+            stop(site);
+            stop(heir);
+            heir.mustRun(start(Optional.empty()));
+
+            assertThat(node.run(new PostgresAction.CatchUp(Upstream.otherSite(heir.url()))))
+                    .isInstanceOfSatisfying(
+                            ActionResult.Behind.class,
+                            behind ->
+                                    assertThat(behind.history())
+                                            .singleElement()
+                                            .satisfies(
+                                                    line -> {
+                                                        assertThat(line.timeline()).isEqualTo(1);
+                                                        assertThat(line.switchedAt())
+                                                                .isLessThan(
+                                                                        node.observe()
+                                                                                .status()
+                                                                                .orElseThrow()
+                                                                                .received());
+                                                    }));
+        }
+    }
+
+    private static Class<ActionResult.Succeeded> succeeded() {
+        return ActionResult.Succeeded.class;
+    }
+
+    private static void assertLeads(Node node, Upstream elsewhere) throws Exception {
+        await().atMost(LIMIT).until(() -> node.observe().status().isPresent());
+        LocalState state = node.observe();
+        assertThat(state.role()).isEqualTo(Role.STANDBY_LEADER);
+        assertThat(state.upstream()).contains(elsewhere);
+        assertThat(node.sql("SHOW wal_receiver_timeout")).isEqualTo("10s");
+    }
+
+    /** Written while the standby was away, at a server that has become a standby itself. */
+    private static void fetchTheLast(Node site, Node node, PostgresAction fetch, Upstream elsewhere)
+            throws Exception {
+        stop(node);
+        site.sql("INSERT INTO t VALUES (1), (2)");
+        stop(site);
+        site.mustRun(start(Optional.empty()));
+        node.mustRun(start(Optional.of(elsewhere)));
+        assertThat(node.run(fetch))
+                .isInstanceOfSatisfying(
+                        ActionResult.Behind.class,
+                        left -> assertThat(left.reason()).contains("127.0.0.1:" + site.port));
+        await().atMost(LIMIT).until(() -> node.run(fetch).succeeded());
+        assertThat(node.sql("SELECT count(*) FROM t")).isEqualTo("2");
+    }
+}

@@ -1,0 +1,130 @@
+package io.matriarch.postgres.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.matriarch.engine.model.Role;
+import io.matriarch.engine.port.PostgresAction;
+import io.matriarch.engine.port.StopMode;
+import io.matriarch.engine.port.Upstream;
+import io.matriarch.postgres.Cluster;
+import io.matriarch.postgres.Node;
+import io.matriarch.postgres.Wakes;
+import io.matriarch.postgres.os.Sockets;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A standby whose upstream was restarted does not wait for PostgreSQL's own next attempt. */
+@Tag("real")
+class ReconnectorTest {
+    private static final Duration LIMIT = Duration.ofSeconds(30);
+
+    @TempDir Path base;
+
+    /** Who reads the store while the upstream is down learns a whole loop later that it is up. */
+    @Test
+    void aStandbyStreamsAgainAlthoughItReadThatItsUpstreamIsDown() throws Exception {
+        try (Node a = new Node(base, "a");
+                Node b = new Node(base, "b")) {
+            b.useSlots = false;
+            b.parameters.put("wal_retrieve_retry_interval", "5min");
+            b.reopen();
+            a.mustRun(new PostgresAction.Bootstrap());
+            b.mustRun(new PostgresAction.Clone(a.member(Role.PRIMARY), true, a.upstream()));
+            awaitStreaming(b);
+
+            new Cluster(a).with(b).with("a").apply(b, Map.of());
+            restart(a, b);
+            // Likewise when nobody looks at it all the time any more.
+            Wakes.awaitRest("postgres-apply-");
+            restart(a, b);
+        }
+    }
+
+    /** The first of two hosts takes the connection, and is then gone without a word. */
+    @Test
+    void aReceiverThatGetsNoAnswerIsStartedAgain() throws Exception {
+        try (Node a = new Node(base, "a");
+                Node b = new Node(base, "b")) {
+            b.useSlots = false;
+            b.reopen();
+            a.mustRun(new PostgresAction.Bootstrap());
+            b.mustRun(new PostgresAction.Clone(a.member(Role.PRIMARY), true, a.upstream()));
+            Callable<String> receiver =
+                    () -> {
+                        new Cluster(a).with(b).with("a").apply(b, Map.of("retry_timeout", 3));
+                        return b.sql("SELECT coalesce(max(pid), 0) FROM pg_stat_wal_receiver");
+                    };
+            ConditionFactory patiently = await().atMost(LIMIT).pollInterval(Duration.ofMillis(500));
+            try (Socket unanswered = followThroughMuteHost(a, b)) {
+                String next = patiently.until(receiver, pid -> !pid.equals("0"));
+                assertThat(unanswered.getInputStream().readAllBytes())
+                        .as("it has asked, and hung up")
+                        .isNotEmpty();
+                // The next one has logged in, and outlives two looks.
+                patiently.during(Duration.ofSeconds(14)).until(receiver, next::equals);
+            }
+        }
+    }
+
+    private static Socket followThroughMuteHost(Node a, Node b) throws IOException {
+        try (ServerSocket mute = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            String hosts = "127.0.0.1:" + mute.getLocalPort() + ",127.0.0.1:" + a.port;
+            Upstream both = new Upstream("a", "postgres://" + hosts + "/postgres");
+            b.mustRun(new PostgresAction.Follow(Optional.of(both)));
+            return mute.accept();
+        }
+    }
+
+    /**
+     * Such a receiver is left alone. A listener whose queue is full answers as a lost host does.
+     */
+    @Test
+    void aCallThatNobodyHasTakenIsToldFromOneThatWas() throws IOException {
+        long me = ProcessHandle.current().pid();
+        try (ServerSocket busy = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                SocketChannel first = SocketChannel.open(busy.getLocalSocketAddress());
+                SocketChannel second = SocketChannel.open(busy.getLocalSocketAddress());
+                SocketChannel third = SocketChannel.open()) {
+            assertThat(List.of(first, second)).allMatch(SocketChannel::isConnected);
+            Set<Path> taken = Sockets.established(me);
+            assertThat(taken).hasSizeGreaterThanOrEqualTo(2);
+            third.configureBlocking(false);
+            third.connect(busy.getLocalSocketAddress());
+            assertThat(Sockets.established(me)).isSubsetOf(taken);
+        }
+    }
+
+    private static void restart(Node a, Node b) {
+        a.mustRun(new PostgresAction.Stop(StopMode.IMMEDIATE, false, Optional.empty(), "crash"));
+        await().atMost(LIMIT).until(() -> !streams(b));
+        b.events.clear();
+        a.mustRun(new PostgresAction.StartPrimary(LIMIT));
+        awaitStreaming(b);
+        // Whoever looks at the cluster learns it now, and not with the next loop.
+        await().atMost(LIMIT).until(() -> b.events.contains("the standby has found its upstream"));
+    }
+
+    private static void awaitStreaming(Node standby) {
+        await().atMost(LIMIT)
+                .untilAsserted(() -> assertThat(streams(standby)).as(standby.serverLog()).isTrue());
+    }
+
+    private static boolean streams(Node standby) {
+        return standby.observe().status().filter(status -> status.streaming()).isPresent();
+    }
+}

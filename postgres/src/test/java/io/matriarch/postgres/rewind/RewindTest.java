@@ -1,0 +1,162 @@
+package io.matriarch.postgres.rewind;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.matriarch.engine.model.Role;
+import io.matriarch.engine.port.ActionResult;
+import io.matriarch.engine.port.PostgresAction;
+import io.matriarch.engine.port.PostgresPort;
+import io.matriarch.engine.port.StopMode;
+import io.matriarch.postgres.Node;
+import io.matriarch.postgres.clone.UnfinishedCopyTest;
+import io.matriarch.postgres.os.Cancellation;
+import io.matriarch.postgres.os.Commands;
+import io.matriarch.postgres.os.ServerProcess;
+import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.LocalPostgresSetup;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A former primary whose own WAL is in the archive, and one whose rewind breaks off. */
+@Tag("real")
+class RewindTest {
+    private static final Duration LIMIT = Duration.ofSeconds(60);
+
+    @TempDir Path base;
+
+    @Test
+    void archivedWalIsFetchedAndAHalfRewoundServerNeverStarts() throws Exception {
+        try (Node a = new Node(base, "a");
+                Node b = new Node(base, "b")) {
+            Path archive = UnfinishedCopyTest.own(Files.createDirectory(base.resolve("archive")));
+            a.parameters.put("archive_mode", "on");
+            // As PostgreSQL finds it: from the data directory.
+            a.parameters.put("archive_command", "cp %p ../../archive/%f");
+            a.recoveryConf = Map.of("restore_command", "cp ../../archive/%f %p");
+            a.useSlots = false;
+            reopen(a);
+            a.mustRun(new PostgresAction.Bootstrap());
+            b.useSlots = false;
+            reopen(b);
+            b.mustRun(new PostgresAction.Clone(a.member(Role.PRIMARY), true, a.upstream()));
+            b.mustRun(new PostgresAction.Promote());
+            b.sql("CREATE TABLE t AS SELECT 1 AS a");
+            b.sql("CHECKPOINT");
+            leavesTheTimeline(a, archive);
+
+            PostgresAction rewind = new PostgresAction.Rewind(b.member(Role.PRIMARY));
+            breaksOff(a, rewind);
+            a.mustRun(rewind);
+            a.mustRun(new PostgresAction.StartStandby(Optional.of(b.upstream()), LIMIT, "rejoin"));
+            await().atMost(LIMIT).until(() -> a.sql("SELECT a FROM t").equals("1"));
+        }
+    }
+
+    /** Its last checkpoint before the other's promotion is then only in the archive. */
+    private static void leavesTheTimeline(Node node, Path archive) throws Exception {
+        for (int i = 0; i < 3; i++) {
+            node.sql("CREATE TABLE mine" + i + " AS SELECT 1");
+            node.sql("SELECT pg_switch_wal()");
+        }
+        node.sql("CHECKPOINT");
+        node.mustRun(new PostgresAction.Stop(StopMode.FAST, true, Optional.empty(), "stopping"));
+        List<Path> archived;
+        try (Stream<Path> files = Files.list(archive)) {
+            archived = files.sorted().toList();
+        }
+        for (Path file : archived) {
+            Files.deleteIfExists(node.data().resolve("pg_wal").resolve(file.getFileName()));
+        }
+    }
+
+    private void breaksOff(Node node, PostgresAction rewind) throws Exception {
+        Path program = base.resolve("pg_rewind");
+        Files.writeString(
+                program,
+                "#!/bin/sh\necho 'pg_rewind: need to copy 9 MB' >&2\necho 'no more'\nexit 1\n");
+        Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwxr-xr-x"));
+        node.programs = Map.of("pg_rewind", Node.binaries().relativize(program).toString());
+        reopen(node);
+        assertThat(node.run(rewind)).isInstanceOf(ActionResult.Failed.class);
+        isCancelled(node, program, rewind);
+        node.programs = Map.of();
+        reopen(node);
+        try (Node gone = new Node(base, "gone")) {
+            PostgresAction copy =
+                    new PostgresAction.Reinitialize(
+                            gone.member(Role.PRIMARY), true, gone.upstream(), "reinitialize");
+            assertThat(node.run(copy)).isInstanceOf(ActionResult.Failed.class);
+        }
+        for (PostgresAction start :
+                List.of(
+                        new PostgresAction.StartPrimary(LIMIT),
+                        new PostgresAction.StartStandby(Optional.empty(), LIMIT, "starting"),
+                        new PostgresAction.CrashRecovery())) {
+            assertThat(node.run(start).toString())
+                    .contains("pg_rewind", "run: matriarchctl reinit demo a");
+        }
+    }
+
+    /** The program does not hear of it from the shell that started it. */
+    private void isCancelled(Node node, Path program, PostgresAction rewind) throws Exception {
+        Path running = base.resolve("running");
+        Files.writeString(
+                program, "#!/bin/sh\necho $$ >" + running + "\nwhile :; do sleep 1; done\n");
+        UnfinishedCopyTest.own(Files.createFile(running));
+        CompletableFuture<ActionResult> result = new CompletableFuture<>();
+        PostgresPort.Running action = node.begin(rewind, result);
+        await().atMost(LIMIT).until(() -> Files.size(running) > 0);
+        long pid = Long.parseLong(Files.readString(running).strip());
+        action.cancel();
+        assertThat(result.get(LIMIT.toSeconds(), TimeUnit.SECONDS))
+                .isInstanceOf(ActionResult.Cancelled.class);
+        assertThat(ServerProcess.of(pid)).isEmpty();
+    }
+
+    /** As for versions whose pg_rewind does not do it itself. */
+    @Test
+    void whatPgRewindMissesIsFetchedForIt() throws Exception {
+        String name = "00000001000000A700000003";
+        Path archive = UnfinishedCopyTest.own(Files.createDirectory(base.resolve("archive")));
+        try (Node a = new Node(base, "a")) {
+            Path wal = Files.createDirectories(a.data().resolve("pg_wal"));
+            UnfinishedCopyTest.own(wal);
+            LocalPostgresSetup setup = a.setup();
+            MissingWal missing =
+                    new MissingWal(
+                            new Instance(
+                                    setup,
+                                    new Commands(setup.commandPrefix(), Runnable::run),
+                                    setup.effective().apply(Map.of()),
+                                    System::nanoTime));
+            String output =
+                    "pg_rewind: error: could not open file \"%s/%s\": No such file or directory\n"
+                            .formatted(wal, name);
+            String command = "cp " + archive + "/%f %p";
+
+            assertThat(missing.fetch(output, command, new Cancellation())).isFalse();
+            Files.writeString(archive.resolve(name), "wal");
+            assertThat(missing.fetch(output, command, new Cancellation())).isTrue();
+            assertThat(wal.resolve(name)).hasContent("wal");
+            assertThat(missing.fetch(output, command, new Cancellation())).isFalse();
+            assertThat(missing.fetch("another error", command, new Cancellation())).isFalse();
+        }
+    }
+
+    private static void reopen(Node node) {
+        node.postgres.close();
+        node.open();
+    }
+}
