@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "matriarch demo",
         mixinStandardHelpOptions = true,
-        description = "Runs a cluster of three members on this machine until Ctrl-C.")
+        description = "Run a three-member cluster on this machine until you press Ctrl-C.")
 public final class Demo implements Callable<Integer> {
     private static final Duration REFRESH = Duration.ofSeconds(1);
     private static final Duration START = Duration.ofMinutes(3);
@@ -31,24 +31,24 @@ public final class Demo implements Callable<Integer> {
     @Option(
             names = "--drill",
             description =
-                    "Write rows, kill the primary, switch over, cut a member off; print each outage"
-                            + " and the rows lost, then end.")
+                    "Run a failover drill and exit: kill the postmaster, switch over,"
+                            + " freeze the daemon and lose the node, while clients write. Prints"
+                            + " the write outage and the lost commits for each step.")
     private boolean drill;
 
     @Option(
             names = "--dcs",
-            paramLabel = "STORE",
+            paramLabel = "DCS",
             converter = StoreName.class,
             description =
-                    "What keeps the leader's lease: raft (the members themselves, nothing else is"
-                            + " needed), or a server that is started beside them: etcd3, consul,"
-                            + " zookeeper or kubernetes. Default: raft.")
+                    "DCS to use: raft (embedded, the default), etcd3, consul, zookeeper"
+                            + " or kubernetes. The demo starts its own DCS server.")
     private LabPlan.Store store = LabPlan.Store.RAFT;
 
     @Option(
             names = "--json",
             paramLabel = "FILE",
-            description = "With --drill: write the same figures to FILE.")
+            description = "With --drill: also write the results to FILE as JSON.")
     private Optional<Path> json = Optional.empty();
 
     /** As in the members' files. */
@@ -61,7 +61,7 @@ public final class Demo implements Callable<Integer> {
                     .orElseThrow(
                             () ->
                                     new CommandLine.TypeConversionException(
-                                            "no store of the name '"
+                                            "unknown DCS '"
                                                     + name
                                                     + "'; use raft, etcd3, consul,"
                                                     + " zookeeper or kubernetes"));
@@ -81,12 +81,14 @@ public final class Demo implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         if (json.isPresent() && !drill) {
-            System.err.println("matriarch demo: --json needs --drill");
+            System.err.println("matriarch demo: --json requires --drill");
             return 2;
         }
         String home = System.getProperty("matriarch.home");
         if (home == null) {
-            System.err.println("matriarch demo: start it by the launcher 'matriarch'");
+            System.err.println(
+                    "matriarch demo: matriarch.home is not set; start the demo with the"
+                            + " 'matriarch' launcher");
             return 1;
         }
         try (Lab cluster =
@@ -136,10 +138,10 @@ public final class Demo implements Callable<Integer> {
             cluster.checkDaemons();
             if (System.nanoTime() - started > START.toNanos()) {
                 throw new LabException(
-                        "the cluster did not come up within " + START.toMinutes() + " minutes");
+                        "the cluster did not start within " + START.toMinutes() + " minutes");
             }
         }
-        throw new LabException("ended before the cluster was up");
+        throw new LabException("interrupted before the cluster had started");
     }
 
     private void watch(Lab cluster) throws LabException, InterruptedException {
@@ -154,7 +156,7 @@ public final class Demo implements Callable<Integer> {
                           psql "host=127.0.0.1 port=%d user=postgres password=%s dbname=postgres"
                           %s -c %s list
                           curl http://127.0.0.1:%d/patroni
-                        Ctrl-C ends everything and removes it.
+                        Press Ctrl-C to stop the cluster and delete its files.
                         """,
                         cluster.member(leader).publicPostgresPort(),
                         cluster.password(),
@@ -173,7 +175,10 @@ public final class Demo implements Callable<Integer> {
             cluster.close();
         } catch (IOException e) {
             System.err.println(
-                    "matriarch demo: cannot remove " + cluster.directory() + ": " + e.getMessage());
+                    "matriarch demo: could not remove "
+                            + cluster.directory()
+                            + ": "
+                            + e.getMessage());
         }
     }
 }

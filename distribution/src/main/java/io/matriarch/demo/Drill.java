@@ -116,7 +116,12 @@ final class Drill {
     private void killPostmaster(String leader) throws LabException {
         long pid = cluster.postmaster(cluster.member(leader));
         ProcessHandle.of(pid)
-                .orElseThrow(() -> new LabException("no process " + pid + " to kill"))
+                .orElseThrow(
+                        () ->
+                                new LabException(
+                                        "could not kill the postmaster: process "
+                                                + pid
+                                                + " does not exist"))
                 .destroyForcibly();
     }
 
@@ -126,7 +131,8 @@ final class Drill {
                         .filter(ClusterPicture.Row::follows)
                         .map(ClusterPicture.Row::name)
                         .findFirst()
-                        .orElseThrow(() -> new LabException("nobody to switch over to"));
+                        .orElseThrow(
+                                () -> new LabException("no streaming replica to switch over to"));
         cluster.rest().switchover(cluster.member(leader), leader, candidate);
     }
 
@@ -185,9 +191,9 @@ final class Drill {
         }
         throw new LabException(
                 what
-                        + ": not healed within "
+                        + ": the cluster did not recover within "
                         + PATIENCE.toMinutes()
-                        + " minutes; the last picture:\n"
+                        + " minutes; last cluster state:\n"
                         + cluster.picture().table());
     }
 
@@ -197,7 +203,7 @@ final class Drill {
 
     private void pause(Duration time) throws LabException, InterruptedException {
         if (ending.pause(time)) {
-            throw new LabException("ended before the drill was done");
+            throw new LabException("interrupted before the drill had finished");
         }
     }
 
@@ -228,7 +234,7 @@ final class Drill {
             MemberWriter.makeTable(connection);
             return connection.getMetaData().getDatabaseProductVersion();
         } catch (SQLException e) {
-            throw new LabException("cannot prepare the drill's table: " + e.getMessage(), e);
+            throw new LabException("could not create the drill table: " + e.getMessage(), e);
         }
     }
 
@@ -236,7 +242,7 @@ final class Drill {
         try (Connection connection = connectToPrimary()) {
             return MemberWriter.ids(connection);
         } catch (SQLException e) {
-            throw new LabException("cannot count the rows: " + e.getMessage(), e);
+            throw new LabException("could not count the rows: " + e.getMessage(), e);
         }
     }
 

@@ -42,8 +42,8 @@ record DrillReport(String serverVersion, List<Step> steps, long rows, long lost,
 
         String line() {
             return String.format(
-                    "  %-32s  outage %6d ms   all back after %6d ms   rows lost %d   two members"
-                            + " writable %d ms",
+                    "  %-32s  outage %6d ms   recovered in %6d ms   lost commits %d"
+                            + "   split-brain %d ms",
                     title,
                     outageMillis(),
                     healNanos / NANOS_PER_MILLI,
@@ -57,24 +57,23 @@ record DrillReport(String serverVersion, List<Step> steps, long rows, long lost,
     }
 
     String text() {
-        StringBuilder text = new StringBuilder("PostgreSQL " + serverVersion + ", drill done:\n");
+        StringBuilder text =
+                new StringBuilder("PostgreSQL " + serverVersion + ", drill results:\n");
         steps.forEach(step -> text.append(step.line()).append('\n'));
-        text.append(
-                String.format(
-                        "  rows acknowledged to clients: %d, of these lost: %d%n", rows, lost));
+        text.append(String.format("  commits acknowledged to clients: %d, lost: %d%n", rows, lost));
         if (lost + insideLost > 0) {
             text.append(
                     String.format(
-                            "  replication is asynchronous here: what was committed last before a"
-                                    + " failover can be lost;%n"
-                                    + "  a client beside the cut-off member lost %d rows that it wrote"
-                                    + " before that member stopped%n",
+                            "  the demo uses asynchronous replication, so a failover"
+                                    + " can lose the latest commits%n"
+                                    + "  commits lost by local clients, which can still reach an"
+                                    + " isolated primary (not counted above): %d%n",
                             insideLost));
         }
         text.append(
                 isSafe()
-                        ? "  never did two members take writes at one time"
-                        : "  TWO MEMBERS TOOK WRITES AT ONE TIME");
+                        ? "  no split-brain: two members never accepted writes at the same time"
+                        : "  SPLIT-BRAIN: two members accepted writes at the same time");
         return text.toString();
     }
 

@@ -27,8 +27,8 @@ public record Account(Optional<String> name) {
             }
         }
         throw new LabException(
-                "running as root, and there is no account 'postgres' to run the servers; start the"
-                        + " demo as an ordinary user");
+                "cannot run PostgreSQL as root, and user 'postgres' does not exist;"
+                        + " start the demo as an unprivileged user");
     }
 
     /**

@@ -53,7 +53,7 @@ public final class Children {
             List<String> entrance, List<String> command, Path log, Map<String, String> environment)
             throws LabException {
         if (closed) {
-            throw new LabException("the lab is ending");
+            throw new LabException("the test cluster is shutting down");
         }
         List<String> words = new ArrayList<>(entrance);
         words.addAll(account.command(command));
@@ -71,7 +71,7 @@ public final class Children {
             running.add(process);
             return process;
         } catch (IOException e) {
-            throw new LabException("cannot start " + command.get(0) + ": " + e.getMessage(), e);
+            throw new LabException("could not start " + command.get(0) + ": " + e.getMessage(), e);
         }
     }
 

@@ -34,9 +34,9 @@ final class Installed {
                                 new LabException(
                                         "no "
                                                 + name
-                                                + " found; put one on the PATH, or let "
+                                                + " found; add it to PATH, or run "
                                                 + script
-                                                + " of the source tree make one"));
+                                                + " in the source tree to install it"));
     }
 
     private static Optional<Path> cached(String name) {

@@ -72,7 +72,7 @@ final class KubernetesStore implements LabStore {
                     + Base64.getMimeEncoder().encodeToString(key)
                     + "\n-----END PRIVATE KEY-----\n";
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every Java machine has RSA", e);
+            throw new IllegalStateException("this JVM does not support RSA", e);
         }
     }
 
@@ -90,7 +90,7 @@ final class KubernetesStore implements LabStore {
             awaitReady(api);
             makePods();
         } catch (IOException e) {
-            throw new LabException("cannot use the API server: " + e.getMessage(), e);
+            throw new LabException("could not use the API server: " + e.getMessage(), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new LabException("interrupted while the API server started", e);
@@ -120,7 +120,7 @@ final class KubernetesStore implements LabStore {
         while (!isReady()) {
             if (!api.isAlive() || System.nanoTime() - until > 0) {
                 throw new LabException(
-                        "the API server does not serve; its last lines:\n"
+                        "the API server did not become ready; end of its log:\n"
                                 + scratch.tail("apiserver.log", 10));
             }
             // Another process is being watched: there is nothing to be told by.
@@ -142,7 +142,8 @@ final class KubernetesStore implements LabStore {
             HttpResponse<String> answer =
                     ask("POST", "/api/v1/namespaces/default/pods", pod(member));
             if (answer.statusCode() != 201 && answer.statusCode() != 409) {
-                throw new LabException("cannot make the Pod of " + member + ": " + answer.body());
+                throw new LabException(
+                        "could not create the Pod of " + member + ": " + answer.body());
             }
         }
     }
@@ -193,7 +194,7 @@ final class KubernetesStore implements LabStore {
             context.init(null, trust.getTrustManagers(), null);
             return context;
         } catch (GeneralSecurityException e) {
-            throw new IOException("cannot read " + certificate + ": " + e.getMessage(), e);
+            throw new IOException("could not read " + certificate + ": " + e.getMessage(), e);
         }
     }
 
@@ -258,7 +259,7 @@ final class KubernetesStore implements LabStore {
     public String counters() throws IOException, InterruptedException {
         HttpResponse<String> answer = ask("GET", "/metrics", "");
         if (answer.statusCode() != 200) {
-            throw new IOException("the API server answers " + answer.statusCode());
+            throw new IOException("the API server returned HTTP " + answer.statusCode());
         }
         return answer.body();
     }

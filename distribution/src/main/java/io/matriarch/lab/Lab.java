@@ -70,7 +70,7 @@ public final class Lab implements AutoCloseable {
                 throw e;
             }
         } catch (IOException e) {
-            throw new LabException("cannot make a scratch directory: " + e.getMessage(), e);
+            throw new LabException("could not create a temporary directory: " + e.getMessage(), e);
         }
     }
 
@@ -102,7 +102,7 @@ public final class Lab implements AutoCloseable {
                     "ctl.yml", MemberFile.ofTool(members(), store.sectionOfTool()), "rw-r--r--");
         } catch (IOException e) {
             throw new LabException(
-                    "cannot prepare " + scratch.directory() + ": " + e.getMessage(), e);
+                    "could not prepare " + scratch.directory() + ": " + e.getMessage(), e);
         }
     }
 
@@ -161,7 +161,7 @@ public final class Lab implements AutoCloseable {
                             scratch.file(member.name() + ".log"),
                             store.environment(member)));
         } catch (IOException e) {
-            throw new LabException("cannot prepare " + member.name() + ": " + e.getMessage(), e);
+            throw new LabException("could not prepare " + member.name() + ": " + e.getMessage(), e);
         }
     }
 
@@ -189,7 +189,7 @@ public final class Lab implements AutoCloseable {
     public LabMember member(String name) throws LabException {
         LabMember member = members.get(name);
         if (member == null) {
-            throw new LabException("the cluster names a member that is not ours: " + name);
+            throw new LabException("unknown cluster member: " + name);
         }
         return member;
     }
@@ -254,7 +254,7 @@ public final class Lab implements AutoCloseable {
                 throw new LabException(
                         "the daemon of "
                                 + daemon.getKey()
-                                + " ended; its last lines:\n"
+                                + " exited; end of its log:\n"
                                 + scratch.tail(log, LOG_LINES));
             }
         }
@@ -284,7 +284,7 @@ public final class Lab implements AutoCloseable {
             return store.counters();
         } catch (IOException e) {
             throw new LabException(
-                    store.title() + " does not tell its counters: " + e.getMessage(), e);
+                    "could not read the metrics of " + store.title() + ": " + e.getMessage(), e);
         }
     }
 
@@ -302,7 +302,7 @@ public final class Lab implements AutoCloseable {
         if (store instanceof EtcdStore etcd) {
             return etcd.url();
         }
-        throw new IllegalStateException("the members' store is " + store.title());
+        throw new IllegalStateException("the DCS is " + store.title() + ", not etcd");
     }
 
     /** A process beside the members, with their rights; its output goes to a file of the lab. */
@@ -346,9 +346,9 @@ public final class Lab implements AutoCloseable {
             if (System.nanoTime() - until > 0) {
                 throw new LabException(
                         what
-                                + ": not seen within "
+                                + ": timed out after "
                                 + patience.toSeconds()
-                                + " s; the last picture:\n"
+                                + " s; last cluster state:\n"
                                 + picture.table()
                                 + logs());
             }
@@ -361,7 +361,7 @@ public final class Lab implements AutoCloseable {
 
     /** One leader, all others streaming from it. */
     public ClusterPicture awaitWhole(Duration patience) throws LabException, InterruptedException {
-        return await("a whole cluster", patience, this::isWhole);
+        return await("waiting for a leader and streaming replicas", patience, this::isWhole);
     }
 
     /** The last lines of each member's log. */
@@ -380,7 +380,7 @@ public final class Lab implements AutoCloseable {
         try {
             return Long.parseLong(Files.readAllLines(file).get(0).trim());
         } catch (IOException | NumberFormatException | IndexOutOfBoundsException e) {
-            throw new LabException("cannot read " + file + ": " + e, e);
+            throw new LabException("could not read " + file + ": " + e, e);
         }
     }
 

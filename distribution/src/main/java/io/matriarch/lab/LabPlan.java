@@ -31,7 +31,12 @@ public record LabPlan(
     /** Whose daemon. Both read the same file. */
     public enum Product {
         MATRIARCH,
-        PEER
+        PEER;
+
+        /** The product's name in messages and reports. */
+        public String title() {
+            return this == MATRIARCH ? "Matriarch" : "Patroni";
+        }
     }
 
     /** What keeps the lease. */

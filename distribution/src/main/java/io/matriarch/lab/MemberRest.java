@@ -57,13 +57,13 @@ public final class MemberRest {
                     client().send(request, HttpResponse.BodyHandlers.ofString());
             if (answer.statusCode() != 200) {
                 throw new LabException(
-                        "the switchover was answered with "
+                        "the switchover request failed with HTTP "
                                 + answer.statusCode()
                                 + " "
                                 + answer.body().trim());
             }
         } catch (IOException e) {
-            throw new LabException("the switchover got no answer: " + e.getMessage(), e);
+            throw new LabException("no response to the switchover request: " + e.getMessage(), e);
         }
     }
 

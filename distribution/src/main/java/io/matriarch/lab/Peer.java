@@ -24,8 +24,8 @@ public record Peer(Optional<Path> packages) {
 
     static LabException missing() {
         return new LabException(
-                "no Patroni found; put one on the PATH, or let dev/patroni of the source tree"
-                        + " install one");
+                "no Patroni found; add it to PATH, or run dev/patroni in the source"
+                        + " tree to install it");
     }
 
     /** The same, readable for the lab's account. */

@@ -22,7 +22,7 @@ final class PlainHttp {
                                 HttpRequest.newBuilder(what).timeout(PATIENCE).build(),
                                 HttpResponse.BodyHandlers.ofString());
         if (answer.statusCode() != 200) {
-            throw new IOException(what + " is answered with " + answer.statusCode());
+            throw new IOException(what + " returned HTTP " + answer.statusCode());
         }
         return answer.body();
     }

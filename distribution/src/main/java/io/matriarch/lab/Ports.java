@@ -45,7 +45,8 @@ public final class Ports {
             }
         }
         if (ports.size() < count) {
-            throw new IOException("no " + count + " ports are free after " + claim);
+            throw new IOException(
+                    "could not find " + count + " free ports above " + claim.getLocalPort());
         }
         return ports;
     }

@@ -75,6 +75,6 @@ final class RaftStore implements LabStore {
 
     @Override
     public String title() {
-        return "the embedded Raft store";
+        return "embedded Raft";
     }
 }

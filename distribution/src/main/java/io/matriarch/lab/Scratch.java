@@ -99,7 +99,7 @@ public final class Scratch {
             List<String> all = Files.readAllLines(file(name), StandardCharsets.UTF_8);
             return String.join("\n", all.subList(Math.max(0, all.size() - lines), all.size()));
         } catch (IOException e) {
-            return "(no " + name + ": " + e.getMessage() + ")";
+            return "(could not read " + name + ": " + e.getMessage() + ")";
         }
     }
 

@@ -28,13 +28,17 @@ public final class Signals {
                             .start();
             String said = new String(kill.getInputStream().readAllBytes());
             if (kill.waitFor() != 0) {
-                throw new LabException("cannot send " + signal + " to " + pid + ": " + said.trim());
+                throw new LabException(
+                        "could not send SIG" + signal + " to process " + pid + ": " + said.trim());
             }
         } catch (IOException e) {
-            throw new LabException("cannot send " + signal + " to " + pid + ": " + e, e);
+            throw new LabException(
+                    "could not send SIG" + signal + " to process " + pid + ": " + e.getMessage(),
+                    e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new LabException("interrupted while sending " + signal + " to " + pid, e);
+            throw new LabException(
+                    "interrupted while sending SIG" + signal + " to process " + pid, e);
         }
     }
 }

@@ -33,7 +33,7 @@ public final class SiteClients implements AutoCloseable {
         try (Connection primary = clients.primary(sites.first())) {
             MemberWriter.makeTable(primary);
         } catch (SQLException e) {
-            throw new LabException("cannot make the clients' table: " + e.getMessage(), e);
+            throw new LabException("could not create the test table: " + e.getMessage(), e);
         }
         for (LabMember member : sites.members()) {
             clients.start(member, pace);
@@ -66,7 +66,7 @@ public final class SiteClients implements AutoCloseable {
         try (Connection primary = primary(writing)) {
             return ledger.lost(true, MemberWriter.ids(primary));
         } catch (SQLException e) {
-            throw new LabException("cannot read the clients' rows: " + e.getMessage(), e);
+            throw new LabException("could not read the test table: " + e.getMessage(), e);
         }
     }
 

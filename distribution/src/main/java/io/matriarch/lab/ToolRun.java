@@ -40,7 +40,7 @@ public record ToolRun(int code, String output) {
                     new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             return new ToolRun(process.waitFor(), output);
         } catch (IOException e) {
-            throw new LabException("cannot run " + command.get(0) + ": " + e.getMessage(), e);
+            throw new LabException("could not run " + command.get(0) + ": " + e.getMessage(), e);
         }
     }
 }

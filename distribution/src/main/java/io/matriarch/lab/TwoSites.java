@@ -103,7 +103,7 @@ public final class TwoSites implements AutoCloseable {
             }
             return ports;
         } catch (IOException e) {
-            throw new LabException("cannot join the two sites: " + e.getMessage(), e);
+            throw new LabException("could not connect the two clusters: " + e.getMessage(), e);
         }
     }
 
@@ -157,7 +157,7 @@ public final class TwoSites implements AutoCloseable {
         ToolRun run = site.tool("", command.toArray(String[]::new));
         if (run.code() != 0 || !run.output().contains("cluster is successfully " + verb + "d")) {
             throw new LabException(
-                    "matriarchctl %s ended with %d:%n%s%s"
+                    "matriarchctl %s exited with code %d:%n%s%s"
                             .formatted(
                                     String.join(" ", command), run.code(), run.output(), logs()));
         }
@@ -170,7 +170,7 @@ public final class TwoSites implements AutoCloseable {
     /** Waits until the site has a standby leader that streams, and the others stream from it. */
     public void awaitFollowing(Lab site) throws LabException, InterruptedException {
         site.await(
-                "a standby leader that streams, and members that stream from it",
+                "waiting for a streaming standby leader and its replicas",
                 PATIENCE,
                 picture -> picture.followsWhole(site.members().size()));
     }

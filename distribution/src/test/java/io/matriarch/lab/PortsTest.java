@@ -23,6 +23,6 @@ class PortsTest {
     void itSaysSoWhenNoneAreLeft() {
         assertThatThrownBy(() -> Ports.free(500))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("no 500 ports are free after ");
+                .hasMessageContaining("could not find 500 free ports above ");
     }
 }
