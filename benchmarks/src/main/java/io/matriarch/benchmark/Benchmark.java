@@ -38,13 +38,13 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         subcommands = {Costs.class, Managed.class, Moves.class, Rest.class},
         description =
-                "Measures the write outage that clients see, of Matriarch and of the installed"
-                        + " peer, at equal settings.",
+                "Measure the write outage that clients see after a fault, for Matriarch"
+                        + " and for Patroni with the same settings.",
         exitCodeListHeading = "Exit codes:%n",
         exitCodeList = {
-            "0:measured, and every mark is met",
-            "1:measured, and a mark is not met",
-            "2:not measured, or not all"
+            "0:all targets were met",
+            "1:a target was not met",
+            "2:the benchmark failed or is incomplete"
         })
 public final class Benchmark implements Callable<Integer> {
     private static final int TTL = 30;
@@ -56,21 +56,24 @@ public final class Benchmark implements Callable<Integer> {
     @Option(
             names = "--rounds",
             paramLabel = "N",
-            description = "Rounds of each fault that is short (default: ${DEFAULT-VALUE}).")
+            description =
+                    "Rounds of each fault that does not wait for the lease to expire"
+                            + " (default: ${DEFAULT-VALUE}).")
     private int rounds = 5;
 
     @Option(
             names = "--lost-rounds",
             paramLabel = "N",
             description =
-                    "Rounds of a lost node, and of a store that is gone for longer than a lease"
+                    "Rounds of node_lost, store_back and store_thawed"
                             + " (default: ${DEFAULT-VALUE}).")
     private int lostRounds = 2;
 
     @Option(
             names = "--dcs",
-            paramLabel = "STORE",
-            description = "etcd3 (default), consul or zookeeper. A node is lost on etcd3 only.")
+            paramLabel = "DCS",
+            description =
+                    "etcd3 (default), consul or zookeeper. The node_lost fault requires etcd3.")
     private Store store = Store.ETCD3;
 
     @Option(
@@ -78,38 +81,48 @@ public final class Benchmark implements Callable<Integer> {
             paramLabel = "FAULT",
             split = ",",
             description =
-                    "Some of switchover, postmaster_killed, node_lost, store_back, store_thawed,"
-                            + " standby_killed and standby_frozen (default: all that can be had).")
+                    "Comma-separated faults: switchover, postmaster_killed, node_lost,"
+                            + " store_back (DCS killed and restarted), store_thawed (DCS frozen"
+                            + " and resumed), standby_killed, standby_frozen (default: all that"
+                            + " the other options allow).")
     private List<Fault> faults = new ArrayList<>();
 
-    @Option(names = "--json", paramLabel = "FILE", description = "Write all figures to FILE.")
+    @Option(
+            names = "--json",
+            paramLabel = "FILE",
+            description = "Also write the results to FILE as JSON.")
     private Optional<Path> json = Optional.empty();
 
     @Option(
             names = "--logs",
             paramLabel = "DIRECTORY",
-            description = "Keep the members' logs there.")
+            description = "Copy the members' logs to DIRECTORY.")
     private Optional<Path> logs = Optional.empty();
 
-    @Option(names = "--no-peer", description = "Measure Matriarch alone.")
+    @Option(names = "--no-peer", description = "Measure only Matriarch, not Patroni.")
     private boolean alone;
 
     @Option(
             names = "--synchronous",
-            description = "With synchronous_mode on; its standby is hurt, too.")
+            description =
+                    "Turn synchronous_mode on. Required for standby_killed and standby_frozen.")
     private boolean synchronous;
 
     @Option(
             names = "--short-ttl",
             paramLabel = "SECONDS",
             description =
-                    "Our lease; the peer, which knows no short one, keeps its ttl of " + TTL + ".")
+                    "Set short_ttl for Matriarch. Patroni has no such setting and keeps ttl "
+                            + TTL
+                            + ".")
     private Optional<Integer> shortTtl = Optional.empty();
 
     @Option(
             names = "--seed",
             paramLabel = "N",
-            description = "Of the faults' instants and of the candidates (default: the time).")
+            description =
+                    "Random seed for fault timing and switchover candidates (default:"
+                            + " the current time).")
     private long seed = System.currentTimeMillis();
 
     private final Ending ending = new Ending();
@@ -154,13 +167,13 @@ public final class Benchmark implements Callable<Integer> {
 
     private void checkOptions() throws LabException {
         if (!STORES.contains(store)) {
-            throw new LabException("--dcs takes etcd3, consul or zookeeper");
+            throw new LabException("--dcs must be etcd3, consul or zookeeper");
         }
         for (Fault fault : faults) {
             Optional<String> missingOption = missingOption(fault);
             if (missingOption.isPresent()) {
                 throw new LabException(
-                        "the fault " + fault.key() + " needs " + missingOption.get());
+                        "the fault " + fault.key() + " requires " + missingOption.get());
             }
         }
     }
@@ -182,7 +195,7 @@ public final class Benchmark implements Callable<Integer> {
                 "%s, ttl %d%s, loop_wait %d, retry_timeout %d, synchronous_mode %s, seed %d",
                 store.name().toLowerCase(Locale.ROOT),
                 TTL,
-                shortTtl.map(ttl -> " (ours " + ttl + ")").orElse(""),
+                shortTtl.map(ttl -> " (Matriarch: short_ttl " + ttl + ")").orElse(""),
                 LOOP_WAIT,
                 RETRY_TIMEOUT,
                 synchronous ? "on" : "off",
@@ -194,7 +207,7 @@ public final class Benchmark implements Callable<Integer> {
         if (alone) {
             say("NOT COMPARED: --no-peer was given");
         } else if (Environment.peerVersion().isEmpty()) {
-            say("NOT COMPARED: there is no Patroni here; dev/patroni installs one");
+            say("NOT COMPARED: Patroni is not installed; run dev/patroni to install it");
         } else {
             products.add(Product.PEER);
         }
@@ -210,7 +223,7 @@ public final class Benchmark implements Callable<Integer> {
             // Ending waits for it, so that nothing is left behind that was about to be made.
             synchronized (labs) {
                 if (ending.isTold()) {
-                    throw new LabException("ended before all was prepared");
+                    throw new LabException("interrupted while preparing the clusters");
                 }
                 lab = Lab.prepare(plan.of(product), home);
                 labs.add(lab);
@@ -231,7 +244,7 @@ public final class Benchmark implements Callable<Integer> {
             throws LabException, InterruptedException {
         List<Map<String, String>> servers = new ArrayList<>();
         for (Contestant contestant : contestants) {
-            say("starting the cluster of " + contestant.product());
+            say("starting the " + contestant.product().title() + " cluster");
             contestant.start();
             servers.add(ServerSettings.of(contestant));
         }
@@ -246,7 +259,7 @@ public final class Benchmark implements Callable<Integer> {
                 throw e;
             }
             // What was measured before it is not lost.
-            say("benchmarks/run: NOT ALL WAS MEASURED: " + e.getMessage());
+            say("benchmarks/run: INCOMPLETE RESULTS: " + e.getMessage());
             cutShort = true;
         }
         return new Results(environment, differences, List.copyOf(done));
@@ -276,16 +289,16 @@ public final class Benchmark implements Callable<Integer> {
         say(
                 String.format(
                         Locale.ROOT,
-                        "%-27s %d/%d  %-9s  %s to %s  outage %6.0f ms, all back after %6.0f ms%s",
+                        "%-27s %d/%d  %-9s  %s to %s  outage %6.0f ms, recovered in %6.0f ms%s",
                         round.fault().title(),
                         number,
                         count,
-                        round.product(),
+                        round.product().title(),
                         round.primary(),
                         round.successor(),
                         round.outageMillis(),
                         round.healedMillis(),
-                        round.overlapNanos() > 0 ? "  TWO MEMBERS TOOK WRITES" : ""));
+                        round.overlapNanos() > 0 ? "  SPLIT-BRAIN" : ""));
     }
 
     private static void say(String text) {
@@ -300,7 +313,11 @@ public final class Benchmark implements Callable<Integer> {
                     keepLogs(lab);
                     lab.close();
                 } catch (IOException e) {
-                    say("benchmarks/run: cannot keep or remove " + lab.directory() + ": " + e);
+                    say(
+                            "benchmarks/run: could not save the logs or remove "
+                                    + lab.directory()
+                                    + ": "
+                                    + e);
                 }
             }
         }

@@ -73,11 +73,11 @@ final class Contestant {
     /** Starts the cluster and makes the table that clients write to. */
     void start() throws LabException, InterruptedException {
         lab.start();
-        String leader = awaitHealthy("the start", START);
+        String leader = awaitHealthy("cluster startup", START);
         try (Connection connection = connect(leader)) {
             MemberWriter.makeTable(connection);
         } catch (SQLException e) {
-            throw new LabException("cannot make the table: " + e.getMessage(), e);
+            throw new LabException("could not create the test table: " + e.getMessage(), e);
         }
     }
 
@@ -87,7 +87,9 @@ final class Contestant {
      * @param leaseAge a node is lost so long after a renewal of its lease
      */
     Round round(Fault fault, Duration leaseAge) throws LabException, InterruptedException {
-        String before = awaitHealthy("calm before " + fault.title(), PATIENCE);
+        String before =
+                awaitHealthy(
+                        "waiting for a healthy cluster before \"" + fault.title() + "\"", PATIENCE);
         emptyTable(before);
         Ledger ledger = new Ledger();
         Writers writers = Writers.start(lab, ledger);
@@ -101,7 +103,9 @@ final class Contestant {
     private Round underWrites(Fault fault, Duration leaseAge, Ledger ledger)
             throws LabException, InterruptedException {
         pause(calmAndPartOfALoop());
-        String leader = awaitHealthy("calm before " + fault.title(), PATIENCE);
+        String leader =
+                awaitHealthy(
+                        "waiting for a healthy cluster before \"" + fault.title() + "\"", PATIENCE);
         if (!ledger.movedSince(System.nanoTime() - CALM.toNanos())) {
             throw new LabException("no client can write to " + leader);
         }
@@ -118,7 +122,9 @@ final class Contestant {
         long struck = System.nanoTime();
         strike(fault, victim);
         long effective = struck + SETTLE.toNanos();
-        await("writes after " + fault.title(), () -> ledger.movedSince(effective));
+        await(
+                "waiting for writes after \"" + fault.title() + "\"",
+                () -> ledger.movedSince(effective));
         if (fault == Fault.NODE_LOST) {
             lab.startDaemon(lab.member(leader));
         }
@@ -127,7 +133,7 @@ final class Contestant {
                 Signals.thaw(process.pid());
             }
         }
-        String successor = awaitHealthy("healing after " + fault.title(), PATIENCE);
+        String successor = awaitHealthy("recovery after \"" + fault.title() + "\"", PATIENCE);
         long healed = System.nanoTime();
         long outage = ledger.outageNanos(struck, healed);
         return round(fault, victim, successor, ledger, outage, struck, healed);
@@ -139,8 +145,8 @@ final class Contestant {
         // No phase of a client's attempts to connect is lucky each time.
         Duration away = Duration.ofSeconds(lab.plan().ttl()).plus(calmAndPartOfALoop());
         long back = fault == Fault.STORE_BACK ? killStore(away) : freezeStore(away);
-        await("writes after the store's return", () -> ledger.movedSince(back));
-        String successor = awaitHealthy("healing after the store's return", PATIENCE);
+        await("waiting for writes after the DCS outage", () -> ledger.movedSince(back));
+        String successor = awaitHealthy("recovery after the DCS outage", PATIENCE);
         long outage = ledger.firstSince(back).orElseThrow() - back;
         return round(fault, leader, successor, ledger, outage, back, System.nanoTime());
     }
@@ -152,7 +158,7 @@ final class Contestant {
         }
         pause(away);
         lab.startStore();
-        await("the start of the store", lab::storeServes);
+        await("DCS startup", lab::storeServes);
         return System.nanoTime();
     }
 
@@ -239,7 +245,7 @@ final class Contestant {
                         .filter(name -> !name.equals(leader))
                         .toList();
         if (others.isEmpty()) {
-            throw new LabException("nobody to switch over to");
+            throw new LabException("no replica to switch over to");
         }
         return others.get(random.nextInt(others.size()));
     }
@@ -254,7 +260,7 @@ final class Contestant {
             }
             pause(LOOK);
         }
-        throw late("a synchronous standby", PATIENCE);
+        throw late("waiting for a synchronous standby", PATIENCE);
     }
 
     private Optional<String> synchronousStandby() throws LabException, InterruptedException {
@@ -273,7 +279,8 @@ final class Contestant {
     private ProcessHandle postmaster(String member) throws LabException {
         long pid = lab.postmaster(lab.member(member));
         return ProcessHandle.of(pid)
-                .orElseThrow(() -> new LabException("no process " + pid + " to kill"));
+                .orElseThrow(
+                        () -> new LabException("postmaster process " + pid + " does not exist"));
     }
 
     private String awaitHealthy(String what, Duration patience)
@@ -305,12 +312,12 @@ final class Contestant {
 
     private LabException late(String what, Duration patience) throws InterruptedException {
         return new LabException(
-                product
+                product.title()
                         + ": "
                         + what
                         + " took longer than "
                         + patience.toSeconds()
-                        + " s; the last picture:\n"
+                        + " s; last cluster state:\n"
                         + lab.picture().table());
     }
 
@@ -320,7 +327,7 @@ final class Contestant {
                 Statement statement = connection.createStatement()) {
             statement.execute("truncate " + MemberWriter.TABLE);
         } catch (SQLException e) {
-            throw new LabException("cannot empty the table: " + e.getMessage(), e);
+            throw new LabException("could not truncate the test table: " + e.getMessage(), e);
         }
     }
 
@@ -330,7 +337,7 @@ final class Contestant {
 
     private void pause(Duration time) throws LabException, InterruptedException {
         if (ending.pause(time)) {
-            throw new LabException("ended before the benchmark was done");
+            throw new LabException("interrupted before the benchmark had finished");
         }
     }
 }

@@ -7,8 +7,8 @@ enum Fault {
     SWITCHOVER("switchover", "switchover to a candidate", OptionalLong.of(800)),
     POSTMASTER_KILLED("postmaster_killed", "postmaster killed", OptionalLong.of(1000)),
     NODE_LOST("node_lost", "node lost", OptionalLong.empty()),
-    STORE_BACK("store_back", "store back after an outage", OptionalLong.of(500)),
-    STORE_THAWED("store_thawed", "store answers after silence", OptionalLong.of(500)),
+    STORE_BACK("store_back", "DCS killed and restarted", OptionalLong.of(500)),
+    STORE_THAWED("store_thawed", "DCS frozen and resumed", OptionalLong.of(500)),
     STANDBY_KILLED("standby_killed", "synchronous standby killed", OptionalLong.of(500)),
     STANDBY_FROZEN("standby_frozen", "synchronous standby frozen", OptionalLong.of(6000));
 

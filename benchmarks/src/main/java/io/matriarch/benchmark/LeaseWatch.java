@@ -37,7 +37,7 @@ final class LeaseWatch {
         range.put("key", Base64.getEncoder().encodeToString(key.getBytes(StandardCharsets.UTF_8)));
         JsonNode lease = ask("kv/range", range).at("/kvs/0/lease");
         if (lease.isMissingNode()) {
-            throw new LabException("no lease is bound to " + key);
+            throw new LabException("no lease is attached to key " + key);
         }
         ObjectNode which = mapper.createObjectNode();
         which.put("ID", lease.asText());
@@ -54,13 +54,14 @@ final class LeaseWatch {
         try {
             HttpResponse<String> answer = http.send(request, HttpResponse.BodyHandlers.ofString());
             if (answer.statusCode() != 200) {
-                throw new LabException("etcd answers " + answer.statusCode() + " to " + what);
+                throw new LabException(
+                        "etcd returned HTTP " + answer.statusCode() + " for " + what);
             }
             return mapper.readTree(answer.body());
         } catch (JsonProcessingException e) {
-            throw new LabException("etcd's answer to " + what + " is no JSON", e);
+            throw new LabException("etcd's response to " + what + " is not valid JSON", e);
         } catch (IOException e) {
-            throw new LabException("etcd does not answer " + what + ": " + e.getMessage(), e);
+            throw new LabException("no response from etcd to " + what + ": " + e.getMessage(), e);
         }
     }
 }

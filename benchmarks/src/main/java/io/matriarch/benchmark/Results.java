@@ -65,10 +65,7 @@ record Results(Map<String, String> environment, List<String> differences, List<R
                 rounds.stream()
                         .filter(r -> r.product() == Product.MATRIARCH && r.overlapNanos() > 0)
                         .count();
-        marks.add(
-                new Mark(
-                        "rounds in which two of our members took writes: " + overlaps,
-                        overlaps == 0));
+        marks.add(new Mark("Matriarch rounds with split-brain: " + overlaps, overlaps == 0));
         return marks;
     }
 
@@ -80,7 +77,8 @@ record Results(Map<String, String> environment, List<String> differences, List<R
                                         new Mark(
                                                 String.format(
                                                         Locale.ROOT,
-                                                        "%s: median %.0f ms, at most %d ms",
+                                                        "%s: median %.0f ms (target: at"
+                                                                + " most %d ms)",
                                                         fault.title(),
                                                         median,
                                                         most),
@@ -92,7 +90,8 @@ record Results(Map<String, String> environment, List<String> differences, List<R
                                         new Mark(
                                                 String.format(
                                                         Locale.ROOT,
-                                                        "%s: %.2f of the peer's, below 1",
+                                                        "%s: %.2f times Patroni's"
+                                                                + " outage (target: below 1)",
                                                         fault.title(),
                                                         ratio),
                                                 ratio < 1)));

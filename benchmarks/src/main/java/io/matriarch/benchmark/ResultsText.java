@@ -1,5 +1,6 @@
 package io.matriarch.benchmark;
 
+import io.matriarch.benchmark.measuring.Environment;
 import io.matriarch.benchmark.measuring.Figures;
 import io.matriarch.lab.LabPlan.Product;
 import java.util.Locale;
@@ -23,10 +24,10 @@ final class ResultsText {
     }
 
     private void addTable() {
-        text.append("Time without an acknowledged write, in milliseconds:\n\n");
+        text.append("Write outage (time without an acknowledged commit), in milliseconds:\n\n");
         text.append(
-                "| Fault | Product | Rounds | Median | Min | Max | Ours / peer's |"
-                        + " All members back (median) |\n");
+                "| Fault | Product | Rounds | Median | Min | Max | Matriarch / Patroni"
+                        + " | Full recovery (median) |\n");
         text.append("|---|---|---|---|---|---|---|---|\n");
         for (Fault fault : Fault.values()) {
             for (Product product : Product.values()) {
@@ -45,7 +46,7 @@ final class ResultsText {
                         Locale.ROOT,
                         "| %s | %s | %d | %.0f | %.0f | %.0f | %s | %.0f |%n",
                         fault.title(),
-                        first ? "Matriarch" : "peer",
+                        product.title(),
                         outage.count(),
                         outage.median(),
                         outage.min(),
@@ -66,7 +67,9 @@ final class ResultsText {
 
     private void addEnvironment() {
         results.environment()
-                .forEach((name, value) -> text.append("- " + name + ": " + value + "\n"));
+                .forEach(
+                        (name, value) ->
+                                text.append("- " + Environment.label(name) + ": " + value + "\n"));
         for (String difference : results.differences()) {
             text.append("- PostgreSQL setting that differs: ").append(difference).append('\n');
         }

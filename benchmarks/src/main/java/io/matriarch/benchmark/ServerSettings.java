@@ -31,7 +31,7 @@ final class ServerSettings {
                         .lab()
                         .picture()
                         .leader()
-                        .orElseThrow(() -> new LabException("nobody leads"));
+                        .orElseThrow(() -> new LabException("the cluster has no leader"));
         Map<String, String> settings = new TreeMap<>();
         try (Connection connection =
                         MemberWriter.connect(
@@ -44,7 +44,7 @@ final class ServerSettings {
             }
             return settings;
         } catch (SQLException e) {
-            throw new LabException("cannot read the settings: " + e.getMessage(), e);
+            throw new LabException("could not read pg_settings: " + e.getMessage(), e);
         }
     }
 
@@ -57,7 +57,7 @@ final class ServerSettings {
             String one = ours.getOrDefault(name, "-");
             String other = peers.getOrDefault(name, "-");
             if (!one.equals(other)) {
-                lines.add(name + ": '" + one + "', of the peer '" + other + "'");
+                lines.add(name + ": '" + one + "', Patroni: '" + other + "'");
             }
         }
         return lines;

@@ -63,8 +63,8 @@ class ResultsTest {
 
         assertThat(notMet())
                 .containsExactly(
-                        "switchover to a candidate: median 801 ms, at most 800 ms",
-                        "node lost: 1.03 of the peer's, below 1");
+                        "switchover to a candidate: median 801 ms (target: at most 800 ms)",
+                        "node lost: 1.03 times Patroni's outage (target: below 1)");
         assertThat(ResultsText.of(results())).contains("NOT MET: switchover");
     }
 
@@ -72,7 +72,7 @@ class ResultsTest {
     void twoPrimariesAreNeverPassedOver() {
         rounds.add(new Round(Product.MATRIARCH, Fault.SWITCHOVER, "node1", "node2", 1, 2, 3, 0));
 
-        assertThat(notMet()).singleElement().asString().contains("took writes: 1");
+        assertThat(notMet()).singleElement().asString().contains("with split-brain: 1");
     }
 
     @Test
@@ -80,6 +80,6 @@ class ResultsTest {
         assertThat(
                         ServerSettings.differences(
                                 Map.of("a", "1", "b", "2"), Map.of("a", "1", "b", "3", "c", "4")))
-                .containsExactly("b: '2', of the peer '3'", "c: '-', of the peer '4'");
+                .containsExactly("b: '2', Patroni: '3'", "c: '-', Patroni: '4'");
     }
 }

@@ -111,7 +111,8 @@ final class AtRest {
             long at = System.nanoTime();
             return new Look(counts(), processes, at);
         } catch (IOException e) {
-            throw new LabException("a process of the cluster is not there: " + e.getMessage(), e);
+            throw new LabException(
+                    "could not read the resource usage of a cluster process: " + e.getMessage(), e);
         }
     }
 
@@ -136,12 +137,12 @@ final class AtRest {
             pause(LOOK);
         }
         throw new LabException(
-                "the cluster is not whole after " + PATIENCE.toSeconds() + " s:\n" + lab.logs());
+                "the cluster is not healthy after " + PATIENCE.toSeconds() + " s:\n" + lab.logs());
     }
 
     private void pause(Duration time) throws LabException, InterruptedException {
         if (ending.pause(time)) {
-            throw new LabException("ended before all was measured");
+            throw new LabException("interrupted before the benchmark had finished");
         }
     }
 }

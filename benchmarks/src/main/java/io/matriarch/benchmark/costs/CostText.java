@@ -1,6 +1,7 @@
 package io.matriarch.benchmark.costs;
 
 import io.matriarch.benchmark.costs.LeaderChange.Latency;
+import io.matriarch.benchmark.measuring.Environment;
 import io.matriarch.benchmark.measuring.Figures;
 import io.matriarch.lab.LabPlan.Product;
 import io.matriarch.lab.LabPlan.Store;
@@ -35,12 +36,10 @@ final class CostText {
         if (results.atRest().isEmpty()) {
             return;
         }
-        text.append("## At rest\n\n")
-                .append("| Store | Daemon | Requests per member and minute | Resident memory of a")
-                .append(
-                        " daemon, MB (leader) | Its share where files are shared, MB | Of it not"
-                                + " backed by files, MB | Its CPU, s a minute")
-                .append(" (leader) | The store's servers: memory, MB | Their CPU, s a minute |\n")
+        text.append("## Idle cluster\n\n")
+                .append("| DCS | Product | DCS requests per member per minute | Daemon RSS,")
+                .append(" MB (leader) | PSS, MB | Anonymous memory, MB | Daemon CPU, s/min")
+                .append(" (leader) | DCS server RSS, MB | DCS server CPU, s/min |\n")
                 .append("|---|---|---|---|---|---|---|---|---|\n");
         results.atRest().forEach(this::addRow);
         text.append('\n');
@@ -76,7 +75,7 @@ final class CostText {
 
     private void addRatio(RestCost ours, RestCost peers) {
         add(
-                "On %s, ours / peer's: requests %.2f, memory of a standby's daemon %.2f, its CPU"
+                "On %s, Matriarch / Patroni: requests %.2f, replica daemon RSS %.2f, CPU"
                         + " %.2f.%n%n",
                 name(ours.store()),
                 ours.requestsPerMemberMinute() / peers.requestsPerMemberMinute(),
@@ -88,7 +87,7 @@ final class CostText {
         if (results.atRest().isEmpty()) {
             return;
         }
-        text.append("What the requests are, per member and minute:\n\n");
+        text.append("Requests by type, per member per minute:\n\n");
         for (RestCost cost : results.atRest()) {
             String kinds =
                     cost.requests().byKind().entrySet().stream()
@@ -96,7 +95,7 @@ final class CostText {
                             .collect(Collectors.joining(", "));
             add("- %s, %s: %s%n", name(cost.store()), name(cost.product()), kinds);
         }
-        text.append("\nHow they were counted:\n\n");
+        text.append("\nHow requests were counted:\n\n");
         Set<Store> stores = new LinkedHashSet<>();
         results.atRest().forEach(cost -> stores.add(cost.store()));
         for (Store store : stores) {
@@ -109,8 +108,8 @@ final class CostText {
         if (results.atRest().isEmpty()) {
             return;
         }
-        text.append("## Three daemons without data start at once\n\n")
-                .append("| Store | Daemon | REST answers, s | Two standbys stream, s |\n")
+        text.append("## Startup of a new three-member cluster\n\n")
+                .append("| DCS | Product | First REST response, s | Both replicas streaming, s |\n")
                 .append("|---|---|---|---|\n");
         for (RestCost cost : results.atRest()) {
             add(
@@ -154,16 +153,16 @@ final class CostText {
     }
 
     private static String name(Product product) {
-        return product == Product.MATRIARCH ? "Matriarch" : "peer";
+        return product.title();
     }
 
     private void addCrowds() {
         if (results.crowds().isEmpty()) {
             return;
         }
-        text.append("## Very many simulated members on one etcd\n\n")
-                .append("| Clusters | Members of each | Requests a second | Hints to members a")
-                .append(" second | Reads a second | Failed calls | etcd: CPU, % of a core |")
+        text.append("## Many simulated members on one etcd\n\n")
+                .append("| Clusters | Members per cluster | Requests/s | Change")
+                .append(" notifications/s | Reads/s | Failed calls | etcd: CPU, % of a core |")
                 .append(" etcd: memory, MB |\n")
                 .append("|---|---|---|---|---|---|---|---|\n");
         for (CrowdCost crowd : results.crowds()) {
@@ -179,7 +178,7 @@ final class CostText {
                     crowd.etcd().atEnd().residentKb() / 1024);
         }
         addChanges();
-        text.append("What the requests are, a second:\n\n");
+        text.append("Requests by type, per second:\n\n");
         for (CrowdCost crowd : results.crowds()) {
             String kinds =
                     crowd.requests().byKind().entrySet().stream()
@@ -197,15 +196,10 @@ final class CostText {
     }
 
     private void addChanges() {
-        text.append(
-                        "\n"
-                                + "A change of leader, in milliseconds: median, and the longest in"
-                                + " brackets\n\n")
-                .append(
-                        "| Clusters | Members of each | Changes | Release to the last member's"
-                                + " hint")
-                .append(" | Release to the successor's lease | From there to half of the members'")
-                .append(" read | ... to the last member's | Release to the last member's read |\n")
+        text.append("\n" + "Leader change, in milliseconds: median (maximum)\n\n")
+                .append("| Clusters | Members per cluster | Changes | Release to last notification")
+                .append(" | Release to acquisition | Acquisition to read by half of the")
+                .append(" members | Acquisition to read by all | Release to read by all |\n")
                 .append("|---|---|---|---|---|---|---|---|\n");
         for (CrowdCost crowd : results.crowds()) {
             if (!crowd.changes().isEmpty()) {
@@ -231,16 +225,17 @@ final class CostText {
 
     private void addEnvironment() {
         text.append("## Environment\n\n");
-        results.environment().forEach((name, value) -> add("- %s: %s%n", name, value));
+        results.environment()
+                .forEach((name, value) -> add("- %s: %s%n", Environment.label(name), value));
         for (RestCost cost : results.atRest()) {
             add(
-                    "- load at the end of %s, %s: %.2f%n",
+                    "- load average at the end of %s, %s: %.2f%n",
                     name(cost.store()), name(cost.product()), cost.load());
         }
         for (CrowdCost crowd : results.crowds()) {
             add(
                     "- all %d simulated members of %d clusters: %d threads, %d MB, %.0f %% of a"
-                            + " core; load %.2f%n",
+                            + " core; load average %.2f%n",
                     crowd.all(),
                     crowd.clusters(),
                     crowd.threads(),

@@ -27,10 +27,10 @@ import picocli.CommandLine.Option;
         name = "costs",
         mixinStandardHelpOptions = true,
         description =
-                "Measures what a member costs at rest, by backend: requests to the store, memory,"
-                        + " processor time; and what very many members cost one etcd.",
+                "Measure the DCS requests, memory and CPU of an idle member on each DCS"
+                        + " backend, and the load that many members put on one etcd.",
         exitCodeListHeading = "Exit codes:%n",
-        exitCodeList = {"0:measured", "2:not measured, or not all"})
+        exitCodeList = {"0:the benchmark finished", "2:the benchmark failed or is incomplete"})
 public final class Costs implements Callable<Integer> {
     private static final int CANNOT = 2;
 
@@ -39,14 +39,15 @@ public final class Costs implements Callable<Integer> {
             paramLabel = "NAME",
             split = ",",
             description =
-                    "Some of etcd3, consul, zookeeper, kubernetes and raft, or none (default: all).")
+                    "Comma-separated DCS backends: etcd3, consul, zookeeper,"
+                            + " kubernetes, raft; or none (default: all).")
     private List<String> backends = Arrays.stream(Store.values()).map(CostText::name).toList();
 
     @Option(
             names = "--crowd",
             paramLabel = "N",
             description =
-                    "Simulated members of one cluster on one etcd; 0 for none (default:"
+                    "Size of the large simulated cluster on one etcd; 0 skips it (default:"
                             + " ${DEFAULT-VALUE}).")
     private int crowd = 100;
 
@@ -54,32 +55,38 @@ public final class Costs implements Callable<Integer> {
             names = "--clusters",
             paramLabel = "N",
             description =
-                    "Clusters of three simulated members on one etcd; 0 for none (default:"
+                    "Number of simulated three-member clusters on one etcd; 0 skips them (default:"
                             + " ${DEFAULT-VALUE}).")
     private int clusters = 200;
 
     @Option(
             names = "--changes",
             paramLabel = "N",
-            description = "Changes of leader in each of these (default: ${DEFAULT-VALUE}).")
+            description =
+                    "Leader changes to time for --crowd and for --clusters (default:"
+                            + " ${DEFAULT-VALUE}).")
     private int changes = 10;
 
     @Option(
             names = "--settle",
             paramLabel = "SECONDS",
-            description = "How long a cluster is left alone first (default: ${DEFAULT-VALUE}).")
+            description =
+                    "Wait this long after startup before measuring (default: ${DEFAULT-VALUE}).")
     private int settle = 45;
 
     @Option(
             names = "--seconds",
             paramLabel = "N",
-            description = "How long it is measured (default: ${DEFAULT-VALUE}).")
+            description = "Duration of each measurement in seconds (default: ${DEFAULT-VALUE}).")
     private int seconds = 120;
 
-    @Option(names = "--json", paramLabel = "FILE", description = "Write all figures to FILE.")
+    @Option(
+            names = "--json",
+            paramLabel = "FILE",
+            description = "Also write the results to FILE as JSON.")
     private Optional<Path> json = Optional.empty();
 
-    @Option(names = "--no-peer", description = "Measure Matriarch alone.")
+    @Option(names = "--no-peer", description = "Measure only Matriarch, not Patroni.")
     private boolean alone;
 
     private final Ending ending = new Ending();
@@ -139,22 +146,22 @@ public final class Costs implements Callable<Integer> {
         return Arrays.stream(Store.values())
                 .filter(store -> CostText.name(store).equals(backend))
                 .findFirst()
-                .orElseThrow(() -> new LabException("there is no backend '" + backend + "'"));
+                .orElseThrow(() -> new LabException("unknown DCS backend '" + backend + "'"));
     }
 
     private boolean comparable() {
         if (!alone && Environment.peerVersion().isEmpty()) {
-            say("NOT COMPARED: there is no Patroni here; dev/patroni installs one");
+            say("NOT COMPARED: Patroni is not installed; run dev/patroni to install it");
             return false;
         }
         return !alone;
     }
 
     private void measure(Store store, Product product) throws LabException, InterruptedException {
-        say("three members of " + product + " on " + store);
+        say("three " + product.title() + " members on " + CostText.name(store));
         LabPlan plan = LabPlan.three().timed(30, 10, 10).on(store).of(product);
         part(
-                store + "",
+                CostText.name(store),
                 () -> {
                     try (Part<Lab> lab = opened(() -> Lab.prepare(plan, home()))) {
                         RestCost cost =
@@ -166,7 +173,7 @@ public final class Costs implements Callable<Integer> {
                         say(
                                 String.format(
                                         Locale.ROOT,
-                                        "  %.1f requests per member and minute",
+                                        "  %.1f requests per member per minute",
                                         cost.requestsPerMemberMinute()));
                     }
                 });
@@ -207,7 +214,7 @@ public final class Costs implements Callable<Integer> {
                         say(
                                 String.format(
                                         Locale.ROOT,
-                                        "  %.0f requests a second",
+                                        "  %.0f requests per second",
                                         cost.perSecond(cost.requests().total())));
                     }
                 });
@@ -223,7 +230,7 @@ public final class Costs implements Callable<Integer> {
             measuring.run();
         } catch (LabException | IOException | IllegalStateException e) {
             if (ending.isTold()) {
-                throw new LabException("ended before all was measured", e);
+                throw new LabException("interrupted before the benchmark had finished", e);
             }
             // The others are measured all the same.
             say("benchmarks/run: NOT MEASURED: " + what + ": " + e.getMessage());
@@ -257,7 +264,7 @@ public final class Costs implements Callable<Integer> {
             throws LabException, IOException {
         synchronized (opened) {
             if (ending.isTold()) {
-                throw new LabException("ended before all was measured");
+                throw new LabException("interrupted before the benchmark had finished");
             }
             T thing = opening.open();
             opened.add(thing);
@@ -280,7 +287,7 @@ public final class Costs implements Callable<Integer> {
             thing.close();
         } catch (Exception e) {
             // The end of its life: what does not close must not keep the others.
-            say("benchmarks/run: not cleanly ended: " + e);
+            say("benchmarks/run: cleanup failed: " + e);
         }
         synchronized (opened) {
             opened.remove(thing);

@@ -126,7 +126,7 @@ final class Crowd implements AutoCloseable {
             if (System.nanoTime() - since > PATIENCE.toNanos()) {
                 long whole = clusters.stream().filter(SimulatedCluster::isWhole).count();
                 throw new LabException(
-                        "only " + whole + " of " + clusters.size() + " clusters are whole");
+                        "only " + whole + " of " + clusters.size() + " clusters are healthy");
             }
             // All of them at once have no event to wait for.
             pause(LOOK);
@@ -142,13 +142,14 @@ final class Crowd implements AutoCloseable {
                     ProcessUse.of(ProcessHandle.current().pid()),
                     System.nanoTime());
         } catch (IOException e) {
-            throw new LabException("etcd is not there: " + e.getMessage(), e);
+            throw new LabException(
+                    "could not read the resource usage of etcd: " + e.getMessage(), e);
         }
     }
 
     private void pause(Duration time) throws LabException, InterruptedException {
         if (ending.pause(time)) {
-            throw new LabException("ended before all was measured");
+            throw new LabException("interrupted before the benchmark had finished");
         }
     }
 

@@ -123,7 +123,7 @@ final class RaftLog {
             case 0 -> varint(in);
             case 1 -> in.position(in.position() + Long.BYTES);
             case 5 -> in.position(in.position() + Integer.BYTES);
-            default -> throw new IllegalArgumentException("no protocol buffers: type " + type);
+            default -> throw new IllegalArgumentException("invalid protobuf wire type " + type);
         }
     }
 
@@ -136,6 +136,6 @@ final class RaftLog {
                 return value;
             }
         }
-        throw new IllegalArgumentException("a number of the log does not end");
+        throw new IllegalArgumentException("unterminated varint in the Raft log");
     }
 }

@@ -74,7 +74,8 @@ final class SimulatedCluster implements AutoCloseable {
      * name; then the former leader joins again.
      */
     LeaderChange.Latency changeLeader(long patienceSeconds) throws InterruptedException {
-        String former = leader().orElseThrow(() -> new IllegalStateException("nobody leads"));
+        String former =
+                leader().orElseThrow(() -> new IllegalStateException("the cluster has no leader"));
         TreeSet<String> others = new TreeSet<>(members.keySet());
         others.remove(former);
         LeaderChange next = new LeaderChange(former, others);
@@ -85,7 +86,7 @@ final class SimulatedCluster implements AutoCloseable {
         start(former);
         if (!all) {
             throw new IllegalStateException(
-                    next.unaware() + " members of " + scope + " know no new leader");
+                    next.unaware() + " members did not see a new leader in " + scope.name());
         }
         return next.latency();
     }

@@ -150,7 +150,7 @@ final class SimulatedMember implements AutoCloseable, ObservedDcs.Observer {
         try {
             member.shutdown().toCompletableFuture().get(END_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            throw new IllegalStateException(name + " does not end: " + e, e);
+            throw new IllegalStateException(name + " did not stop: " + e, e);
         }
         close();
     }

@@ -153,7 +153,7 @@ final class StandInPostgres implements PostgresPort {
         } else if (action instanceof PostgresAction.CheckDivergence) {
             return new ActionResult.Divergence(false);
         } else {
-            return new ActionResult.Failed("nothing stands in for " + action.title());
+            return new ActionResult.Failed("action is not simulated: " + action.title());
         }
         return new ActionResult.Succeeded();
     }

@@ -22,24 +22,25 @@ final class StoreCounters {
     static String method(Store store) {
         return switch (store) {
             case ETCD3 ->
-                    "messages that etcd received, by its grpc_server_msg_received_total: each call"
-                            + " of a kind is one, and so is each message on a stream (a keep-alive"
-                            + " of a lease, a watch's sign of life)";
+                    "gRPC messages received by etcd (grpc_server_msg_received_total),"
+                            + " including messages on streams such as lease keep-alives and watch"
+                            + " progress requests";
             case CONSUL ->
-                    "HTTP requests that the agent answered, by its consul_api_http_count; a"
+                    "HTTP requests served by the agent (consul_api_http_count); a"
                             + " blocking query counts when it ends";
             case ZOOKEEPER ->
-                    "packets that the server received, by \"Received\" of its srvr: operations"
-                            + " and the sessions' pings alike";
+                    "packets received by the server (\"Received\" in srvr), including"
+                            + " session pings";
             case KUBERNETES ->
-                    "requests that the API server answered, by its apiserver_request_total:"
-                            + " ConfigMaps, Endpoints, Pods and Services in one namespace; a watch"
+                    "requests served by the API server (apiserver_request_total) for"
+                            + " ConfigMaps, Endpoints, Pods and Services in one namespace; a"
+                            + " watch"
                             + " counts when it ends";
             case RAFT ->
-                    "entries that the members' log grew by, as one member has it on disk: reads"
-                            + " and writes alike go through it. \"clock\" is the leader's own."
-                            + " Not in it: each member's question for news, which is held up to"
-                            + " 3 s and so is sent 20 times a minute or more";
+                    "entries appended to one member's Raft log; both reads and writes"
+                            + " go through the log. \"clock\" entries come from the Raft leader."
+                            + " Not counted: each member's long poll for changes, which lasts up"
+                            + " to 3 s and so runs at least 20 times per minute";
         };
     }
 
@@ -52,7 +53,7 @@ final class StoreCounters {
             case CONSUL -> consul(told);
             case ZOOKEEPER -> zooKeeper(told);
             case KUBERNETES -> kubernetes(told);
-            case RAFT -> throw new IllegalArgumentException("the members are the store");
+            case RAFT -> throw new IllegalArgumentException("embedded Raft has no server metrics");
         };
     }
 
@@ -89,7 +90,7 @@ final class StoreCounters {
     private static Counts zooKeeper(String told) {
         Matcher received = RECEIVED.matcher(told);
         if (!received.find()) {
-            throw new IllegalArgumentException("no answer to srvr: " + told);
+            throw new IllegalArgumentException("unexpected response to srvr: " + told);
         }
         TreeMap<String, Long> counts = new TreeMap<>();
         counts.put("packets", Long.parseLong(received.group(1)));

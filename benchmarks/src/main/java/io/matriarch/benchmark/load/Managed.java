@@ -29,12 +29,13 @@ import picocli.CommandLine.Option;
         name = "managed",
         mixinStandardHelpOptions = true,
         description =
-                "Measures with pgbench what it costs that synchronous replication is managed.",
+                "Measure the overhead of managing synchronous replication: compare"
+                        + " pgbench in normal operation and in maintenance mode.",
         exitCodeListHeading = "Exit codes:%n",
         exitCodeList = {
-            "0:measured, and the mark is met",
-            "1:measured, and it is not",
-            "2:not measured"
+            "0:the target was met",
+            "1:the target was not met",
+            "2:the benchmark failed"
         })
 public final class Managed implements Callable<Integer> {
     private static final double MARK = 0.97;
@@ -46,26 +47,26 @@ public final class Managed implements Callable<Integer> {
     @Option(
             names = "--pairs",
             paramLabel = "N",
-            description = "Runs of each kind, in turn (default: ${DEFAULT-VALUE}).")
+            description = "Pairs of runs, one in each mode (default: ${DEFAULT-VALUE}).")
     private int pairs = 10;
 
     @Option(
             names = "--seconds",
             paramLabel = "N",
-            description = "Length of each run (default: ${DEFAULT-VALUE}).")
+            description = "Duration of each run in seconds (default: ${DEFAULT-VALUE}).")
     private int seconds = 60;
 
     @Option(
             names = "--clients",
             paramLabel = "N",
-            description = "Sessions of pgbench (default: ${DEFAULT-VALUE}).")
+            description = "Number of pgbench clients (default: ${DEFAULT-VALUE}).")
     private int clients = 8;
 
     @Option(
             names = "--frozen",
             description =
-                    "In maintenance mode freeze the daemons, too: what it costs to have them, all on"
-                            + " this one machine.")
+                    "Also freeze the daemons in maintenance mode, to include their CPU"
+                            + " use on this machine in the comparison.")
     private boolean frozen;
 
     private final Ending ending = new Ending();
@@ -85,7 +86,10 @@ public final class Managed implements Callable<Integer> {
         try (Lab lab = Lab.prepare(plan, Path.of(System.getProperty("matriarch.home")))) {
             Runtime.getRuntime().addShutdownHook(new Thread(() -> end(lab), "end"));
             Environment.describe(System.getProperty("matriarch.commit", "unknown"))
-                    .forEach((name, value) -> System.out.println("- " + name + ": " + value));
+                    .forEach(
+                            (name, value) ->
+                                    System.out.println(
+                                            "- " + Environment.label(name) + ": " + value));
             lab.start();
             String leader = lab.awaitWhole(START).leader().orElseThrow();
             PgBench bench = new PgBench(lab, lab.member(leader), clients);
@@ -103,7 +107,7 @@ public final class Managed implements Callable<Integer> {
         try {
             lab.close();
         } catch (IOException e) {
-            System.err.println("benchmarks/run: cannot remove " + lab.directory() + ": " + e);
+            System.err.println("benchmarks/run: could not remove " + lab.directory() + ": " + e);
         }
     }
 
@@ -123,7 +127,7 @@ public final class Managed implements Callable<Integer> {
             managedTails.add(managed.tailMillis());
             aloneTails.add(alone.tailMillis());
             say(
-                    "pair %d/%d: managed %.0f/s, p99 %.1f ms; alone %.0f/s, p99 %.1f ms",
+                    "pair %d/%d: managed %.0f TPS, p99 %.1f ms; paused %.0f TPS, p99 %.1f ms",
                     pair,
                     pairs,
                     managed.rate(),
@@ -133,9 +137,9 @@ public final class Managed implements Callable<Integer> {
         }
         Figures rate = figures(ratios);
         say(
-                "rate, managed / alone: median %.3f (%.3f to %.3f)",
+                "TPS, managed / paused: median %.3f (%.3f to %.3f)",
                 rate.median(), rate.min(), rate.max());
-        say("p99, managed: %s ms; alone: %s ms", text(managedTails), text(aloneTails));
+        say("p99, managed: %s ms; paused: %s ms", text(managedTails), text(aloneTails));
         return rate.median() >= MARK;
     }
 
@@ -163,10 +167,10 @@ public final class Managed implements Callable<Integer> {
                 lab.toolOf(Product.MATRIARCH, on ? "pause" : "resume", "--wait", MemberFile.SCOPE);
         ToolRun run = lab.run(command, "");
         if (run.code() != 0) {
-            throw new LabException("maintenance mode cannot be changed: " + run.output().trim());
+            throw new LabException("could not change maintenance mode: " + run.output().trim());
         }
         if (ending.pause(SETTLE)) {
-            throw new LabException("ended before all was measured");
+            throw new LabException("interrupted before the benchmark had finished");
         }
     }
 

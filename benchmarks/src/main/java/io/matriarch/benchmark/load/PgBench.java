@@ -57,7 +57,7 @@ final class PgBench {
                                 "--log-prefix=" + log));
         Matcher rate = RATE.matcher(said);
         if (!rate.find()) {
-            throw new LabException("pgbench told no rate: " + said.trim());
+            throw new LabException("pgbench did not report TPS: " + said.trim());
         }
         return new Run(Double.parseDouble(rate.group(1)), tail(log));
     }

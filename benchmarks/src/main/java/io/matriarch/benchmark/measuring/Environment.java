@@ -48,6 +48,11 @@ public final class Environment {
         return facts;
     }
 
+    /** The label of a key of {@link #describe} in text reports. JSON reports use the key itself. */
+    public static String label(String key) {
+        return key.equals("peer") ? "patroni" : key;
+    }
+
     private static String version(Path program) {
         return firstLine(List.of(program.toString(), "--version")).orElse(UNKNOWN);
     }

@@ -43,7 +43,7 @@ final class BareServer implements AutoCloseable {
         } catch (ClosedChannelException e) {
             return; // by close()
         } catch (IOException e) {
-            System.err.println("benchmarks/run: the bare server ended: " + e);
+            System.err.println("benchmarks/run: the baseline HTTP server failed: " + e);
         }
     }
 

@@ -80,7 +80,7 @@ record Burst(double rate, double medianMillis, double tailMillis) {
         Matcher rate = RATE.matcher(said);
         Matcher wrong = WRONG.matcher(said);
         if (!rate.find() || wrong.find()) {
-            throw new LabException("not all requests were answered:\n" + said.trim());
+            throw new LabException("some requests failed:\n" + said.trim());
         }
         return new Burst(Double.parseDouble(rate.group(1)), within(times, 50), within(times, 99));
     }

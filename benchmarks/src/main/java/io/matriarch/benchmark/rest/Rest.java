@@ -30,17 +30,17 @@ import picocli.CommandLine.Option;
         name = "rest",
         mixinStandardHelpOptions = true,
         description =
-                "Measures how fast members answer their REST API, and how long a listing takes,"
-                        + " beside the peer.",
+                "Measure REST API throughput and latency, and the run time of the list"
+                        + " command, for Matriarch and for Patroni.",
         exitCodeListHeading = "Exit codes:%n",
         exitCodeList = {
-            "0:measured, and every mark is met",
-            "1:measured, and a mark is not met",
-            "2:not measured, or not all"
+            "0:all targets were met",
+            "1:a target was not met",
+            "2:the benchmark failed or is incomplete"
         })
 public final class Rest implements Callable<Integer> {
     private static final int CANNOT = 2;
-    private static final String CUT_SHORT = "ended before all was measured";
+    private static final String CUT_SHORT = "interrupted before the benchmark had finished";
     private static final Duration START = Duration.ofMinutes(3);
     private static final Duration BETWEEN = Duration.ofMillis(100);
     private static final List<String> ROUTES =
@@ -49,37 +49,42 @@ public final class Rest implements Callable<Integer> {
     @Option(
             names = "--rounds",
             paramLabel = "N",
-            description = "Rounds of each route (default: ${DEFAULT-VALUE}).")
+            description = "Rounds per endpoint (default: ${DEFAULT-VALUE}).")
     private int rounds = 5;
 
     @Option(
             names = "--seconds",
             paramLabel = "N",
-            description = "Length of each (default: ${DEFAULT-VALUE}).")
+            description = "Duration of each round in seconds (default: ${DEFAULT-VALUE}).")
     private int seconds = 2;
 
     @Option(
             names = "--clients",
             paramLabel = "N",
-            description = "Clients that ask at the same time (default: ${DEFAULT-VALUE}).")
+            description = "Number of concurrent clients (default: ${DEFAULT-VALUE}).")
     private int clients = 4;
 
     @Option(
             names = "--lists",
             paramLabel = "N",
-            description = "Listings by each tool (default: ${DEFAULT-VALUE}).")
+            description =
+                    "Runs of matriarchctl list and of patronictl list (default: ${DEFAULT-VALUE}).")
     private int listings = 15;
 
     @Option(
             names = "--settle",
             paramLabel = "SECONDS",
-            description = "How long the clusters are left alone first (default: ${DEFAULT-VALUE}).")
+            description =
+                    "Wait this long after startup before measuring (default: ${DEFAULT-VALUE}).")
     private int settle = 20;
 
-    @Option(names = "--json", paramLabel = "FILE", description = "Write all figures to FILE.")
+    @Option(
+            names = "--json",
+            paramLabel = "FILE",
+            description = "Also write the results to FILE as JSON.")
     private Optional<Path> json = Optional.empty();
 
-    @Option(names = "--no-peer", description = "Measure Matriarch alone.")
+    @Option(names = "--no-peer", description = "Measure only Matriarch, not Patroni.")
     private boolean alone;
 
     private final Ending ending = new Ending();
@@ -99,7 +104,7 @@ public final class Rest implements Callable<Integer> {
             check("--settle", settle, 0);
             if (!Burst.isPossible()) {
                 throw new LabException(
-                        "ab is not on the PATH; dev/provision benchmarks installs it");
+                        "ab is not in PATH; run 'dev/provision benchmarks' to install it");
             }
             Map<String, String> environment =
                     Environment.describe(System.getProperty("matriarch.commit", "unknown"));
@@ -138,7 +143,7 @@ public final class Rest implements Callable<Integer> {
             askMembers(leaders, bare.port(), 1, new RestResults(Map.of()));
             askMembers(leaders, bare.port(), rounds, results);
         } catch (IOException e) {
-            throw new LabException("the bare server: " + e.getMessage(), e);
+            throw new LabException("the baseline HTTP server failed: " + e.getMessage(), e);
         }
         list(1, new RestResults(Map.of()));
         list(listings, results);
@@ -196,7 +201,7 @@ public final class Rest implements Callable<Integer> {
             return List.of(Product.MATRIARCH);
         }
         if (Environment.peerVersion().isEmpty()) {
-            say("NOT COMPARED: there is no Patroni here; dev/patroni installs one");
+            say("NOT COMPARED: Patroni is not installed; run dev/patroni to install it");
             return List.of(Product.MATRIARCH);
         }
         return List.of(Product.MATRIARCH, Product.PEER);
@@ -208,7 +213,7 @@ public final class Rest implements Callable<Integer> {
         ToolRun run = lab.run(command, "");
         double took = (System.nanoTime() - before) / 1e6;
         if (run.code() != 0) {
-            throw new LabException("a listing failed: " + run.output().trim());
+            throw new LabException("the list command failed: " + run.output().trim());
         }
         return took;
     }
@@ -229,7 +234,7 @@ public final class Rest implements Callable<Integer> {
             try {
                 lab.close();
             } catch (IOException e) {
-                say("cannot remove " + lab.directory() + ": " + e);
+                say("could not remove " + lab.directory() + ": " + e);
             }
         }
     }

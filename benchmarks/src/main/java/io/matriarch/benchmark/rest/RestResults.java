@@ -28,7 +28,7 @@ final class RestResults {
      */
     record Way(String route, boolean keep) {
         String title() {
-            return route + (keep ? ", kept connections" : ", a connection each");
+            return route + (keep ? ", keep-alive" : ", new connections");
         }
     }
 
@@ -98,7 +98,7 @@ final class RestResults {
             marks.add(
                     mark(
                             ratio <= LIST_RATIO,
-                            "list: %.2f of the peer's time, at most %.2f",
+                            "list: %.2f times the run time of patronictl (target: at most %.2f)",
                             ratio,
                             LIST_RATIO));
         }
@@ -111,7 +111,7 @@ final class RestResults {
         marks.add(
                 mark(
                         tail < TAIL_MILLIS,
-                        "%s: 99 of 100 within %.1f ms, below %.0f ms",
+                        "%s: p99 latency %.1f ms (target: below %.0f ms)",
                         way.title(),
                         tail,
                         TAIL_MILLIS));
@@ -126,8 +126,9 @@ final class RestResults {
                 marks.add(
                         mark(
                                 ratio >= least || rate >= NEARLY * most,
-                                "%s: %.1f times the peer's rate; %.0f times, or %.1f, which is %.0f %%"
-                                        + " of what a server reaches here that only answers",
+                                "%s: %.1f times Patroni's throughput (target: at least"
+                                        + " %.0f, or %.1f, which is %.0f %% of a minimal HTTP"
+                                        + " server on this machine)",
                                 way.title(),
                                 ratio,
                                 least,
@@ -138,7 +139,7 @@ final class RestResults {
             marks.add(
                     mark(
                             ratio >= least,
-                            "%s: %.1f times the peer's rate, at least %.0f",
+                            "%s: %.1f times Patroni's throughput (target: at least %.0f)",
                             way.title(),
                             ratio,
                             least));

@@ -1,5 +1,6 @@
 package io.matriarch.benchmark.rest;
 
+import io.matriarch.benchmark.measuring.Environment;
 import io.matriarch.benchmark.measuring.Figures;
 import io.matriarch.lab.LabPlan.Product;
 import java.util.Locale;
@@ -11,7 +12,9 @@ final class RestText {
     static String of(RestResults results) {
         StringBuilder text = new StringBuilder();
         text.append("Medians of all rounds:\n\n")
-                .append("| Route | Product | Requests a second | Median, ms | 99 of 100, ms |\n")
+                .append(
+                        "| Endpoint | Product | Requests/s | Median latency, ms | p99"
+                                + " latency, ms |\n")
                 .append("|---|---|---|---|---|\n");
         results.bursts()
                 .forEach(
@@ -49,12 +52,13 @@ final class RestText {
             text.append(mark.text()).append('\n');
         }
         text.append('\n');
-        results.environment().forEach((name, value) -> add(text, "- %s: %s%n", name, value));
+        results.environment()
+                .forEach((name, value) -> add(text, "- %s: %s%n", Environment.label(name), value));
         return text.toString();
     }
 
     private static String name(Product product) {
-        return product == Product.MATRIARCH ? "Matriarch" : "peer";
+        return product.title();
     }
 
     private static void add(StringBuilder text, String format, Object... values) {

@@ -26,13 +26,13 @@ import picocli.CommandLine.Option;
         name = "sites",
         mixinStandardHelpOptions = true,
         description =
-                "Measures for how long clients cannot write while an operator moves the writes to"
-                        + " another site and back.",
+                "Measure the write outage of a planned switchover from a primary"
+                        + " cluster to a standby cluster and back.",
         exitCodeListHeading = "Exit codes:%n",
         exitCodeList = {
-            "0:measured; no row was lost, and never did both sites take writes",
-            "1:measured, and that is not so",
-            "2:not measured, or not all"
+            "0:no lost commits and no split-brain",
+            "1:commits were lost, or both clusters accepted writes at the same time",
+            "2:the benchmark failed or is incomplete"
         })
 public final class Moves implements Callable<Integer> {
     /** As in the other measurements of outages. */
@@ -43,13 +43,15 @@ public final class Moves implements Callable<Integer> {
     @Option(
             names = "--rounds",
             paramLabel = "N",
-            description = "Moves there and back (default: ${DEFAULT-VALUE}).")
+            description =
+                    "Rounds, each a switchover to the standby cluster and back"
+                            + " (default: ${DEFAULT-VALUE}).")
     private int rounds = 10;
 
     @Option(
             names = "--delay",
             paramLabel = "MS",
-            description = "From one site to the other, each way (default: ${DEFAULT-VALUE}).")
+            description = "One-way network delay between the clusters (default: ${DEFAULT-VALUE}).")
     private int delay = 20;
 
     private final Ending ending = new Ending();
@@ -64,7 +66,7 @@ public final class Moves implements Callable<Integer> {
         try (TwoSites sites = prepare()) {
             Runtime.getRuntime().addShutdownHook(new Thread(() -> end(sites), "end"));
             Environment.describe(System.getProperty("matriarch.commit", "unknown"))
-                    .forEach((name, value) -> say("- %s: %s", name, value));
+                    .forEach((name, value) -> say("- %s: %s", Environment.label(name), value));
             sites.start();
             return measure(sites) ? 0 : 1;
         } catch (LabException | IOException e) {
@@ -88,7 +90,8 @@ public final class Moves implements Callable<Integer> {
         try {
             sites.close();
         } catch (IOException e) {
-            System.err.println("benchmarks/run: cannot remove what the two sites left: " + e);
+            System.err.println(
+                    "benchmarks/run: could not remove the files of the two clusters: " + e);
         }
     }
 
@@ -99,17 +102,17 @@ public final class Moves implements Callable<Integer> {
             for (int round = 1; round <= rounds; round++) {
                 // No phase of the members' loops is a lucky one.
                 pause(phases.nextLong(PLAN.loopWait() * 1000L));
-                move(round, "there", sites, clients, sites.first(), sites.second());
+                move(round, "to the second cluster", sites, clients, sites.first(), sites.second());
                 pause(phases.nextLong(PLAN.loopWait() * 1000L));
-                move(round, "back", sites, clients, sites.second(), sites.first());
+                move(round, "back to the first", sites, clients, sites.second(), sites.first());
             }
             lost = clients.lost(sites.first());
         }
         Figures all = Figures.of(outages.stream().mapToDouble(Double::doubleValue).toArray());
         say(
-                "outage of %d moves, %d ms between the sites: median %.1f s (%.1f to %.1f)",
+                "write outage of %d switchovers, %d ms one-way delay: median %.1f s (%.1f to %.1f)",
                 all.count(), delay, all.median(), all.min(), all.max());
-        say("rows lost: %d; moves in which both sites took writes: %d", lost, together);
+        say("lost commits: %d; switchovers with split-brain: %d", lost, together);
         return lost == 0 && together == 0;
     }
 
@@ -123,13 +126,13 @@ public final class Moves implements Callable<Integer> {
         outages.add(outage);
         together += clients.ledger().overlapNanos(begun, whole) > 0 ? 1 : 0;
         say(
-                "round %d/%d, %s: outage %.1f s, both sites whole after %.1f s",
+                "round %d/%d, %s: outage %.1f s, both clusters recovered in %.1f s",
                 round, rounds, where, outage, (whole - begun) / 1e9);
     }
 
     private void pause(long millis) throws LabException, InterruptedException {
         if (ending.pause(Duration.ofMillis(millis))) {
-            throw new LabException("ended before all was measured");
+            throw new LabException("interrupted before the benchmark had finished");
         }
     }
 

@@ -72,9 +72,9 @@ class CostTextTest {
                 .contains(
                         "| etcd3 | Matriarch | 20.0 | 102 (108) | 92 | 82 | 0.25 (0.40) | 30 | 0.75"
                                 + " |")
-                .contains("| etcd3 | peer | 1.2 | 5.7 |")
-                .contains("| etcd3 | peer | 10.0 | 53 (59) | 43 | 33 |")
-                .contains("ours / peer's: requests 2.00, memory of a standby's daemon 1.92")
+                .contains("| etcd3 | Patroni | 1.2 | 5.7 |")
+                .contains("| etcd3 | Patroni | 10.0 | 53 (59) | 43 | 33 |")
+                .contains("Matriarch / Patroni: requests 2.00, replica daemon RSS 1.92")
                 .contains("- etcd3, Matriarch: Range 20.0");
     }
 

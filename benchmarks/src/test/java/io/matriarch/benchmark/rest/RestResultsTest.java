@@ -30,7 +30,7 @@ class RestResultsTest {
         }
         assertThat(Burst.of(said, times)).isEqualTo(new Burst(1249.15, 5.0, 9.9));
         assertThatThrownBy(() -> Burst.of(said + "Non-2xx responses:      3\n", times))
-                .hasMessageContaining("not all requests were answered");
+                .hasMessageContaining("some requests failed");
     }
 
     @Test
@@ -46,10 +46,11 @@ class RestResultsTest {
 
         assertThat(notMet())
                 .containsExactly(
-                        "/primary, kept connections: 9.0 times the peer's rate, at least 10",
-                        "/cluster, a connection each: 99 of 100 within 6.0 ms, below 5 ms");
+                        "/primary, keep-alive: 9.0 times Patroni's throughput (target:"
+                                + " at least 10)",
+                        "/cluster, new connections: p99 latency 6.0 ms (target: below 5 ms)");
         assertThat(RestText.of(results))
-                .contains("| /cluster, a connection each | peer | 1000 | 1.00 | 9.00 |")
+                .contains("| /cluster, new connections | Patroni | 1000 | 1.00 | 9.00 |")
                 .contains("`list` of Matriarch: 0.50 s (0.50 to 0.50)")
                 .contains("NOT MET: /cluster");
     }
@@ -65,7 +66,8 @@ class RestResultsTest {
         results.addBare(new Burst(8500, 0.1, 1));
         assertThat(notMet())
                 .containsExactly(
-                        "/primary, a connection each: 5.0 times the peer's rate; 10 times, or 6.3,"
-                                + " which is 90 % of what a server reaches here that only answers");
+                        "/primary, new connections: 5.0 times Patroni's throughput"
+                                + " (target: at least 10, or 6.3, which is 90 % of a minimal HTTP"
+                                + " server on this machine)");
     }
 }
