@@ -19,7 +19,8 @@ public record Snapshot(
         entries = Map.copyOf(entries);
         members = java.util.Collections.unmodifiableSortedMap(new TreeMap<>(members));
         if (entries.containsKey(EntryKind.MEMBER)) {
-            throw new IllegalArgumentException("members have a map of their own");
+            throw new IllegalArgumentException(
+                    "member entries must be passed in members, not in entries");
         }
     }
 

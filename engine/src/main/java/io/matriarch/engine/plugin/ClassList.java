@@ -37,7 +37,7 @@ final class ClassList {
         try {
             load(Files.readAllLines(file), loader);
         } catch (IOException e) {
-            throw new UncheckedIOException(file + " cannot be read", e);
+            throw new UncheckedIOException("could not read class list " + file, e);
         }
     }
 
@@ -47,7 +47,8 @@ final class ClassList {
         try {
             jar = Path.of(one.getProtectionDomain().getCodeSource().getLocation().toURI());
         } catch (URISyntaxException e) {
-            throw new IllegalStateException(one + " is from nowhere", e);
+            throw new IllegalStateException(
+                    "could not locate the jar of class " + one.getName(), e);
         }
         try (JarFile file = new JarFile(jar.toFile())) {
             List<String> names =
@@ -60,7 +61,7 @@ final class ClassList {
                 load(names, loader);
             }
         } catch (IOException e) {
-            throw new UncheckedIOException(jar + " cannot be read", e);
+            throw new UncheckedIOException("could not read jar " + jar, e);
         }
     }
 
@@ -72,9 +73,9 @@ final class ClassList {
                 Class.forName(name, false, loader).getDeclaredConstructors();
             } catch (ClassNotFoundException | LinkageError e) {
                 missing++;
-                LOG.debug("{} is not loaded ahead: {}", name, e.toString());
+                LOG.debug("could not preload class {}: {}", name, e.toString());
             }
         }
-        LOG.debug("{} classes loaded ahead, {} missing", names.size() - missing, missing);
+        LOG.debug("preloaded {} classes, {} missing", names.size() - missing, missing);
     }
 }

@@ -37,9 +37,9 @@ public final class ConformanceKit {
         Path folder = home.resolve("conformance");
         if (!Files.isDirectory(folder)) {
             throw new ConfigException(
-                    "there is no conformance kit in "
+                    "could not find the conformance suite in "
                             + folder
-                            + "; install the whole distribution");
+                            + "; install the complete distribution");
         }
         return new ConformanceKit(folder);
     }
@@ -63,7 +63,8 @@ public final class ConformanceKit {
             return new ContextLoader(loader)
                     .call(() -> call(loader, plugIn, itsClass, section, options, output));
         } catch (IOException e) {
-            throw new ConfigException(folder + " cannot be closed: " + e.getMessage(), e);
+            throw new ConfigException(
+                    "could not close the jars in " + folder + ": " + e.getMessage(), e);
         }
     }
 
@@ -91,11 +92,11 @@ public final class ConformanceKit {
 
     private ConfigException broken(Throwable reason) {
         return new ConfigException(
-                "the conformance kit in "
+                "could not run the conformance suite in "
                         + folder
-                        + " cannot be run: "
+                        + ": "
                         + reason
-                        + "; install the whole distribution",
+                        + "; install the complete distribution",
                 reason);
     }
 }

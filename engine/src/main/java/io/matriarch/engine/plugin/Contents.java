@@ -56,20 +56,20 @@ final class Contents {
             return place
                     + " has a file "
                     + SERVICE
-                    + " that names no class; write "
+                    + " that names no class; add "
                     + line()
-                    + " into it";
+                    + " to it";
         }
         List<String> misnamed =
                 entries(name -> !name.endsWith(CLASS) && MEANT.matcher(name).matches());
         return place
                 + " has no file "
                 + SERVICE
-                + ", by which a plug-in is found; "
+                + ", which is needed to find the plug-in; "
                 + misnamed.stream()
                         .findFirst()
-                        .map(name -> "rename its " + name + " to that, with ")
-                        .orElse("put it into the jar, with ")
+                        .map(name -> "rename " + name + " to this name; it must contain ")
+                        .orElse("add this file to the jar; it must contain ")
                 + line();
     }
 
@@ -78,14 +78,14 @@ final class Contents {
         String said = String.valueOf(failure.getMessage());
         List<String> able = providers();
         return able.isEmpty() || able.stream().anyMatch(said::contains)
-                ? "; install it completely"
+                ? "; install all jars of the plug-in"
                 : "; write " + line() + " into its file " + SERVICE;
     }
 
     private String line() {
         List<String> able = providers();
         return able.isEmpty()
-                ? "the name of the class that implements DcsProvider as its line"
+                ? "the name of the class that implements DcsProvider"
                 : "the line " + able.get(0);
     }
 
@@ -100,7 +100,7 @@ final class Contents {
                     able.add(found.getName());
                 }
             } catch (ClassNotFoundException | LinkageError e) {
-                LOG.debug("{} cannot be loaded: {}", name, e.toString());
+                LOG.debug("could not load class {}: {}", name, e.toString());
             }
         }
         return able;
@@ -123,7 +123,7 @@ final class Contents {
                 try {
                     Class.forName(used, false, loader);
                 } catch (ClassNotFoundException | LinkageError e) {
-                    LOG.debug("{} cannot be loaded", used, e);
+                    LOG.debug("could not load class {}", used, e);
                     return Optional.of(
                             "its class "
                                     + className(entry)
@@ -131,7 +131,7 @@ final class Contents {
                                     + absent(used, e)
                                     + ", which is in none of the jars of "
                                     + place
-                                    + "; put the jar that has it there");
+                                    + "; add the missing jar");
                 }
             }
         }
@@ -158,7 +158,7 @@ final class Contents {
                 return ClassReferences.in(code);
             }
         } catch (IOException e) {
-            LOG.debug("{} cannot be read: {}", entry, e.toString());
+            LOG.debug("could not read {}: {}", entry, e.toString());
             return Set.of();
         }
     }
@@ -174,7 +174,7 @@ final class Contents {
                                 .filter(wanted)
                                 .collect(Collectors.toList()));
             } catch (IOException e) {
-                LOG.debug("{} cannot be read: {}", jar, e.toString());
+                LOG.debug("could not read {}: {}", jar, e.toString());
             }
         }
         return names;

@@ -106,13 +106,16 @@ public final class DcsProviders implements AutoCloseable {
                     place
                             + " was built for SPI "
                             + other.get()
-                            + ", and this is SPI "
+                            + ", but this Matriarch provides SPI "
                             + SPI
-                            + "; install a build of it for SPI "
+                            + "; install a build of the plug-in for SPI "
                             + SPI);
         } else if (load(loader, place.toString(), name) == 0) {
             if (loader.contents().isEmpty()) {
-                LOG.warn("{} holds no DCS plug-in; remove it, or put its jars there", place);
+                LOG.warn(
+                        "directory {} contains no DCS plug-in; remove it, or copy the plug-in's"
+                                + " jars into it",
+                        place);
             } else {
                 unusable(name, loader.contents().withoutPlugIn());
             }
@@ -121,7 +124,7 @@ public final class DcsProviders implements AutoCloseable {
 
     private void unusable(String name, String why) {
         // Whoever asks for it is told; for everybody else it does not matter.
-        LOG.info("a DCS plug-in cannot be used: {}", why);
+        LOG.info("skipped an unusable DCS plug-in: {}", why);
         broken.put(name, why);
     }
 
@@ -154,7 +157,13 @@ public final class DcsProviders implements AutoCloseable {
             register(byName, found.name(), found);
             found.aliases().forEach(alias -> register(byAlias, alias, found));
         } catch (ServiceConfigurationError | LinkageError e) {
-            unusable(name, source + " cannot be loaded (" + e + ")" + advice(context.loader(), e));
+            unusable(
+                    name,
+                    source
+                            + " cannot be loaded ("
+                            + LoadFailure.describe(e)
+                            + ")"
+                            + advice(context.loader(), e));
         }
         return true;
     }
@@ -162,7 +171,7 @@ public final class DcsProviders implements AutoCloseable {
     private static String advice(ClassLoader loader, Throwable failure) {
         return loader instanceof PluginLoader own
                 ? own.contents().advice(failure)
-                : "; install it completely";
+                : "; install all jars of the plug-in";
     }
 
     private void register(Map<String, Found> table, String name, Found found) {
@@ -171,9 +180,9 @@ public final class DcsProviders implements AutoCloseable {
             throw new ConfigException(
                     "two DCS plug-ins are named '"
                             + name
-                            + "': one of "
+                            + "': one in "
                             + other.source
-                            + " and one of "
+                            + " and one in "
                             + found.source
                             + "; remove one of them");
         }
@@ -204,8 +213,8 @@ public final class DcsProviders implements AutoCloseable {
         DcsProvider chosen = provider(wanted);
         if (!byName.containsKey(wanted)) {
             LOG.warn(
-                    "section {} selects the DCS plug-in {}; name the section {} to be rid of this"
-                            + " warning",
+                    "section {} is an alias of the DCS plug-in {}; rename the section to {} to"
+                            + " remove this warning",
                     wanted,
                     chosen.name(),
                     chosen.name());
@@ -245,8 +254,8 @@ public final class DcsProviders implements AutoCloseable {
                 ? Optional.of(
                         "the DCS plug-in '"
                                 + section
-                                + "' does not say which SPI it was built for, so one that no longer"
-                                + " fits is not refused; add the line '"
+                                + "' does not declare which SPI version it was built for, so its"
+                                + " compatibility cannot be checked; add the line '"
                                 + PluginLoader.BUILT_FOR
                                 + ": "
                                 + SPI
@@ -329,7 +338,7 @@ public final class DcsProviders implements AutoCloseable {
         try {
             loader.close();
         } catch (IOException e) {
-            LOG.warn("a plug-in's jars cannot be closed: {}", e.toString());
+            LOG.warn("could not close the jars of a DCS plug-in: {}", e.getMessage());
         }
     }
 }

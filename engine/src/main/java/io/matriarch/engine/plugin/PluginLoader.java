@@ -54,7 +54,7 @@ final class PluginLoader extends URLClassLoader {
                     .map(String::trim);
         } catch (IOException e) {
             // Whatever is wrong with it shows again, with its name, when the plug-in is loaded.
-            LOG.debug("{} cannot be read: {}", jar, e.toString());
+            LOG.debug("could not read {}: {}", jar, e.toString());
             return Optional.empty();
         }
     }
@@ -88,7 +88,8 @@ final class PluginLoader extends URLClassLoader {
         try {
             return jar.toUri().toURL();
         } catch (MalformedURLException e) {
-            throw new ConfigException(jar + " has a name that no URL can hold; rename it", e);
+            throw new ConfigException(
+                    "could not convert the path of " + jar + " to a URL; rename the file", e);
         }
     }
 
@@ -97,7 +98,7 @@ final class PluginLoader extends URLClassLoader {
             return entries.sorted().toList();
         } catch (IOException e) {
             throw new ConfigException(
-                    "the plug-in folder " + folder + " cannot be read: " + e.getMessage(), e);
+                    "could not read plug-in directory " + folder + ": " + e.getMessage(), e);
         }
     }
 }

@@ -45,11 +45,11 @@ record PluginProvider(DcsProvider provider, ContextLoader context, String source
             throw new ConfigException(
                     "the DCS plug-in '"
                             + config.section().name()
-                            + "' of "
+                            + "' in "
                             + source
                             + " cannot be loaded: "
-                            + e
-                            + "; install it completely, in a build for SPI "
+                            + LoadFailure.describe(e)
+                            + "; install all jars of the plug-in, built for SPI "
                             + DcsProvider.SPI_VERSION,
                     e);
         }

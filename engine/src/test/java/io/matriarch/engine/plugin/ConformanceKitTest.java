@@ -106,9 +106,9 @@ class ConformanceKitTest {
         assertThatThrownBy(() -> run(Map.of()))
                 .isInstanceOf(ConfigException.class)
                 .hasMessage(
-                        "there is no conformance kit in "
+                        "could not find the conformance suite in "
                                 + home.resolve("conformance")
-                                + "; install the whole distribution");
+                                + "; install the complete distribution");
     }
 
     @Test
@@ -117,8 +117,7 @@ class ConformanceKitTest {
         Files.createDirectories(home.resolve("conformance"));
         assertThatThrownBy(() -> run(Map.of()))
                 .isInstanceOf(ConfigException.class)
-                .hasMessageStartingWith("the conformance kit in " + home)
-                .hasMessageContaining("cannot be run: ")
-                .hasMessageEndingWith("; install the whole distribution");
+                .hasMessageStartingWith("could not run the conformance suite in " + home)
+                .hasMessageEndingWith("; install the complete distribution");
     }
 }

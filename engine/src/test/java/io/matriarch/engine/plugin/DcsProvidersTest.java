@@ -196,19 +196,20 @@ class DcsProvidersTest {
                                 + place
                                 + " has no file "
                                 + right
-                                + ", by which a plug-in is found; rename its "
+                                + ", which is needed to find the plug-in; rename "
                                 + wrong
-                                + " to that, with the line sample.SampleProvider");
+                                + " to this name; it must contain the line sample.SampleProvider");
         SamplePlugIn.jar(classes, jar, Map.of());
         assertThat(refusal("store"))
-                .endsWith("; put it into the jar, with the line sample.SampleProvider");
+                .endsWith(
+                        "; add this file to the jar; it must contain the line"
+                                + " sample.SampleProvider");
         SamplePlugIn.jar(classes, jar, Map.of(right, "# nothing"));
         assertThat(refusal("store"))
                 .endsWith(
                         " has a file "
                                 + right
-                                + " that names no class; write the line sample.SampleProvider into"
-                                + " it");
+                                + " that names no class; add the line sample.SampleProvider to it");
         SamplePlugIn.jar(classes, jar, Map.of(right, "sample.StoreProvider"));
         assertThat(refusal("store"))
                 .contains("sample.StoreProvider not found")
@@ -269,7 +270,7 @@ class DcsProvidersTest {
                             "the DCS plug-in 'store' cannot be used: its class sample.User needs"
                                     + " lib.Client, which is in none of the jars of "
                                     + jar.getParent()
-                                    + "; put the jar that has it there");
+                                    + "; add the missing jar");
         }
     }
 
@@ -289,8 +290,8 @@ class DcsProvidersTest {
                     .hasMessage(
                             "the DCS plug-in 'acme' cannot be used: "
                                     + mark.getParent()
-                                    + " was built for SPI 7, and this is SPI 1; install a build of"
-                                    + " it for SPI 1");
+                                    + " was built for SPI 7, but this Matriarch provides SPI 1;"
+                                    + " install a build of the plug-in for SPI 1");
         }
     }
 

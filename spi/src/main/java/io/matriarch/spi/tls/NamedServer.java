@@ -76,7 +76,8 @@ public final class NamedServer extends X509ExtendedTrustManager {
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type)
             throws CertificateException {
-        throw new CertificateException("this end is a client");
+        throw new CertificateException(
+                "cannot verify a client certificate: this trust manager verifies only servers");
     }
 
     @Override

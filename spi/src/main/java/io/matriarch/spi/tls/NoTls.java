@@ -25,7 +25,8 @@ public final class NoTls extends SSLContext {
 
     private static final class Refusal extends SSLContextSpi {
         private static IllegalStateException refused() {
-            return new IllegalStateException("this client was made for plain HTTP");
+            return new IllegalStateException(
+                    "cannot use TLS: this client is configured for plain HTTP");
         }
 
         @Override

@@ -72,7 +72,7 @@ public final class Pem {
             }
         }
         if (found.isEmpty()) {
-            throw new GeneralSecurityException(file + " holds no certificate in PEM");
+            throw new GeneralSecurityException(file + " contains no PEM certificate");
         }
         return found;
     }
@@ -89,7 +89,7 @@ public final class Pem {
         Block block = keyBlock(file);
         if (block.sealed() || block.sealedTheOldWay()) {
             throw new GeneralSecurityException(
-                    file + " holds an encrypted key; store it without a passphrase");
+                    file + " contains an encrypted key; store it without a passphrase");
         }
         return open(block);
     }
@@ -111,15 +111,15 @@ public final class Pem {
         if (block.sealedTheOldWay()) {
             throw new GeneralSecurityException(
                     file
-                            + " holds a key in OpenSSL's old encrypted form; convert it with"
-                            + " openssl pkcs8 -topk8");
+                            + " contains a key in OpenSSL's legacy encrypted format; convert it"
+                            + " with openssl pkcs8 -topk8");
         }
         if (!block.sealed()) {
             return open(block);
         }
         byte[] der = block.der();
         if (password.isEmpty()) {
-            throw new GeneralSecurityException(file + " holds an encrypted key; set " + setting);
+            throw new GeneralSecurityException(file + " contains an encrypted key; set " + setting);
         }
         return generate(decrypted(der, password.get()), "RSA", "EC", "EdDSA");
     }
@@ -142,7 +142,7 @@ public final class Pem {
     private static Block keyBlock(Path file) throws IOException, GeneralSecurityException {
         Matcher matcher = KEY.matcher(Files.readString(file));
         if (!matcher.find()) {
-            throw new GeneralSecurityException(file + " holds no private key in PEM");
+            throw new GeneralSecurityException(file + " contains no PEM private key");
         }
         return new Block(matcher.group(1), matcher.group(2));
     }
@@ -203,7 +203,7 @@ public final class Pem {
                 return Arrays.copyOfRange(der, i + 2, i + 4 + der[i + 3]);
             }
         }
-        throw new GeneralSecurityException("the EC key names no curve");
+        throw new GeneralSecurityException("the EC key does not specify a curve");
     }
 
     private static byte[] sequence(byte[]... parts) {

@@ -135,7 +135,7 @@ class PemTest {
         Path file = file("nothing\n");
         assertThatThrownBy(() -> Pem.certificates(file))
                 .isInstanceOf(GeneralSecurityException.class)
-                .hasMessage(file + " holds no certificate in PEM");
+                .hasMessage(file + " contains no PEM certificate");
         assertThatThrownBy(() -> Pem.certificates(folder.resolve("missing.pem")))
                 .isInstanceOf(NoSuchFileException.class);
     }
@@ -172,10 +172,10 @@ class PemTest {
                 .isInstanceOf(GeneralSecurityException.class);
         assertThatThrownBy(() -> Pem.key(file, "secret", Optional.empty()))
                 .isInstanceOf(GeneralSecurityException.class)
-                .hasMessage(file + " holds an encrypted key; set secret");
+                .hasMessage(file + " contains an encrypted key; set secret");
         assertThatThrownBy(() -> Pem.key(file))
                 .isInstanceOf(GeneralSecurityException.class)
-                .hasMessage(file + " holds an encrypted key; store it without a passphrase");
+                .hasMessage(file + " contains an encrypted key; store it without a passphrase");
     }
 
     /** Its first lines hold hyphens, which no other key does. */
@@ -204,7 +204,7 @@ class PemTest {
         Path none = file(FIRST);
         assertThatThrownBy(() -> Pem.key(none))
                 .isInstanceOf(GeneralSecurityException.class)
-                .hasMessage(none + " holds no private key in PEM");
+                .hasMessage(none + " contains no PEM private key");
         Path spoilt = file(block("PRIVATE KEY", new byte[] {1, 2, 3}));
         assertThatThrownBy(() -> Pem.key(spoilt)).isInstanceOf(GeneralSecurityException.class);
         Path cut = file("-----BEGIN PRIVATE KEY-----\nA\n-----END PRIVATE KEY-----\n");
