@@ -160,7 +160,7 @@ final class Bench implements AutoCloseable {
         if (touched instanceof Outcome.Refused<Outcome.Done> refused) {
             assumeTrue(
                     !isOfNoKnownMember(refused),
-                    () -> "not tested: the store has no place for records of the kit's members");
+                    () -> "not tested: the DCS rejects member keys of the test members");
         }
         return touched;
     }

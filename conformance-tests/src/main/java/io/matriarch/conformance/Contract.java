@@ -23,7 +23,8 @@ final class Contract {
     private static String text() {
         try (InputStream file = Contract.class.getResourceAsStream(FILE)) {
             if (file == null) {
-                throw new IllegalStateException("the kit was packed without " + FILE);
+                throw new IllegalStateException(
+                        "the jar of the conformance suite does not contain " + FILE);
             }
             return new String(file.readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException e) {

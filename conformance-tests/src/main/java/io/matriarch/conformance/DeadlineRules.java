@@ -73,7 +73,7 @@ interface DeadlineRules extends Rules {
                 // Nobody answers for a machine that stands still.
                 Duration late = pulse.ranSince(System.nanoTime() - ending.lateNanos());
                 assertThat(late)
-                        .as("%s ended this much after its deadline: %s", call.name(), ending)
+                        .as("time by which %s overran its deadline: %s", call.name(), ending)
                         .isLessThanOrEqualTo(GRACE);
             }
         }

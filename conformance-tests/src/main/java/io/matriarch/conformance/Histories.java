@@ -87,7 +87,10 @@ final class Histories {
         if (result.failures().containsKey(check)) {
             fail(message(result.failures().get(check)));
         }
-        assumeTrue(isJudged(), "not tested: a client broke in each history, see O1");
+        assumeTrue(
+                isJudged(),
+                "not tested: in every history a client threw an exception on open or close, see"
+                        + " O1");
     }
 
     /**
@@ -103,9 +106,11 @@ final class Histories {
 
     private String message(Failure failure) {
         return String.format(
-                "%s is broken in the history of seed %d: %s%n%n"
-                        + "steps, %d of %d after %d smaller plans (a pause is a twentieth of a ttl):%n%s%n%n"
-                        + "calls around it, in ms since the history began:%n%s%n%nreplay: %s",
+                "%s is violated in the history of seed %d: %s%n%n"
+                        + "steps, %d of %d left after %d shrinking attempts"
+                        + " (+N is a delay of N twentieths of the ttl):%n%s%n%n"
+                        + "calls around the violation, in ms since the start of the history:"
+                        + "%n%s%n%nreplay: %s",
                 failure.check().rule(),
                 failure.seed(),
                 failure.found().sentence(),
@@ -124,7 +129,9 @@ final class Histories {
                 "%d, %swith %s, under %s",
                 played,
                 result.judged() < played
-                        ? "of which " + result.judged() + " could be judged (a client broke), "
+                        ? "of which "
+                                + result.judged()
+                                + " could be checked (a client threw on open or close), "
                         : "",
                 result.calls().isEmpty()
                         ? "no calls"

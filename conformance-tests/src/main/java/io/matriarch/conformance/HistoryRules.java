@@ -20,24 +20,25 @@ interface HistoryRules extends Rules {
 
     @Test
     default void L13_histories_theRecordStaysWhileItsHolderCountsOnIt() {
-        histories().unlessLeasesMayEndEarly("that nobody else has it then is tested by L2");
+        histories()
+                .unlessLeasesMayEndEarly("L2 tests that no other member holds the lease meanwhile");
         assumeTrue(
                 histories().traits().linearizableReads(),
-                "declared: reads may lag, so that a missing record proves nothing");
+                "declared: reads may lag, so a missing leader key is not a violation");
         histories().assertSound(HistoryCheck.CONSERVATIVE_EXPIRY);
     }
 
     @Test
     default void L4_histories_theHolderIsNotRefused() {
         histories()
-                .unlessLeasesMayEndEarly("a holder may be refused")
+                .unlessLeasesMayEndEarly("a renewal by the holder may be refused")
                 .assertSound(HistoryCheck.HOLDER_RENEWS);
     }
 
     @Test
     default void L8_histories_aRestartedHolderIsNotRefused() {
         histories()
-                .unlessLeasesMayEndEarly("a successor may be refused")
+                .unlessLeasesMayEndEarly("a renewal by a restarted holder may be refused")
                 .assertSound(HistoryCheck.SUCCESSOR_RENEWS);
     }
 

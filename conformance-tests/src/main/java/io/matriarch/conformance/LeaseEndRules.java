@@ -17,7 +17,7 @@ interface LeaseEndRules extends Rules {
         assertThat(lease.validUntil() - System.nanoTime()).as("validity left").isPositive();
         long taken = Leases.takenBy(rival, Leases.bound(holder, bench()));
         assertThat(Duration.ofNanos(taken - lease.validUntil()))
-                .as("from validUntil to the rival's lease")
+                .as("time from validUntil until another member acquired the lease")
                 .isGreaterThanOrEqualTo(Duration.ZERO);
     }
 
@@ -30,7 +30,7 @@ interface LeaseEndRules extends Rules {
         Lease renewed = holder.prolong();
         long taken = Leases.takenBy(rival, Leases.bound(holder, bench()));
         assertThat(Duration.ofNanos(taken - renewed.validUntil()))
-                .as("from validUntil to the rival's lease")
+                .as("time from validUntil until another member acquired the lease")
                 .isGreaterThanOrEqualTo(Duration.ZERO);
     }
 
@@ -59,7 +59,9 @@ interface LeaseEndRules extends Rules {
         RealTime.pass(ttl(holder).dividedBy(2));
         long sentAfter = System.nanoTime();
         Lease renewed = holder.prolong();
-        assertThat(renewed.validUntil() - first.validUntil()).as("postponed").isPositive();
+        assertThat(renewed.validUntil() - first.validUntil())
+                .as("expiry postponed by the renewal")
+                .isPositive();
         Leases.assertHeldUntil(sentAfter + ttl(holder).toNanos(), rival);
     }
 
@@ -72,9 +74,13 @@ interface LeaseEndRules extends Rules {
         while (System.nanoTime() - end < 0) {
             RealTime.pass(ttl(holder).dividedBy(4));
             Lease renewed = holder.prolong();
-            assertThat(renewed.validUntil() - lease.validUntil()).as("postponed").isPositive();
+            assertThat(renewed.validUntil() - lease.validUntil())
+                    .as("expiry postponed by the renewal")
+                    .isPositive();
             lease = renewed;
-            assertThat(rival.acquire().isApplied()).as("taken by the rival").isFalse();
+            assertThat(rival.acquire().isApplied())
+                    .as("lease acquired by another member")
+                    .isFalse();
         }
     }
 
@@ -93,7 +99,7 @@ interface LeaseEndRules extends Rules {
         Client next = bench().member("b");
         holder.take();
         Leases.takenBy(next, Leases.bound(holder, bench()));
-        assertThat(holder.renew().isApplied()).as("revived by the old holder").isFalse();
+        assertThat(holder.renew().isApplied()).as("lease renewed by the former holder").isFalse();
         assertThat(next.leader()).contains("b");
         next.prolong();
     }
@@ -106,7 +112,10 @@ interface LeaseEndRules extends Rules {
         old.take();
         Client successor = bench().member("a");
         RealTime.meanwhile(
-                () -> assertThat(rival.acquire().isApplied()).as("gap").isFalse(),
+                () ->
+                        assertThat(rival.acquire().isApplied())
+                                .as("lease acquired by another member during the takeover")
+                                .isFalse(),
                 () -> {
                     successor.prolong();
                     old.close();
@@ -137,7 +146,7 @@ interface LeaseEndRules extends Rules {
         while (System.nanoTime() - lease.validUntil() < 0) {
             boolean present = reader.leader().isPresent();
             boolean early = System.nanoTime() - lease.validUntil() < 0;
-            assertThat(present || !early).as("the record is there before validUntil").isTrue();
+            assertThat(present || !early).as("the leader key exists until validUntil").isTrue();
             RealTime.pass(Duration.ofMillis(10));
         }
         long left = sentBefore + Leases.bound(holder, bench()).toNanos() - System.nanoTime();
@@ -146,7 +155,7 @@ interface LeaseEndRules extends Rules {
 
     private static void awaitFree(Client reader, Duration patience) {
         boolean free = RealTime.await(patience, () -> reader.read(EntryKind.LEADER).isEmpty());
-        assertThat(free).as("the leader record is gone after %s", patience).isTrue();
+        assertThat(free).as("the leader key has expired after %s", patience).isTrue();
     }
 
     private static Duration ttl(Client client) {

@@ -93,7 +93,7 @@ interface LeaseRules extends Rules {
                         .entry(EntryKind.STATUS)
                         .map(Entry::text)
                         .equals(Optional.of(unwritable.text())),
-                "not tested: the store took the status that unwritable() gives");
+                "not tested: the DCS accepted the value of unwritable() as the status");
     }
 
     @Test

@@ -29,7 +29,7 @@ final class Leases {
             // Only a call that returned before the instant surely took effect before it.
             if (outcome.isApplied() && returned - instant < 0) {
                 fail(
-                        "%s took the lease %d ms before it was to end",
+                        "%s acquired the lease %d ms before it was due to expire",
                         rival.name(), Duration.ofNanos(instant - returned).toMillis());
             }
             if (outcome.isApplied()) {
@@ -43,7 +43,7 @@ final class Leases {
     static long takenBy(Client rival, Duration patience) {
         boolean taken = RealTime.await(patience, () -> rival.acquire().isApplied());
         long returned = System.nanoTime();
-        assertThat(taken).as("%s takes the lease within %s", rival.name(), patience).isTrue();
+        assertThat(taken).as("%s acquires the lease within %s", rival.name(), patience).isTrue();
         return returned;
     }
 }

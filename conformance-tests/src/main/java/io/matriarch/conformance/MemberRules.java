@@ -33,7 +33,7 @@ interface MemberRules extends Rules {
         a.touch("{}");
         Entry leader = a.read(EntryKind.LEADER).orElseThrow();
         Entry member = a.seen().members().get("a");
-        assumeTrue(leader.session().isPresent(), "not tested: the store shows no sessions");
+        assumeTrue(leader.session().isPresent(), "not tested: the DCS does not expose sessions");
         assertThat(member.session()).isEqualTo(leader.session());
     }
 
@@ -67,12 +67,14 @@ interface MemberRules extends Rules {
                                 reader.read().members().isEmpty()
                                         && reader.seen().leader().isEmpty());
         if (!gone && bench().memberRecordsStay()) {
-            assertThat(reader.seen().leader()).as("the leader's record").isEmpty();
+            assertThat(reader.seen().leader()).as("the leader key").isEmpty();
             throw new NotKept(
-                    "declared: a member's record may outlive its process, and did; the leader's"
-                            + " ended in time");
+                    "declared: a member key may outlive its process, and it did; the leader key"
+                            + " expired in time");
         }
-        assertThat(gone).as("gone within the expiry bound: %s", reader.seen()).isTrue();
+        assertThat(gone)
+                .as("leader key and member key removed within the expiry bound: %s", reader.seen())
+                .isTrue();
     }
 
     @Test
@@ -95,7 +97,7 @@ interface MemberRules extends Rules {
         Entry before = a.read().members().get("a");
         a.touch("{}");
         if (!before.equals(a.read().members().get("a"))) {
-            throw new NotKept("the rule is a SHOULD: the unchanged record was written again");
+            throw new NotKept("the rule is a SHOULD: the unchanged member key was written again");
         }
     }
 }

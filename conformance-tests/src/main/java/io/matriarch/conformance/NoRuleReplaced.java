@@ -25,13 +25,13 @@ final class NoRuleReplaced implements BeforeAllCallback {
         if (!replaced.isEmpty()) {
             throw new AssertionError(
                     testClass.getName()
-                            + " replaces "
+                            + " overrides "
                             + replaced.stream()
                                     .map(Method::getName)
                                     .sorted()
                                     .collect(Collectors.joining(", "))
-                            + "; a rule that the store does not keep is declared, as the hooks of"
-                            + " DcsConformance and DcsTraits allow, and not replaced");
+                            + "; the test of a rule must not be overridden: declare a weakness with"
+                            + " the hooks of DcsConformance and with DcsTraits instead");
         }
     }
 
@@ -39,7 +39,8 @@ final class NoRuleReplaced implements BeforeAllCallback {
         try {
             return testClass.getMethod(rule.getName());
         } catch (NoSuchMethodException e) {
-            throw new IllegalStateException(testClass + " is no test class of the kit", e);
+            throw new IllegalStateException(
+                    testClass + " is not a test class of the conformance suite", e);
         }
     }
 }

@@ -22,7 +22,7 @@ interface OutcomeRules extends Rules {
     /** Fails for a plug-in that lets exceptions of its client library through. */
     @Test
     default void O1_everyCallEndsInAnOutcomeOrADcsException() {
-        assertWithoutTheStore(Ending::known, "known to the contract");
+        assertWithoutTheStore(Ending::known, "an outcome that the contract allows");
     }
 
     /** An ending that the contract does not know is not about this rule, but about O1. */
@@ -90,7 +90,7 @@ interface OutcomeRules extends Rules {
             link.dropReplies();
             Call write = Call.write(client, EntryKind.CONFIG, "1", Guard.any());
             Future<Ending> ending = thread.submit(() -> write.by(bench().soon()));
-            assertThat(arrives(direct, "1")).as("the request reaches the store").isTrue();
+            assertThat(arrives(direct, "1")).as("the request reaches the DCS").isTrue();
             direct.put(EntryKind.CONFIG, "2");
             link.heal();
             assertThat(RealTime.result(ending).refused()).isFalse();
@@ -120,7 +120,9 @@ interface OutcomeRules extends Rules {
             // Nothing tells that a request which changes nothing has arrived.
             RealTime.pass(bench().timing().shortTimeout());
             link.heal();
-            assertThat(RealTime.result(ending).applied()).as("claimed").isFalse();
+            assertThat(RealTime.result(ending).applied())
+                    .as("deletion by another client reported as applied")
+                    .isFalse();
         } finally {
             thread.shutdownNow();
         }
@@ -174,7 +176,7 @@ interface OutcomeRules extends Rules {
         // each attempt to connect is a sign of life, that is a ttl after the client gave it up.
         Duration patience = bench().timing().timeout().plus(bench().timing().ttl().multipliedBy(3));
         boolean gone = RealTime.await(patience, () -> next.leader().isEmpty());
-        assertThat(gone).as("the record ends").isTrue();
+        assertThat(gone).as("the leader key is removed").isTrue();
         next.take();
         link.heal();
         Call.release(client, lease).by(bench().soon());

@@ -87,7 +87,7 @@ interface ReadingRules extends Rules {
                     assertThat(snapshot.members()).containsKey("a");
                     int behind = shown - Integer.parseInt(snapshot.members().get("a").text());
                     assertThat(behind)
-                            .as("rounds that the member's record is behind")
+                            .as("rounds by which the member key is behind")
                             .isBetween(0, declared ? WRITES : 1);
                     if (behind == 0 && !declared) {
                         assertThat(snapshot.leader().isPresent())
@@ -106,8 +106,8 @@ interface ReadingRules extends Rules {
                 });
         if (declared) {
             throw new NotKept(
-                    "declared: member records may be of an earlier moment than the rest of a"
-                            + " snapshot; they are of none later");
+                    "declared: member keys may be older than the rest of a snapshot; they were"
+                            + " never newer");
         }
     }
 

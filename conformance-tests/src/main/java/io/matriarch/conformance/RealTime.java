@@ -135,7 +135,7 @@ final class RealTime {
             }
             throw new AssertionError(e.getCause());
         } catch (TimeoutException e) {
-            throw new AssertionError("did not end within " + LONGEST_SECONDS + " s", e);
+            throw new AssertionError("did not finish within " + LONGEST_SECONDS + " s", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new AssertionError("interrupted", e);

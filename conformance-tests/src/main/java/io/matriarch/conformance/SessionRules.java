@@ -30,7 +30,7 @@ interface SessionRules extends Rules {
         a.take();
         a.touch("{}");
         Optional<String> lost = a.read(EntryKind.LEADER).orElseThrow().session();
-        assumeTrue(lost.isPresent(), "not tested: the store shows no sessions");
+        assumeTrue(lost.isPresent(), "not tested: the DCS does not expose sessions");
         control.endSession(lost.get());
         a.prolong();
         assertThat(a.touch("{}").isApplied()).isTrue();
@@ -45,7 +45,7 @@ interface SessionRules extends Rules {
         Client a = bench().member("a");
         a.touch("{}");
         Optional<String> lost = a.read().members().get("a").session();
-        assumeTrue(lost.isPresent(), "not tested: the store shows no sessions");
+        assumeTrue(lost.isPresent(), "not tested: the DCS does not expose sessions");
         control.endSession(lost.get());
         assertThat(a.touch("{}").isApplied()).isTrue();
         assertThat(a.read().members()).containsKey("a");
@@ -60,7 +60,7 @@ interface SessionRules extends Rules {
         assertGranted(traits, bench().timing().ttl());
         if (traits.effectiveTtl().compareTo(bench().timing().ttl()) < 0) {
             throw new NotKept(
-                    "declared: the store grants a ttl of "
+                    "declared: the DCS grants a ttl of "
                             + traits.effectiveTtl()
                             + " instead of "
                             + bench().timing().ttl());
@@ -74,7 +74,9 @@ interface SessionRules extends Rules {
     private void assertGranted(DcsTraits traits, Duration wanted) {
         if (!bench().ttlMayBeLimited() || traits.note().isBlank()) {
             assertThat(traits.effectiveTtl())
-                    .as("the effective ttl, of which no limit is declared and noted")
+                    .as(
+                            "the effective ttl (a smaller one needs ttlMayBeLimited() and a note in"
+                                    + " DcsTraits)")
                     .isGreaterThanOrEqualTo(wanted);
         }
     }
@@ -88,7 +90,9 @@ interface SessionRules extends Rules {
         Duration first = holder.dcs().traits().effectiveTtl();
         RealTime.meanwhile(
                 () -> {
-                    assertThat(rival.acquire().isApplied()).as("lost").isFalse();
+                    assertThat(rival.acquire().isApplied())
+                            .as("lease acquired by another member")
+                            .isFalse();
                     assertThat(rival.seen().members()).as("members").containsKey("a");
                 },
                 () -> {
@@ -100,7 +104,10 @@ interface SessionRules extends Rules {
                         Duration half = limit.dividedBy(2);
                         assumeTrue(
                                 half.compareTo(holder.dcs().traits().smallestTtl()) >= 0,
-                                () -> "not tested: the store grants hardly any ttl but " + limit);
+                                () ->
+                                        "not tested: the DCS allows too narrow a range of ttl"
+                                                + " values, up to "
+                                                + limit);
                         shorter = granted(holder, half);
                         longer = granted(holder, limit);
                         assertThat(longer).as("the ttl that was raised").isGreaterThan(shorter);
@@ -212,7 +219,8 @@ interface SessionRules extends Rules {
         Client reader = bench().member("a");
         assumeTrue(
                 reader.dcs().traits().linearizableReads(),
-                "declared: reads may lag; R2 and R3 hold them to their own writes and forward");
+                "declared: reads may lag; R2 and R3 test that they include the client's own writes"
+                        + " and never go back");
         for (int n = 0; n < ReadingRules.WRITES; n++) {
             Version version = writer.put(EntryKind.CONFIG, Integer.toString(n));
             assertThat(reader.read(EntryKind.CONFIG).orElseThrow().version()).isEqualTo(version);
@@ -231,6 +239,8 @@ interface SessionRules extends Rules {
                         || bench().memberRecordsEarlier()
                         || !traits.linearizableReads()
                         || !traits.effectiveTtl().equals(bench().timing().ttl());
-        assertThat(weak && traits.note().isBlank()).as("told nothing of %s", traits).isFalse();
+        assertThat(weak && traits.note().isBlank())
+                .as("a weakness is declared but the note is empty: %s", traits)
+                .isFalse();
     }
 }

@@ -114,6 +114,6 @@ public interface StoreControl {
     }
 
     private static UnsupportedOperationException missing(Ability ability) {
-        return new UnsupportedOperationException(ability + " is declared and not provided");
+        return new UnsupportedOperationException(ability + " is declared but not implemented");
     }
 }

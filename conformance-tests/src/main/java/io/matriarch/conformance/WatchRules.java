@@ -59,7 +59,7 @@ interface WatchRules extends Rules {
         T result = action.get();
         for (int i = 0; i < listeners.size(); i++) {
             assertThat(listeners.get(i).hints().awaitBeyond(before.get(i), PROMPT))
-                    .as("%s is told: %s", listeners.get(i).name(), change)
+                    .as("%s is notified: %s", listeners.get(i).name(), change)
                     .isTrue();
         }
         return result;
@@ -81,7 +81,7 @@ interface WatchRules extends Rules {
     /** Lets hints come until none did for a while. */
     private static void settle(List<Client> listeners) {
         assertThat(RealTime.settles(RESTLESS, () -> hints(listeners)))
-                .as("hints end within %s when nothing changes any more", RESTLESS)
+                .as("notifications stop within %s after the last change", RESTLESS)
                 .isTrue();
     }
 
@@ -100,8 +100,10 @@ interface WatchRules extends Rules {
         long before = listener.hints().count();
         boolean gone =
                 RealTime.await(Leases.bound(holder, bench()), () -> reader.leader().isEmpty());
-        assertThat(gone).as("the lease ends").isTrue();
-        assertThat(listener.hints().awaitBeyond(before, PROMPT)).as("told of the end").isTrue();
+        assertThat(gone).as("the lease expires").isTrue();
+        assertThat(listener.hints().awaitBeyond(before, PROMPT))
+                .as("notified of the expiry")
+                .isTrue();
     }
 
     /**
@@ -116,7 +118,7 @@ interface WatchRules extends Rules {
             long before = listener.hints().count();
             writer.put(EntryKind.CONFIG, Integer.toString(round));
             assertThat(listener.hints().awaitBeyond(before, PROMPT))
-                    .as("told in round %d", round)
+                    .as("notified in round %d", round)
                     .isTrue();
             listener.close();
         }
@@ -162,7 +164,7 @@ interface WatchRules extends Rules {
                 RealTime.await(
                         bench().timing().timeout().multipliedBy(2),
                         () -> Call.read(client).by(bench().shortly()).answer().isPresent());
-        assertThat(answered).as("the store answers again").isTrue();
+        assertThat(answered).as("the DCS responds again").isTrue();
     }
 
     private void assertMissedIsMadeGood(Consumer<Link> breaks, Runnable meanwhile) {
@@ -194,7 +196,9 @@ interface WatchRules extends Rules {
         Duration bound = bench().timing().loopWait();
         long before = listener.hints().count();
         recovery.run();
-        assertThat(listener.hints().awaitBeyond(before, bound)).as("told to look again").isTrue();
+        assertThat(listener.hints().awaitBeyond(before, bound))
+                .as("notified after recovery")
+                .isTrue();
         // A fresh connection of the writer is not what this rule is about.
         awaitAnswer(writer);
         allToldOfEachKind(List.of(listener), writer, "after recovery");
@@ -224,7 +228,10 @@ interface WatchRules extends Rules {
                 },
                 () -> {
                     assertThat(listener.hints().awaitBeyond(before, bound.plus(PROMPT)))
-                            .as("noticed within %s, and told within %s more", bound, PROMPT)
+                            .as(
+                                    "dead connection detected within %s, and listener notified"
+                                            + " within another %s",
+                                    bound, PROMPT)
                             .isTrue();
                     allToldOfEachKind(List.of(listener), writer, "after it was noticed");
                 });
@@ -241,7 +248,7 @@ interface WatchRules extends Rules {
         }
         settle(holder);
         if (holder.hints().count() != before) {
-            throw new NotKept("the rule is a SHOULD: own renewals reach the own listener");
+            throw new NotKept("the rule is a SHOULD: a member's own renewals notify its listener");
         }
     }
 }

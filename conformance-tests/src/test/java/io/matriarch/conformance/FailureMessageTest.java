@@ -66,8 +66,13 @@ class FailureMessageTest {
                         });
         assertThat(failed).containsOnlyKeys("W1_histories_guardedWritesAreLinearizable");
         assertThat(failed.values().iterator().next())
-                .startsWith("W1 is broken in the history of seed ")
-                .contains("steps, ", " smaller plans", "WRITE", "calls around it", "> ")
+                .startsWith("W1 is violated in the history of seed ")
+                .contains(
+                        "steps, ",
+                        " shrinking attempts",
+                        "WRITE",
+                        "calls around the violation",
+                        "> ")
                 .contains("replay: mvn test ", "BrokenStoreKit#*_histories*")
                 .contains("-Dconformance.seed=", "-Dconformance.histories=1");
         assertThat(Files.readString(reports.resolve("broken.md")))

@@ -100,7 +100,7 @@ class LiveRunTest {
         assertThat(run(opening(dcs -> dcs), "W2, o3,W5")).isEqualTo(LiveRun.SOUND);
         assertThat(told())
                 .startsWith("Testing section live (" + MemoryDcsProvider.class.getName() + ")")
-                .contains("below /here", "a ttl of 3 s", "without faults.")
+                .contains("in namespace /here", "a ttl of 3 s", "without fault injection.")
                 .contains("passed   W5_anOutdatedDeletionIsRefusedAndKeepsTheEntry")
                 .contains("NOT RUN (1, rules O3): not tested: the StoreControl does not offer")
                 .endsWith("2 rules passed, 0 failed, 1 not run" + System.lineSeparator());
@@ -139,7 +139,7 @@ class LiveRunTest {
     void recordsOfMembersThatTheStoreCannotKnowAreNotRun() {
         assertThat(run(withoutPods(), "M1,W5")).isEqualTo(LiveRun.SOUND);
         assertThat(told())
-                .contains("rules M1): not tested: the store has no place for records of the kit's")
+                .contains("rules M1): not tested: the DCS rejects member keys of the test")
                 .contains("1 rules passed, 0 failed, 1 not run");
     }
 
@@ -209,8 +209,8 @@ class LiveRunTest {
         assertThat(run(silent, "")).isEqualTo(LiveRun.NOT_RUN);
         assertThat(told())
                 .isEqualTo(
-                        "matriarch: the store of section live does not answer (nobody listens);"
-                                + " nothing was tested; check its addresses, and that it runs"
+                        "matriarch: could not reach the DCS of section live (nobody listens);"
+                                + " nothing was tested; check its addresses and that it is running"
                                 + System.lineSeparator());
     }
 

@@ -46,7 +46,7 @@ class NotKeptTest {
         assertThat(failed).isEmpty();
         assertThat(Files.readString(reports.resolve("broken.md")))
                 .contains("**0 rules passed, 0 failed, 1 not kept, as declared, 49 not run.**")
-                .contains("| M2 | not kept | 1 of 3 | declared: a member's record may outlive");
+                .contains("| M2 | not kept | 1 of 3 | declared: a member key may outlive");
         assertThat(Files.readString(reports.resolve("broken.json")))
                 .contains("\"notKept\": 1,", "{\"rule\": \"M2\", \"verdict\": \"not kept\"");
     }
@@ -62,8 +62,7 @@ class NotKeptTest {
                                 selectMethod(EarlierRecordsKit.class, members)))
                 .isEmpty();
         assertThat(Files.readString(reports.resolve("broken.md")))
-                .contains(
-                        "| R1 | not kept | 1 of 2 | declared: member records may be of an earlier");
+                .contains("| R1 | not kept | 1 of 2 | declared: member keys may be older");
         assertThat(run(fault, selectMethod(BrokenStoreKit.class, members)))
                 .containsOnlyKeys(members);
     }
@@ -170,7 +169,7 @@ class NotKeptTest {
     void aSmallerTtlThatIsDeclaredIsReportedAsNotKept() throws IOException {
         assertThat(run(Peculiarity.THE_TTL_IS_CAPPED, ttlTests(DeclaredCapKit.class))).isEmpty();
         assertThat(Files.readString(reports.resolve("broken.md")))
-                .contains("| S2 | not kept | 0 of 1 | declared: the store grants a ttl of PT1.2S ")
+                .contains("| S2 | not kept | 0 of 1 | declared: the DCS grants a ttl of PT1.2S ")
                 .contains("| S3 | passed | 1 of 1 |")
                 .contains("smaller than the configured one");
     }
@@ -209,7 +208,7 @@ class NotKeptTest {
         assertThat(run(EntryFault.A_TEXT_IS_TRIMMED, selectMethod(WritableStatusKit.class, test)))
                 .isEmpty();
         assertThat(Files.readString(reports.resolve("broken.md")))
-                .contains("| L7 | not run | 0 of 1 | not tested: the store took ");
+                .contains("| L7 | not run | 0 of 1 | not tested: the DCS accepted ");
     }
 
     @Test
@@ -242,11 +241,12 @@ class NotKeptTest {
         }
         assertThat(Files.readString(reports.resolve("broken.md")))
                 .contains(
-                        "| histories | 1, of which 0 could be judged (a client broke), with no calls, ")
+                        "| histories | 1, of which 0 could be checked (a client threw on open or"
+                                + " close), with no calls, ")
                 .contains("| O1 | failed |")
                 .doesNotContain("PT0S")
                 .containsPattern(
-                        "\\| L2 \\| not run \\| 0 of \\d \\| .*a client broke in each history");
+                        "\\| L2 \\| not run \\| 0 of \\d \\| .*in every history a client threw");
     }
 
     @Test
@@ -257,7 +257,7 @@ class NotKeptTest {
                         selectMethod(ReplacedRuleKit.class, "R4_aMissingScopeIsEmpty"));
         assertThat(failed).hasSize(1);
         assertThat(failed.values().iterator().next())
-                .contains("replaces M2_bothRecordsVanishAfterTheProcessEnded; ");
+                .contains("overrides M2_bothRecordsVanishAfterTheProcessEnded; ");
     }
 
     @Test

@@ -127,6 +127,6 @@ enum OutcomeFault implements Planted {
     }
 
     private static boolean isOfAMinority(DcsException e) {
-        return e.getMessage().contains("majority");
+        return e.getMessage().contains("no quorum");
     }
 }

@@ -15,7 +15,7 @@ final class AnswerChecks {
     static List<Finding> knownEndings(History history) {
         return history.calls().stream()
                 .filter(call -> call.ended(Result.BROKEN))
-                .map(call -> new Finding("a call ends in " + call.reply().detail(), List.of(call)))
+                .map(call -> new Finding("a call threw " + call.reply().detail(), List.of(call)))
                 .toList();
     }
 
@@ -32,7 +32,8 @@ final class AnswerChecks {
             if (alone && (call.ended(Result.REFUSED) || claims(call, history))) {
                 findings.add(
                         new Finding(
-                                "an answer, while none could come from the store", List.of(call)));
+                                "a call returned a result while the DCS was unreachable",
+                                List.of(call)));
             }
         }
         return findings;
@@ -61,7 +62,7 @@ final class AnswerChecks {
                         call ->
                                 new Finding(
                                         String.format(
-                                                "a call ends %.1f ms after its deadline",
+                                                "a call ended %.1f ms after its deadline",
                                                 Asked.millis(call.completed() - call.deadline())),
                                         List.of(call)))
                 .toList();
@@ -94,7 +95,7 @@ final class AnswerChecks {
                         .noneMatch(c -> c.applied() || mayBeRefused(c, history))) {
                     findings.add(
                             new Finding(
-                                    client.client() + " does not get to " + action + " again",
+                                    client.client() + " could not " + action + " after recovery",
                                     late.stream().filter(tried).toList()));
                 }
             }
@@ -102,7 +103,7 @@ final class AnswerChecks {
         if (inTime.stream().noneMatch(call -> call.applied() && call.proof().isPresent())) {
             findings.add(
                     new Finding(
-                            "no member gets the lease again",
+                            "no member acquired the lease after recovery",
                             late.stream().filter(call -> isOfTheLease(call.action())).toList()));
         }
         return findings;

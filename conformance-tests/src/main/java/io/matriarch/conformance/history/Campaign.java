@@ -64,7 +64,7 @@ public final class Campaign {
 
         String excerpt(Finding finding) {
             return history.map(played -> played.excerpt(finding.calls()))
-                    .orElse("  none: the history ended there");
+                    .orElse("  none: the history was aborted");
         }
     }
 
@@ -126,7 +126,7 @@ public final class Campaign {
                     Optional.empty(), Optional.of(new Finding(e.getMessage(), List.of())));
         } catch (RuntimeException e) {
             throw new IllegalStateException(
-                    "the history of seed " + seed + " cannot be played: " + e, e);
+                    "could not run the history of seed " + seed + ": " + e, e);
         }
     }
 

@@ -27,7 +27,7 @@ public record Change(EntryKind kind, Optional<String> text, Guard guard) {
     }
 
     static String describe(int choice) {
-        return kind(choice).key() + (blind(choice) ? " blindly" : "");
+        return kind(choice).key() + (blind(choice) ? " unconditionally" : "");
     }
 
     @Override

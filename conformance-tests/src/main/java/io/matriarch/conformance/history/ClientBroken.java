@@ -8,6 +8,6 @@ final class ClientBroken extends RuntimeException {
      * @param what was done to which client
      */
     ClientBroken(String what, RuntimeException cause) {
-        super(what + " ends in " + cause, cause);
+        super(what + " threw " + cause, cause);
     }
 }

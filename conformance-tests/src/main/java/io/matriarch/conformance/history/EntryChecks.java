@@ -29,17 +29,17 @@ final class EntryChecks {
             if (verdict instanceof Linearization.Impossible impossible) {
                 findings.add(
                         new Finding(
-                                "no order of the calls explains what "
+                                "the calls on "
                                         + kind.key()
-                                        + " showed: after "
+                                        + " are not linearizable: after "
                                         + impossible.placed()
-                                        + " calls none of those marked can be next",
+                                        + " calls, none of the marked calls can be next",
                                 impossible.stuck()));
             } else if (verdict instanceof Linearization.Undecided undecided) {
                 findings.add(
                         new Finding(
                                 kind.key()
-                                        + ": undecided after "
+                                        + ": the linearizability search gave up after "
                                         + undecided.positions()
                                         + " positions; make the histories shorter",
                                 List.of()));
@@ -167,7 +167,10 @@ final class EntryChecks {
             if (replaced.contains(shown.get())) {
                 return Optional.of(
                         new Finding(
-                                call.client() + " is shown " + kind.key() + " as it was before",
+                                call.client()
+                                        + " read an older version of "
+                                        + kind.key()
+                                        + " than it had already seen",
                                 List.of(call)));
             }
             latest.filter(version -> !version.equals(shown.get())).ifPresent(replaced::add);

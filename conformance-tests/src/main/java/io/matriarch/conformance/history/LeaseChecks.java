@@ -60,7 +60,7 @@ final class LeaseChecks {
                     findings.add(
                             new Finding(
                                     String.format(
-                                            "%s and %s both count on the lease for %.1f ms",
+                                            "%s and %s both held a valid lease for %.1f ms",
                                             one.proof().client(),
                                             other.proof().client(),
                                             Asked.millis(overlap)),
@@ -91,7 +91,7 @@ final class LeaseChecks {
                             read ->
                                     new Finding(
                                             holder
-                                                    + " counts on the lease, and a snapshot shows"
+                                                    + " held a valid lease, but a snapshot showed"
                                                     + " another leader or none",
                                             List.of(belief.proof(), read)))
                     .forEach(findings::add);
@@ -124,7 +124,7 @@ final class LeaseChecks {
                         .map(
                                 belief ->
                                         new Finding(
-                                                "a renewal of the holder is refused",
+                                                "a renewal by the holder was refused",
                                                 List.of(belief.proof(), call)))
                         .ifPresent(findings::add);
             }
@@ -134,7 +134,8 @@ final class LeaseChecks {
 
     /** L5: whoever renews is not behind another holder, that is no proof is stale. */
     static List<Finding> noStaleProof(History history) {
-        return outdated(history, Action.RENEW, "renews a lease that another had taken before");
+        return outdated(
+                history, Action.RENEW, "renewed the lease after another member had acquired it");
     }
 
     /** L9: the epoch grows from holder to holder, and no two share one. */
@@ -142,13 +143,16 @@ final class LeaseChecks {
         List<Finding> findings =
                 new ArrayList<>(
                         outdated(
-                                history, Action.ACQUIRE, "takes the lease without a higher epoch"));
+                                history,
+                                Action.ACQUIRE,
+                                "acquired the lease without a higher epoch"));
         List<Asked> proofs = history.proofs().toList();
         for (Asked one : proofs) {
             for (Asked other : proofs) {
                 if (one.member().compareTo(other.member()) < 0
                         && lease(one).epoch() == lease(other).epoch()) {
-                    findings.add(new Finding("two members have one epoch", List.of(one, other)));
+                    findings.add(
+                            new Finding("two members had the same epoch", List.of(one, other)));
                 }
             }
         }

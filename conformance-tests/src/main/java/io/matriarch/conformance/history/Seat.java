@@ -61,7 +61,7 @@ final class Seat {
                     Optional.of(
                             world.open(number, Step.member(number), kinds -> recorder.hint(name)));
         } catch (RuntimeException e) {
-            throw new ClientBroken("the opening of " + name, e);
+            throw new ClientBroken("opening client " + name, e);
         }
     }
 
@@ -213,7 +213,7 @@ final class Seat {
                         dcs.close();
                     });
         } catch (RuntimeException e) {
-            throw new ClientBroken("the closing of " + client, e);
+            throw new ClientBroken("closing client " + client, e);
         }
     }
 }

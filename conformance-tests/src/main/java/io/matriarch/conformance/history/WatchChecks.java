@@ -182,9 +182,9 @@ final class WatchChecks {
     private static Finding finding(Asked change, Lifetime client) {
         return new Finding(
                 client.client()
-                        + " was not told of a change, though its link was well for up to "
+                        + " was not notified of a change, although its link was healthy for up to "
                         + Duration.ofNanos(client.closed() - change.completed()).toMillis()
-                        + " ms since",
+                        + " ms afterwards",
                 List.of(change));
     }
 }

@@ -68,11 +68,11 @@ public final class LiveRun {
             ttl = ttl(provider, section, namespace, options);
         } catch (DcsException.NotApplied | DcsException.OutcomeUnknown e) {
             output.println(
-                    "matriarch: the store of section "
+                    "matriarch: could not reach the DCS of section "
                             + section.name()
-                            + " does not answer ("
+                            + " ("
                             + e.getMessage()
-                            + "); nothing was tested; check its addresses, and that it runs");
+                            + "); nothing was tested; check its addresses and that it is running");
             return NOT_RUN;
         }
         LiveStore store =

@@ -31,13 +31,13 @@ record LiveStore(
                 + section.name()
                 + " ("
                 + pluginClass.getName()
-                + ") below "
+                + ") in namespace "
                 + namespace
                 + ", with a ttl of "
                 + ttl.toSeconds()
                 + " s, "
                 + (control.abilities().isEmpty()
-                        ? "without faults."
-                        : "and faults of links, through proxies.");
+                        ? "without fault injection."
+                        : "and network faults injected through proxies.");
     }
 }

@@ -69,7 +69,7 @@ final class Progress implements TestExecutionListener {
             output.println("matriarch: the contract has no rule of that name; nothing was tested");
             return LiveRun.NOT_RUN;
         }
-        broken.ifPresent(e -> output.println("FAILED   the run itself: " + e));
+        broken.ifPresent(e -> output.println("FAILED   could not complete the run: " + e));
         tellReasons(Verdict.NOT_KEPT);
         tellReasons(Verdict.NOT_RUN);
         RuleCount count = RuleCount.of(verdicts);

@@ -75,7 +75,7 @@ final class MemoryDcs implements Dcs {
         try {
             return call(deadline, ledger -> snapshot(below, ledger.below(below), sentAt));
         } catch (DcsException.OutcomeUnknown e) {
-            throw new DcsException.NotApplied("the store's reply was lost", e);
+            throw new DcsException.NotApplied("the reply from the DCS was lost", e);
         }
     }
 
@@ -145,7 +145,7 @@ final class MemoryDcs implements Dcs {
                 ledger -> {
                     Optional<Stored> found = ledger.get(leaderKey());
                     if (found.isEmpty()) {
-                        return Outcome.refused(Refusal.MISSING, "nobody holds the lease");
+                        return Outcome.refused(Refusal.MISSING, "no member holds the lease");
                     }
                     // Name, epoch and session: a late release harms neither a later term of mine
                     // nor a process of my name that took over.
@@ -166,7 +166,8 @@ final class MemoryDcs implements Dcs {
     public Outcome<Outcome.Done> touch(MemberEntry me, Deadline deadline) {
         String name = member();
         if (!me.name().equals(name)) {
-            throw new IllegalArgumentException(name + " cannot write the record of " + me.name());
+            throw new IllegalArgumentException(
+                    name + " cannot write the member key of " + me.name());
         }
         Duration ttl = settings.ttl();
         checkSize(me.value());

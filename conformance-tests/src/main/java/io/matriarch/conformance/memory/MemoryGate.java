@@ -97,13 +97,13 @@ public final class MemoryGate {
                 pause(deadline);
             }
             if (deadline.passed()) {
-                throw new DcsException.NotApplied("no answer from the store by the deadline");
+                throw new DcsException.NotApplied("no response from the DCS before the deadline");
             }
             if (state == State.REFUSING) {
-                throw new DcsException.NotApplied("the store refuses connections");
+                throw new DcsException.NotApplied("the DCS refuses connections");
             }
             if (state == State.MINORITY) {
-                throw new DcsException.NotApplied("the servers have no majority");
+                throw new DcsException.NotApplied("the DCS has no quorum");
             }
         }
     }
@@ -123,7 +123,7 @@ public final class MemoryGate {
                 return;
             }
         }
-        throw new DcsException.OutcomeUnknown("the store's reply was lost");
+        throw new DcsException.OutcomeUnknown("the reply from the DCS was lost");
     }
 
     private void pause(Deadline deadline) {
@@ -132,7 +132,7 @@ public final class MemoryGate {
             TimeUnit.NANOSECONDS.timedWait(changed, deadline.remainingNanos() + 1_000_000);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new DcsException.OutcomeUnknown("interrupted while waiting for the store", e);
+            throw new DcsException.OutcomeUnknown("interrupted while waiting for the DCS", e);
         }
     }
 }

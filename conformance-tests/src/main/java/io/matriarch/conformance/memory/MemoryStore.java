@@ -135,7 +135,7 @@ public final class MemoryStore {
     void checkPassword(Optional<String> given) {
         if (!given.equals(password)) {
             throw new DcsException.Misconfigured(
-                    "the store rejects memory.password; give the one that it demands");
+                    "the DCS rejected memory.password; set the correct password");
         }
     }
 

@@ -125,7 +125,7 @@ public final class FaultProxy implements AutoCloseable {
         try {
             listener.close();
         } catch (IOException e) {
-            LOG.warn("closing the proxy's port: {}", e.getMessage());
+            LOG.warn("could not close the proxy's port: {}", e.getMessage());
         }
         weather.end();
         reset();
@@ -145,7 +145,7 @@ public final class FaultProxy implements AutoCloseable {
             } catch (IOException e) {
                 // Closing the port ends accept() this way; anything else is worth a line.
                 if (!listener.isClosed()) {
-                    LOG.warn("accepting a connection: {}", e.getMessage());
+                    LOG.warn("could not accept a connection: {}", e.getMessage());
                 }
             }
         }

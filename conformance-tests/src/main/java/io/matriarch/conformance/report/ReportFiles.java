@@ -23,7 +23,7 @@ public final class ReportFiles {
             Files.writeString(folder.resolve(report.name() + ".json"), json(report));
             Files.writeString(folder.resolve(report.name() + ".md"), markdown(report));
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot write the report to " + folder, e);
+            throw new UncheckedIOException("could not write the report to " + folder, e);
         }
     }
 
@@ -103,11 +103,14 @@ public final class ReportFiles {
         row(text, "plug-in", report.plugin());
         report.versions().forEach((part, version) -> row(text, part, version));
         report.run().forEach((what, value) -> row(text, what, value));
-        row(text, "could be done to the store", String.join(", ", report.abilities()));
+        row(text, "StoreControl abilities", String.join(", ", report.abilities()));
         row(text, "histories", report.histories());
         row(text, "seed", report.seed().map(String::valueOf).orElse("none"));
         text.append(
-                "\nWhat the plug-in declares:\n\n| declared | and how it is held to it |\n|---|---|\n");
+                "\n"
+                        + "What the plug-in declares:\n\n"
+                        + "| declared | value, and how it is tested |\n"
+                        + "|---|---|\n");
         report.declarations().forEach((what, said) -> row(text, what, said));
         text.append("\n| rule | verdict | tests passed | remarks |\n|---|---|---|---|\n");
         for (RuleVerdict rule : report.rules()) {

@@ -49,16 +49,17 @@ public record RunReport(
                     said.put(
                             "leases may end early",
                             declared.mayEndEarly()
-                                    ? "YES, a weakness: L4, L8 and L13 are demanded of a lease that"
-                                            + " nothing disturbs, and not in histories; L2 is in both"
+                                    ? "YES, a weakness: L4, L8 and L13 are tested on an undisturbed"
+                                            + " lease, but not in histories; L2 is tested in both"
                                             + " (S6)"
-                                    : "no: L13 demands it");
+                                    : "no: tested by L13");
                     said.put(
                             "reads are linearizable",
                             declared.linearizableReads()
-                                    ? "yes: W1, R2 and S6 demand it"
-                                    : "NO, a weakness: reads may lag behind others, and must"
-                                            + " never go back or behind the reader's own writes (R2, R3, S6)");
+                                    ? "yes: tested by W1, R2 and S6"
+                                    : "NO, a weakness: reads may miss recent writes of other"
+                                            + " clients, but must never go back or miss the reader's"
+                                            + " own writes (R2, R3, S6)");
                     said.put("note", declared.note().isEmpty() ? "none" : declared.note());
                 });
         return said;
@@ -74,7 +75,7 @@ public record RunReport(
                         .orElse(Verdict.NOT_RUN);
         return switch (verdict) {
             case PASSED, PASSED_IN_PART -> "at least the configured one";
-            case NOT_KEPT -> "smaller than the configured one, as the note tells";
+            case NOT_KEPT -> "smaller than the configured one, as the note explains";
             case FAILED -> "NOT seen to be at least the configured one";
             case NOT_RUN -> "not compared with the configured one";
         };

@@ -70,7 +70,8 @@ public final class LoopbackPorts {
             }
         }
         if (ports.size() < count) {
-            throw new IOException("no " + count + " ports are free after " + claim);
+            throw new IOException(
+                    "could not find " + count + " free ports above " + claim.getLocalPort());
         }
         return ports;
     }

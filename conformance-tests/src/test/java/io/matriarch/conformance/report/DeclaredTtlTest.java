@@ -19,7 +19,7 @@ class DeclaredTtlTest {
     @CsvSource({
         "PASSED, 'PT40S, at least the configured one (S2)'",
         "FAILED, 'PT40S, NOT seen to be at least the configured one (S2)'",
-        "NOT_KEPT, 'PT40S, smaller than the configured one, as the note tells (S2)'",
+        "NOT_KEPT, 'PT40S, smaller than the configured one, as the note explains (S2)'",
         "NOT_RUN, 'PT40S, not compared with the configured one (S2)'"
     })
     void itIsComparedWithTheConfiguredOneByTheTestOfItsRule(Verdict found, String said) {

@@ -53,7 +53,7 @@ class LoopbackPortsTest {
         LoopbackPorts ports = new LoopbackPorts();
         assertThatThrownBy(() -> ports.take(500))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("no 500 ports are free after ");
+                .hasMessageContaining("could not find 500 free ports above ");
     }
 
     /** Some containers hide it; it is the usual one then. */

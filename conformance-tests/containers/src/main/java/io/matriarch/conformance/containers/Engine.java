@@ -45,19 +45,20 @@ final class Engine {
     static Optional<String> obstacle(StoreImage what) {
         if (what.image().isEmpty()) {
             return Optional.of(
-                    "no image of the store is named: -Dconformance.image.NAME=IMAGE runs it in a"
-                            + " container");
+                    "no DCS image is configured: set -Dconformance.image.NAME=IMAGE to run the DCS"
+                            + " in a container");
         }
         if (!DockerClientFactory.instance().isDockerAvailable()) {
-            return Optional.of("no container engine answers: start Docker, or set DOCKER_HOST");
+            return Optional.of(
+                    "no container engine is reachable: start Docker, or set DOCKER_HOST");
         }
         String image = what.image().get();
         try {
             new RemoteDockerImage(DockerImageName.parse(image)).get();
             return Optional.empty();
         } catch (ContainerFetchException e) {
-            LOG.info("image {}", image, e);
-            return Optional.of("the container engine has no image " + image + " and gets none");
+            LOG.info("could not pull image {}", image, e);
+            return Optional.of("could not find or pull container image " + image);
         }
     }
 

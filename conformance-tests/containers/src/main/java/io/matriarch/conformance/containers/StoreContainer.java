@@ -60,7 +60,10 @@ public final class StoreContainer
                 ? ConditionEvaluationResult.enabled("the container is running")
                 : Engine.obstacle(image)
                         .map(ConditionEvaluationResult::disabled)
-                        .orElseGet(() -> ConditionEvaluationResult.enabled("it can be run"));
+                        .orElseGet(
+                                () ->
+                                        ConditionEvaluationResult.enabled(
+                                                "the container can be started"));
     }
 
     @Override
@@ -126,7 +129,7 @@ public final class StoreContainer
             while (!answers(dcs, scope, Deadline.after(ticker, QUESTION))) {
                 if (end.passed()) {
                     throw new IllegalStateException(
-                            "the store in the container does not answer; it said:\n"
+                            "the DCS in the container is not responding; container log:\n"
                                     + engine().logs());
                 }
                 // A process in a container tells nobody that it is ready.
@@ -134,7 +137,7 @@ public final class StoreContainer
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while the store started", e);
+            throw new IllegalStateException("interrupted while waiting for the DCS to start", e);
         }
     }
 

@@ -34,7 +34,7 @@ final class Attempt<T> implements Callable<T> {
         used = Optional.of(connection);
         if (!phase.compareAndSet(Phase.CONNECTING, Phase.SENT)) {
             connections.give(connection);
-            throw new Fault(Fault.Kind.NOT_SENT, "given up", null);
+            throw new Fault(Fault.Kind.NOT_SENT, "canceled before it was sent", null);
         }
         try {
             T answer = step.on(connection);

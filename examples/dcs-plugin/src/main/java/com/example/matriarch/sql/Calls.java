@@ -54,7 +54,7 @@ final class Calls implements AutoCloseable {
         if (closed.getCount() == 0) {
             throw new IllegalStateException("closed");
         }
-        DcsException last = new DcsException.NotApplied(what + ": the deadline has passed already");
+        DcsException last = new DcsException.NotApplied(what + ": the deadline has already passed");
         boolean unknown = false;
         while (!deadline.passed() && closed.getCount() > 0) {
             try {

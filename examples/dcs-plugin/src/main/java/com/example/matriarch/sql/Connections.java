@@ -63,7 +63,7 @@ final class Connections implements AutoCloseable {
         try {
             connection.abort(Runnable::run);
         } catch (SQLException e) {
-            LOG.debug("a connection cannot be ended: {}", e.toString());
+            LOG.debug("could not abort a connection: {}", e.toString());
         }
     }
 
@@ -121,7 +121,7 @@ final class Connections implements AutoCloseable {
                 statement.execute("CREATE SCHEMA IF NOT EXISTS " + settings.schema());
                 statement.execute("SET LOCAL search_path = " + settings.schema());
                 statement.execute(script());
-                LOG.info("made the tables in schema {} of {}", settings.schema(), settings);
+                LOG.info("created the tables in schema {} of {}", settings.schema(), settings);
             }
             connection.commit();
         }
@@ -132,7 +132,7 @@ final class Connections implements AutoCloseable {
         try (InputStream script = Connections.class.getResourceAsStream("schema.sql")) {
             return new String(script.readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException e) {
-            throw new UncheckedIOException("the plug-in's jar cannot be read", e);
+            throw new UncheckedIOException("could not read schema.sql from the plug-in's jar", e);
         }
     }
 

@@ -154,7 +154,7 @@ final class Database {
             Optional<Value> lastStatus,
             Deadline deadline) {
         return calls.run(
-                "giving up the lease",
+                "releasing the lease",
                 deadline,
                 Calls.Repeat.NEVER,
                 connection ->
@@ -182,7 +182,7 @@ final class Database {
             Value text,
             Deadline deadline) {
         return calls.run(
-                "writing the member record",
+                "writing the member key",
                 deadline,
                 Calls.Repeat.HARMLESS,
                 connection ->

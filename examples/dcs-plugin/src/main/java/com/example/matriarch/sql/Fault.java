@@ -80,9 +80,9 @@ final class Fault extends Exception {
         if (kind == Kind.MISCONFIGURED) {
             return new DcsException.Misconfigured(
                     what
-                            + ": the database does not let Matriarch in ("
+                            + ": the database denied access ("
                             + getMessage()
-                            + "); correct the section sql, or the rights in the database",
+                            + "); correct the section sql or the privileges in the database",
                     this);
         }
         String message = what + ": " + getMessage();

@@ -77,7 +77,7 @@ final class ScopeWatch implements AutoCloseable {
                 used = Optional.of(connection);
                 watch(connection);
             } catch (SQLException e) {
-                LOG.debug("the watch of {} begins again: {}", scope, e.toString());
+                LOG.debug("the watch of {} failed, retrying: {}", scope, e.toString());
                 pause();
             }
         }

@@ -70,7 +70,7 @@ final class SqlDcs implements Dcs {
 
     @Override
     public Outcome<Lease> acquire(Snapshot judged, Deadline deadline) {
-        return claim("taking the lease", LeaderUpdate.NONE, Refusal.HELD_BY_OTHER, deadline);
+        return claim("acquiring the lease", LeaderUpdate.NONE, Refusal.HELD_BY_OTHER, deadline);
     }
 
     @Override
@@ -99,8 +99,8 @@ final class SqlDcs implements Dcs {
                 database.release(scope, member(), session, lease.epoch(), lastStatus, deadline);
         return switch (verdict) {
             case "applied" -> Outcome.done();
-            case "missing" -> Outcome.refused(Refusal.MISSING, "nobody holds the lease");
-            default -> Outcome.refused(Refusal.NOT_MINE, "another lease is in force");
+            case "missing" -> Outcome.refused(Refusal.MISSING, "no member holds the lease");
+            default -> Outcome.refused(Refusal.NOT_MINE, "another lease is in effect");
         };
     }
 
@@ -108,7 +108,8 @@ final class SqlDcs implements Dcs {
     public Outcome<Outcome.Done> touch(MemberEntry me, Deadline deadline) {
         String name = member();
         if (!me.name().equals(name)) {
-            throw new IllegalArgumentException(name + " cannot write the record of " + me.name());
+            throw new IllegalArgumentException(
+                    name + " cannot write the member key of " + me.name());
         }
         session =
                 Optional.of(

@@ -29,7 +29,7 @@ record SqlSettings(String url, Properties login, String schema) {
     static SqlSettings of(Section section) {
         List<String> hosts = section.list("hosts");
         if (hosts.isEmpty() || !hosts.stream().allMatch(host -> HOST.matcher(host).matches())) {
-            throw wrong(section, "hosts must name servers, each as HOST:PORT");
+            throw wrong(section, "hosts must list at least one server, each as HOST:PORT");
         }
         String schema = section.text("schema").orElse("matriarch");
         if (!NAME.matcher(schema).matches()) {

@@ -7,6 +7,6 @@ final class TooLate extends SQLException {
     private static final long serialVersionUID = 1L;
 
     TooLate() {
-        super("the request came too late");
+        super("the request reached the database after its deadline");
     }
 }

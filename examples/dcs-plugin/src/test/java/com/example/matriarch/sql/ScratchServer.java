@@ -40,7 +40,8 @@ final class ScratchServer {
     static synchronized ScratchServer shared() {
         if (shared.isEmpty()) {
             Optional<Path> bin = installed();
-            assumeTrue(bin.isPresent(), "PostgreSQL is not installed: set -Dpostgres.bin=FOLDER");
+            assumeTrue(
+                    bin.isPresent(), "PostgreSQL is not installed: set -Dpostgres.bin=DIRECTORY");
             shared = Optional.of(launch(bin.get()));
         }
         return shared.get();
@@ -206,7 +207,7 @@ final class ScratchServer {
                             .start();
             if (!process.waitFor(60, TimeUnit.SECONDS)) {
                 process.destroyForcibly();
-                throw new IllegalStateException("does not end: " + String.join(" ", command));
+                throw new IllegalStateException("timed out: " + String.join(" ", command));
             }
             return process.exitValue();
         } catch (IOException e) {

@@ -47,7 +47,7 @@ final class StoreDcs implements Dcs {
 
     @Override
     public Outcome<Lease> acquire(Snapshot judged, Deadline deadline) {
-        throw notYet(member() + " taking the lease");
+        throw notYet(member() + " acquiring the lease");
     }
 
     @Override
@@ -58,12 +58,12 @@ final class StoreDcs implements Dcs {
     @Override
     public Outcome<Outcome.Done> release(
             Lease lease, Optional<Value> lastStatus, Deadline deadline) {
-        throw notYet(member() + " giving up the lease");
+        throw notYet(member() + " releasing the lease");
     }
 
     @Override
     public Outcome<Outcome.Done> touch(MemberEntry me, Deadline deadline) {
-        throw notYet(member() + " writing its record");
+        throw notYet(member() + " writing its member key");
     }
 
     @Override
@@ -95,6 +95,6 @@ final class StoreDcs implements Dcs {
 
     private DcsException.NotApplied notYet(String what) {
         return new DcsException.NotApplied(
-                what + ": this plug-in does not speak to " + servers.servers() + " yet");
+                what + ": not implemented yet; hosts configured: " + servers.servers().size());
     }
 }

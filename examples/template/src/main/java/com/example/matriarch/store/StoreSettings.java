@@ -22,7 +22,7 @@ record StoreSettings(List<Server> servers) {
                 section.list("hosts").stream().map(text -> server(section, text)).toList();
         if (servers.isEmpty()) {
             throw new DcsException.Misconfigured(
-                    section.name() + ".hosts names no server; list them as HOST:PORT");
+                    section.name() + ".hosts is empty; list the servers as HOST:PORT");
         }
         return new StoreSettings(servers);
     }
