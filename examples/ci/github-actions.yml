@@ -1,6 +1,6 @@
-# For GitHub Actions, as .github/workflows/conformance.yml of your plug-in's repository.
-# Set the repository variable MATRIARCH_DISTRIBUTION to the URL of the distribution (tar.gz) that you build for.
-# Matriarch's sources make it so: dev/build && tar -C distribution/target -czf matriarch.tar.gz matriarch
+# Runs the conformance suite in GitHub Actions. Copy this file to .github/workflows/conformance.yml in your plug-in's repository.
+# Set the repository variable MATRIARCH_DISTRIBUTION to the URL of the Matriarch distribution (tar.gz) that you build against.
+# To make that archive from Matriarch's sources: dev/build && tar -C distribution/target -czf matriarch.tar.gz matriarch
 name: conformance
 on:
   push:
@@ -13,7 +13,7 @@ jobs:
     timeout-minutes: 40
     env:
       MATRIARCH_DISTRIBUTION: ${{ vars.MATRIARCH_DISTRIBUTION }}
-      # Few for a push, many at night.
+      # Run few random histories on a push, and many in the nightly run.
       HISTORIES: ${{ github.event_name == 'schedule' && '500' || '40' }}
     steps:
       - uses: actions/checkout@v4
@@ -22,22 +22,22 @@ jobs:
           distribution: temurin
           java-version: '17'
           cache: maven
-      - name: Install the store
+      - name: Install the DCS
         run: |
-          # The server that the test starts. This line is for the SQL example.
+          # Install the DCS server that the test starts. Adapt this line: it installs PostgreSQL for the SQL example.
           command -v pg_ctlcluster || sudo apt-get install -y --no-install-recommends postgresql
       - name: Unpack the distribution
         run: |
           mkdir -p target/matriarch
           curl --fail --silent --show-error --location "$MATRIARCH_DISTRIBUTION" | tar -xz --strip-components=1 -C target/matriarch
-      - name: Run the kit
+      - name: Run the conformance suite
         run: |
           mvn -B verify -Dmatriarch.repository="file://$PWD/target/matriarch/repo" -Dconformance.histories="$HISTORIES"
-      - name: Load it by name
+      - name: Check that Matriarch loads the plug-in
         run: |
           cp -r target/plugin "target/matriarch/plugins/$(basename "$PWD")"
           target/matriarch/bin/matriarch run --validate-config member.yml
-      - name: Keep the report
+      - name: Upload the report
         if: always()
         uses: actions/upload-artifact@v4
         with:

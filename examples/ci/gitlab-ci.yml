@@ -1,6 +1,6 @@
-# For GitLab CI, as .gitlab-ci.yml of your plug-in's repository.
-# Set the CI variable MATRIARCH_DISTRIBUTION to the URL of the distribution (tar.gz) that you build for.
-# Matriarch's sources make it so: dev/build && tar -C distribution/target -czf matriarch.tar.gz matriarch
+# Runs the conformance suite in GitLab CI. Copy this file to .gitlab-ci.yml in your plug-in's repository.
+# Set the CI variable MATRIARCH_DISTRIBUTION to the URL of the Matriarch distribution (tar.gz) that you build against.
+# To make that archive from Matriarch's sources: dev/build && tar -C distribution/target -czf matriarch.tar.gz matriarch
 default:
   image: maven:3.9-eclipse-temurin-17
 
@@ -20,7 +20,7 @@ kit:
         HISTORIES: '500'
     - when: on_success
   before_script:
-    # The server that the test starts. This line is for the SQL example.
+    # Install the DCS server that the test starts. Adapt this line: it installs PostgreSQL for the SQL example.
     - command -v pg_ctlcluster || (apt-get update && apt-get install -y --no-install-recommends postgresql)
     - mkdir -p target/matriarch
     - curl --fail --silent --show-error --location "$MATRIARCH_DISTRIBUTION" | tar -xz --strip-components=1 -C target/matriarch

@@ -1,4 +1,4 @@
-# A member whose lease is in a database. That database must not be the one that the member runs.
+# A member that uses a PostgreSQL database as its DCS. That database must not be part of the cluster that this member manages.
 scope: batman
 name: node1
 sql:

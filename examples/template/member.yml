@@ -1,4 +1,4 @@
-# A member whose lease is in your store.
+# A member that uses your plug-in as its DCS. The name of the section, "store", selects the plug-in.
 scope: batman
 name: node1
 store:
