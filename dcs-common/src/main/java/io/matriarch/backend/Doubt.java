@@ -47,9 +47,13 @@ public final class Doubt {
      * @throws DcsException.OutcomeUnknown if this very release may have made room for that one
      */
     public Outcome<Outcome.Done> notMine(String what, String holder) {
-        String names = "the leader record names " + holder;
+        String names = "the leader key is held by " + holder;
         if (raised) {
-            throw new DcsException.OutcomeUnknown(what + ": the reply was lost, and " + names);
+            throw new DcsException.OutcomeUnknown(
+                    "could not confirm the request to "
+                            + what
+                            + ": the reply was lost, and "
+                            + names);
         }
         return Outcome.refused(Outcome.Refusal.NOT_MINE, names);
     }

@@ -45,7 +45,7 @@ public final class Knock {
             // Far, slow or waiting for a request: only a real attempt can tell.
             return Optional.of("");
         } catch (IOException e) {
-            LOG.trace("nobody is at {}: {}", server, e.getMessage());
+            LOG.trace("could not connect to {}: {}", server, e.getMessage());
             return Optional.empty();
         }
     }

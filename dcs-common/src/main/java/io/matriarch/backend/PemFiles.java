@@ -36,8 +36,11 @@ public record PemFiles(Optional<Path> authority, Optional<Path> certificate, Opt
             return making.made();
         } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
             throw new DcsException.Misconfigured(
-                    "the files for TLS to %s cannot be used (%s); correct cacert, cert or key, or the file"
-                            .formatted(store, e),
+                    "could not load the TLS files for "
+                            + store
+                            + ": "
+                            + ErrorText.of(e)
+                            + "; check cacert, cert and key",
                     e);
         }
     }

@@ -48,7 +48,7 @@ public final class WatchThread {
                 closed.await(once(watch).toNanos(), TimeUnit.NANOSECONDS);
             }
         } catch (InterruptedException e) {
-            LOG.warn("the watch of {} was interrupted and is not started again", store, e);
+            LOG.warn("the watch on {} was interrupted and has stopped", store, e);
         }
     }
 
@@ -56,7 +56,7 @@ public final class WatchThread {
         try {
             return watch.untilItEnds();
         } catch (RuntimeException e) {
-            LOG.error("the watch of {} failed and is started again", store, e);
+            LOG.error("the watch on {} failed; restarting it", store, e);
             return PAUSE;
         }
     }
@@ -68,7 +68,7 @@ public final class WatchThread {
                 listener.changed(hint);
             }
         } catch (RuntimeException e) {
-            LOG.error("the listener failed on a change of {}", hint, e);
+            LOG.error("could not process a change notification from {}", store, e);
         }
     }
 

@@ -34,7 +34,7 @@ class PemFilesTest {
         PemFiles files = new PemFiles(Optional.of(empty), Optional.empty(), Optional.empty());
         assertThatThrownBy(() -> PemFiles.usable("etcd", files::trust))
                 .isInstanceOf(DcsException.Misconfigured.class)
-                .hasMessageContainingAll("TLS to etcd", "ca.pem");
+                .hasMessageContainingAll("TLS files for etcd", "ca.pem");
     }
 
     @Test

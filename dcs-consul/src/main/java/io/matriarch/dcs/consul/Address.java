@@ -18,7 +18,7 @@ record Address(boolean tls, String host, int port) {
             throw new DcsException.Misconfigured(
                     "'"
                             + text.substring(text.lastIndexOf('@') + 1)
-                            + "' is not an address of a Consul agent; write host:port or"
+                            + "' is not a valid Consul agent address; use host:port or"
                             + " http(s)://host:port",
                     e);
         }

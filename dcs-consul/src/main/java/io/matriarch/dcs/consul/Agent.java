@@ -6,6 +6,7 @@ import com.ecwid.consul.transport.TransportException;
 import com.ecwid.consul.v1.ConsulRawClient;
 import com.ecwid.consul.v1.Request;
 import io.matriarch.backend.Daemons;
+import io.matriarch.backend.ErrorText;
 import io.matriarch.spi.Deadline;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
@@ -61,7 +62,8 @@ final class Agent implements AutoCloseable {
         try {
             reply = threads.submit(() -> reply(client, ask, deadline));
         } catch (RejectedExecutionException e) {
-            throw new Unanswered(Unanswered.Kind.NOT_SENT, "the backend is closed", e);
+            throw new Unanswered(
+                    Unanswered.Kind.NOT_SENT, "the connection to Consul was closed", e);
         }
         try {
             return answer(reply.get(deadline.remainingNanos(), TimeUnit.NANOSECONDS));
@@ -72,7 +74,7 @@ final class Agent implements AutoCloseable {
         } catch (TimeoutException e) {
             trip.giveUp();
             throw new Unanswered(
-                    Unanswered.Kind.LOST, "Consul's agent at " + address + " does not answer", e);
+                    Unanswered.Kind.LOST, "no response from the Consul agent at " + address, e);
         } catch (InterruptedException e) {
             trip.giveUp();
             Thread.currentThread().interrupt();
@@ -128,7 +130,9 @@ final class Agent implements AutoCloseable {
 
     private Unanswered unanswered(Unanswered.Kind kind, Throwable cause) {
         return new Unanswered(
-                kind, "Consul's agent at " + address + " cannot be asked: " + cause, cause);
+                kind,
+                "request to the Consul agent at " + address + " failed: " + ErrorText.of(cause),
+                cause);
     }
 
     private static Unanswered.Kind kind(Throwable failure) {

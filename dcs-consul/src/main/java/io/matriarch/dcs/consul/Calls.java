@@ -83,11 +83,11 @@ final class Calls implements AutoCloseable {
      */
     static DcsException forbidden(String what, String why, boolean doubtful) {
         String message =
-                "Consul does not let this member go on with "
+                "could not "
                         + what
-                        + " ("
+                        + ": access denied by Consul ("
                         + why
-                        + "); correct consul.token or the rights of its token";
+                        + "); check consul.token and its ACL policy";
         return Doubt.told(doubtful, new DcsException.Misconfigured(message));
     }
 
@@ -103,7 +103,7 @@ final class Calls implements AutoCloseable {
         private final Repeat repeat;
         private final Ask ask;
         private final Backoff backoff = new Backoff();
-        private String last = "nothing was sent before the deadline";
+        private String last = "timed out before the request could be sent";
 
         /** Whether the last attempt found nobody whom it could have burdened. */
         private boolean away;
@@ -163,7 +163,7 @@ final class Calls implements AutoCloseable {
                 if (e.kind().badTls()) {
                     throw new DcsException.Misconfigured(
                             e.getMessage()
-                                    + "; correct scheme, cacert, cert or key, or the agent's"
+                                    + "; check scheme, cacert, cert and key, and the agent's"
                                     + " certificate",
                             e);
                 }
@@ -187,7 +187,7 @@ final class Calls implements AutoCloseable {
                 return true;
             }
             if (leader.ok() && leader.text().strip().equals("\"\"")) {
-                last = "the servers of Consul have no leader";
+                last = "the Consul servers have no leader";
                 return true;
             }
             election = Optional.empty();
@@ -202,23 +202,23 @@ final class Calls implements AutoCloseable {
             Answer all = agent.send(Ask.get("/v1/catalog/datacenters"), deadline.atMost(share));
             if (all.ok() && all.text().contains("\"") && !all.text().contains('"' + name + '"')) {
                 throw new DcsException.Misconfigured(
-                        "Consul knows no data center "
+                        "Consul data center \""
                                 + name
-                                + ", only "
+                                + "\" does not exist, the known data centers are "
                                 + all.text().strip().replaceAll("\\s+", " ")
                                 + "; correct consul.dc");
             }
         }
 
         private void failed(String why, boolean mayHaveEffect) {
-            LOG.debug("{}: {}", what, why);
+            LOG.debug("could not {}: {}", what, why);
             last = why;
             doubt.raiseIf(mayHaveEffect && !ask.reads());
         }
 
         @Override
         protected DcsException unanswered() {
-            return new DcsException.NotApplied(what + ": " + last);
+            return new DcsException.NotApplied("could not " + what + ": " + last);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.matriarch.dcs.consul;
 
+import io.matriarch.backend.ErrorText;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -47,7 +48,7 @@ final class Connections implements AutoCloseable {
 
     synchronized CloseableHttpClient client() {
         if (client != null && !closed && encrypted && tls.changed()) {
-            LOG.info("a file for TLS to Consul was replaced, connecting anew");
+            LOG.info("TLS files have changed; reconnecting to Consul");
             end(client);
             client = null;
         }
@@ -94,7 +95,7 @@ final class Connections implements AutoCloseable {
         try {
             old.close();
         } catch (IOException e) {
-            LOG.debug("closing the connections to Consul: {}", e.toString());
+            LOG.debug("could not close the connections to Consul: {}", ErrorText.of(e));
         }
     }
 

@@ -135,14 +135,15 @@ final class ConsulDcs implements Dcs {
                         .orElse(Session.USUAL_SMALLEST.multipliedBy(2));
         String granted =
                 effective.compareTo(wanted) > 0
-                        ? "Consul grants no session shorter than half of "
+                        ? "Consul's minimum session TTL raises ttl to "
                                 + effective.toSeconds()
                                 + " s"
-                        : "Consul ends a session after twice its ttl, so it has half of this time";
+                        : "the Consul session TTL is half of ttl, because Consul expires a session"
+                                + " after twice its TTL";
         String note =
                 granted
-                        + "; it may end it earlier"
-                        + (freshness.linearizable() ? "" : ", and a read may lag behind others");
+                        + "; Consul may invalidate a session earlier"
+                        + (freshness.linearizable() ? "" : ", and reads may be stale");
         return new DcsTraits(effective, smallest, true, freshness.linearizable(), note);
     }
 
@@ -170,7 +171,7 @@ final class ConsulDcs implements Dcs {
         Ask ask = KeyValues.list(of.folder());
         return KeyValues.listing(
                 calls.call(
-                        "reading the scope",
+                        "read the cluster state",
                         Calls.Repeat.HARMLESS,
                         consistency.map(ask::with).orElse(ask),
                         deadline));
@@ -213,13 +214,14 @@ final class ConsulDcs implements Dcs {
     @Override
     public Outcome<Lease> acquire(Snapshot judged, Deadline deadline) {
         Membership me = member();
-        return answered(() -> me.leader().claim("taking the lease", LeaderUpdate.NONE, deadline));
+        return answered(
+                () -> me.leader().claim("acquire the leader lease", LeaderUpdate.NONE, deadline));
     }
 
     @Override
     public Outcome<Lease> renew(Snapshot seen, LeaderUpdate update, Deadline deadline) {
         Membership me = member();
-        return answered(() -> me.leader().claim("renewing the lease", update, deadline));
+        return answered(() -> me.leader().claim("renew the leader lease", update, deadline));
     }
 
     @Override
@@ -254,7 +256,7 @@ final class ConsulDcs implements Dcs {
                 () -> {
                     Answer answer =
                             calls.call(
-                                    "removing the scope",
+                                    "remove the cluster's keys",
                                     Calls.Repeat.HARMLESS,
                                     everything,
                                     deadline);
@@ -277,7 +279,10 @@ final class ConsulDcs implements Dcs {
 
     private Membership member() {
         return membership.orElseThrow(
-                () -> new IllegalStateException("a read-only client has no lease and no record"));
+                () ->
+                        new IllegalStateException(
+                                "a read-only client cannot hold the leader lease or write a member"
+                                        + " key"));
     }
 
     @Override
@@ -312,7 +317,7 @@ final class ConsulDcs implements Dcs {
         try {
             Answer self =
                     calls.callAgent(
-                            "asking the agent for its version",
+                            "get the Consul version",
                             Ask.get("/v1/agent/self"),
                             deadline.atMost(LONGEST_REPORT));
             Matcher version = VERSION.matcher(self.text());

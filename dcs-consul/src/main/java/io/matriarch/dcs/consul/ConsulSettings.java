@@ -113,7 +113,7 @@ record ConsulSettings(
         if (files.key().isPresent() && files.certificate().isEmpty()) {
             throw new DcsException.Misconfigured(
                     section.name()
-                            + ".key is set without cert; set cert to the certificate's file");
+                            + ".key is set without cert; set cert to the client certificate file");
         }
         return files;
     }

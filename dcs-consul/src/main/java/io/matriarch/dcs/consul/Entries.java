@@ -54,7 +54,7 @@ final class Entries {
             this.text = text;
             this.guard = guard;
             this.deadline = deadline;
-            this.what = (text.isPresent() ? "writing " : "deleting ") + key;
+            this.what = (text.isPresent() ? "write" : "delete") + " the key " + key;
         }
 
         Outcome<Version> run() {
@@ -68,7 +68,7 @@ final class Entries {
                                 () ->
                                         Outcome.refused(
                                                 Outcome.Refusal.VERSION_CHANGED,
-                                                "no key carries this version"));
+                                                "the expected version is not a Consul index"));
             }
             return whateverIsThere();
         }
@@ -108,7 +108,7 @@ final class Entries {
         private Outcome<Version> deletionOfNothing() {
             return store.get(key, what, deadline).isEmpty()
                     ? Outcome.applied(Stored.deleted(ABSENT))
-                    : Outcome.refused(Outcome.Refusal.EXISTS, "the entry exists");
+                    : Outcome.refused(Outcome.Refusal.EXISTS, "the key already exists");
         }
 
         private Txn.End send(long expected) {
@@ -126,7 +126,12 @@ final class Entries {
             Optional<Stored> now = store.get(key, what, deadline);
             if (doubt.isRaised()) {
                 return resolved(
-                        now, expected, new DcsException.OutcomeUnknown(what + ": reply was lost"));
+                        now,
+                        expected,
+                        new DcsException.OutcomeUnknown(
+                                "could not confirm the request to "
+                                        + what
+                                        + ": the reply was lost"));
             }
             String why = ((Txn.Refused) end).why();
             if (expected == ABSENT) {

@@ -142,7 +142,8 @@ final class KeyValues {
         try {
             return parsed(answer, KeyValues::newest);
         } catch (StoreRejected e) {
-            throw new DcsException.OutcomeUnknown(what + ": " + e.getMessage(), e);
+            throw new DcsException.OutcomeUnknown(
+                    "could not confirm the request to " + what + ": " + e.getMessage(), e);
         }
     }
 
@@ -187,6 +188,6 @@ final class KeyValues {
     }
 
     private static StoreRejected foreign(Answer answer) {
-        return new StoreRejected("what answered is not Consul's API: " + answer, answer);
+        return new StoreRejected("the response is not from the Consul API: " + answer, answer);
     }
 }

@@ -114,7 +114,7 @@ final class LeaderRecord {
                     held = Optional.empty();
                     return Outcome.refused(
                             Outcome.Refusal.HELD_BY_OTHER,
-                            "the leader record names " + other.get());
+                            "the leader key is held by " + other.get());
                 }
                 id = session.alive(deadline);
                 Optional<Held> mine = isBound(seen) ? recognised(seen.get()) : bound(seen);
@@ -155,7 +155,7 @@ final class LeaderRecord {
 
         /** A lost session is replaced; what rides along must not cost the proof. */
         private void inTheWay(Txn.Refused refused, int own) {
-            LOG.debug("{}: {}", what, refused.why());
+            LOG.debug("could not {}: {}", what, refused.why());
             doubt.raiseIf(refused.doubtful());
             if (refused.sessionGone()) {
                 session.forget(id);
@@ -191,16 +191,18 @@ final class LeaderRecord {
         }
         try {
             Txn txn = Txn.of(Txn.heldBy(key, id)).with(ops);
-            Txn.End end = store.txn("writing the status", Calls.Repeat.NEVER, txn, deadline);
+            Txn.End end = store.txn("write the /status key", Calls.Repeat.NEVER, txn, deadline);
             if (end instanceof Txn.Refused refused) {
-                LOG.warn("the status was not written: {}", refused.why());
+                LOG.warn("could not write the /status key: {}", refused.why());
             } else {
                 long index = ((Txn.Done) end).index();
                 saw(EntryKind.STATUS, update.status(), index);
                 saw(EntryKind.FAILSAFE, update.failsafe(), index);
             }
         } catch (DcsException | StoreRejected e) {
-            LOG.warn("the status was not written, the renewal stands: {}", e.getMessage());
+            LOG.warn(
+                    "the leader lease was renewed, but the /status key was not updated: {}",
+                    e.getMessage());
         }
     }
 
@@ -231,7 +233,7 @@ final class LeaderRecord {
 
     /** One release with its repetitions. */
     private final class Release {
-        private static final String WHAT = "giving up the lease";
+        private static final String WHAT = "release the leader lease";
 
         private final Deadline deadline;
         private Optional<Value> status;
@@ -264,7 +266,10 @@ final class LeaderRecord {
                     if (status.isEmpty()) {
                         throw e;
                     }
-                    LOG.warn("the last status was not written: {}", e.getMessage());
+                    LOG.warn(
+                            "could not release the leader lease and write the /status key together:"
+                                    + " {}; retrying without /status",
+                            e.getMessage());
                     status = Optional.empty();
                 }
             }

@@ -50,7 +50,7 @@ final class MemberRecord {
                 id = session.alive(deadline);
             } else {
                 store.pause(deadline);
-                seen = store.get(key, "reading the member record", deadline);
+                seen = store.get(key, "read the member key", deadline);
                 memory.saw(key, seen);
             }
         }
@@ -63,7 +63,7 @@ final class MemberRecord {
             return Optional.empty();
         }
         Txn txn = new Txn(Txn.bind(key, text, id, seen));
-        Txn.End end = store.txn("writing the member record", Calls.Repeat.HARMLESS, txn, deadline);
+        Txn.End end = store.txn("write the member key", Calls.Repeat.HARMLESS, txn, deadline);
         if (end instanceof Txn.Refused refused) {
             return Optional.of(refused);
         }

@@ -1,5 +1,6 @@
 package io.matriarch.dcs.consul;
 
+import io.matriarch.backend.ErrorText;
 import io.matriarch.spi.Deadline;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -45,12 +46,12 @@ final class Refusal {
             socket.startHandshake();
             socket.setSoTimeout(millis(deadline.atMost(ALERT)));
             int said = socket.getInputStream().read();
-            LOG.debug("{} refuses no handshake, it said {}", address, said);
+            LOG.debug("{} accepted the TLS handshake (read returned {})", address, said);
         } catch (IOException e) {
             if (e instanceof SSLException alert && Agent.refusedHandshake(alert)) {
                 return Optional.of(alert);
             }
-            LOG.debug("{} tells no refusal: {}", address, e.toString());
+            LOG.debug("{} sent no TLS alert: {}", address, ErrorText.of(e));
         }
         return Optional.empty();
     }

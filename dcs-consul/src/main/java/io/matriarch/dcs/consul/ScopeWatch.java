@@ -74,7 +74,7 @@ final class ScopeWatch implements AutoCloseable {
             watchOnce();
         } catch (Unanswered | StoreRejected | DcsException e) {
             if (!thread.isClosed()) {
-                LOG.debug("cannot watch Consul: {}", e.getMessage());
+                LOG.debug("could not watch Consul: {}", e.getMessage());
             }
         }
         return WatchThread.PAUSE;
@@ -86,7 +86,7 @@ final class ScopeWatch implements AutoCloseable {
         while (!thread.isClosed()) {
             KeyValues.Listing now = next(last.index());
             if (Long.compareUnsigned(now.index(), last.index()) < 0) {
-                LOG.info("the index of Consul went back, looking at everything");
+                LOG.info("the Consul index went backwards; reading the cluster state again");
                 thread.tell(Set.of());
             } else {
                 Set<EntryKind> hint = difference(last, now);

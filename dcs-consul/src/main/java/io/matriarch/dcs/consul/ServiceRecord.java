@@ -110,7 +110,10 @@ final class ServiceRecord {
         try {
             keep(wanted(me, sessionTtl), deadline);
         } catch (IllegalArgumentException e) {
-            LOG.warn("the service {} was not registered: {}", id, e.getMessage());
+            LOG.warn(
+                    "could not update the registration of Consul service {}: {}",
+                    id,
+                    e.getMessage());
         }
     }
 
@@ -125,17 +128,20 @@ final class ServiceRecord {
         try {
             Answer answer =
                     calls.callAgent(
-                            "registering the service",
+                            "complete the request",
                             request(wanted.get()),
                             deadline.atMost(PATIENCE));
             // An agent that does not know the service has nothing to remove.
             if (answer.ok() || answer.missing() && wanted.get().isEmpty()) {
                 standing = wanted;
             } else {
-                LOG.warn("the service {} was not registered: {}", id, answer);
+                LOG.warn("could not update the registration of Consul service {}: {}", id, answer);
             }
         } catch (DcsException e) {
-            LOG.warn("the service {} was not registered: {}", id, e.getMessage());
+            LOG.warn(
+                    "could not update the registration of Consul service {}: {}",
+                    id,
+                    e.getMessage());
         }
     }
 

@@ -133,7 +133,9 @@ final class Session {
             if (renewed(known.get(), deadline)) {
                 return known.get().id();
             }
-            LOG.warn("the session of this member in Consul has run out, creating a new one");
+            LOG.warn(
+                    "the Consul session of this member has expired or was invalidated; creating a"
+                            + " new session");
             forget(known.get().id());
         }
         return create(deadline);
@@ -144,7 +146,7 @@ final class Session {
         long sentAt = ticker.nanos();
         Answer answer =
                 calls.call(
-                        "renewing the session",
+                        "renew the Consul session",
                         Calls.Repeat.HARMLESS,
                         Ask.put("/v1/session/renew/" + session.id(), ""),
                         deadline);
@@ -174,7 +176,7 @@ final class Session {
             Created fresh = createdWith(target, deadline);
             created.set(Optional.of(fresh));
             LOG.info(
-                    "Consul created session {} with a ttl of {}",
+                    "created Consul session {} with a TTL of {}",
                     fresh.id(),
                     text(fresh.granted()));
             return fresh.id();
@@ -190,7 +192,7 @@ final class Session {
             long sentAt = ticker.nanos();
             Answer answer =
                     calls.call(
-                            "creating a session",
+                            "create a Consul session",
                             Calls.Repeat.HARMLESS,
                             Ask.put("/v1/session/create", body(ttl)),
                             deadline);
@@ -199,9 +201,9 @@ final class Session {
             }
             if (answer.lacksACheck()) {
                 throw new DcsException.Misconfigured(
-                        "Consul grants no session, because it knows no such health check ("
+                        "could not create a Consul session: a health check is not registered ("
                                 + answer
-                                + "); correct consul.checks, or register the check at the agent");
+                                + "); correct consul.checks, or register the check with the agent");
             }
             Optional<Duration> least =
                     SmallestTtl.in(answer.text()).filter(t -> t.compareTo(ttl) > 0);
@@ -215,9 +217,9 @@ final class Session {
     private void raise(Duration refused, Duration least, Answer answer) {
         if (least.compareTo(refused) <= 0) {
             throw new DcsException.Misconfigured(
-                    "Consul grants no session with a ttl of "
+                    "could not create a Consul session: Consul rejected a session TTL of "
                             + text(refused)
-                            + ", half of the configured ttl ("
+                            + ", which is half of ttl ("
                             + answer
                             + "); change ttl in the dynamic configuration");
         }
@@ -229,7 +231,7 @@ final class Session {
             JsonElement body = JsonParser.parseString(answer.text());
             return body.getAsJsonObject().get("ID").getAsString();
         } catch (JsonParseException | IllegalStateException | NullPointerException e) {
-            throw new StoreRejected("what answered is not Consul's API: " + answer, answer);
+            throw new StoreRejected("the response is not from the Consul API: " + answer, answer);
         }
     }
 
@@ -262,7 +264,8 @@ final class Session {
     private void lockWithin(Deadline deadline) {
         try {
             if (!creating.tryLock(deadline.remainingNanos(), TimeUnit.NANOSECONDS)) {
-                throw new DcsException.NotApplied("another call waits for a session of Consul");
+                throw new DcsException.NotApplied(
+                        "timed out while another request was waiting for a new Consul session");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -69,7 +69,8 @@ class ConsulAccessTest {
             assertThatThrownBy(() -> dcs.read(Opening.SCOPE, Opening.within(5)))
                     .isInstanceOf(DcsException.Misconfigured.class)
                     .hasMessage(
-                            "Consul knows no data center dc2, only [\"dc1\"]; correct consul.dc");
+                            "Consul data center \"dc2\" does not exist, the known data centers are"
+                                    + " [\"dc1\"]; correct consul.dc");
             assertThatThrownBy(() -> dcs.touch(Opening.replica("a", "{}"), Opening.within(5)))
                     .isInstanceOf(DcsException.Misconfigured.class)
                     .hasMessageContaining("correct consul.dc");

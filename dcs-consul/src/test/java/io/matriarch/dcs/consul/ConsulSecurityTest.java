@@ -232,7 +232,7 @@ class ConsulSecurityTest {
         assertThatThrownBy(call)
                 .isInstanceOf(DcsException.Misconfigured.class)
                 .hasMessageContaining("Permission denied")
-                .hasMessageContaining("correct consul.token");
+                .hasMessageContaining("check consul.token");
     }
 
     private static void registers(Map<String, Object> section, ConsulServers consul) {

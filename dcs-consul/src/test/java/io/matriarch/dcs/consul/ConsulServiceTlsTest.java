@@ -75,7 +75,8 @@ class ConsulServiceTlsTest {
             assertThat(heard.list)
                     .singleElement()
                     .asString()
-                    .contains("was not registered", "unknown field", "TLSServerName");
+                    .contains(
+                            "could not update the registration", "unknown field", "TLSServerName");
         } finally {
             logger.detachAppender(heard);
             api.stop(0);

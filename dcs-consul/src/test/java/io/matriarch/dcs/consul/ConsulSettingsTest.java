@@ -47,8 +47,8 @@ class ConsulSettingsTest {
                 .isEqualTo("http://consul_server_1:8501");
         assertThat(agent(Map.of("host", "consul_server_1")))
                 .isEqualTo("http://consul_server_1:8500");
-        wrong(Map.of("host", "consul server"), "write host:port");
-        wrong(Map.of("host", "consul_server:http"), "write host:port");
+        wrong(Map.of("host", "consul server"), "use host:port");
+        wrong(Map.of("host", "consul_server:http"), "use host:port");
     }
 
     @Test
@@ -83,7 +83,7 @@ class ConsulSettingsTest {
         wrong(Map.of("scheme", "ftp"), "consul.scheme");
         wrong(Map.of("consistency", "eventual"), "default, consistent or stale");
         wrong(Map.of("key", "k.pem"), "cert");
-        wrong(Map.of("host", "a b"), "not an address");
+        wrong(Map.of("host", "a b"), "not a valid Consul agent address");
         assertThatThrownBy(() -> of(Map.of("url", "http://u:secret@b c")))
                 .isInstanceOf(DcsException.Misconfigured.class)
                 .satisfies(e -> assertThat(e.getMessage()).doesNotContain("secret"));

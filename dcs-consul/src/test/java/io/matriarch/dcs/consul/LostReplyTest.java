@@ -261,7 +261,7 @@ class LostReplyTest {
     private static void mustHaveNoAnswer(Runnable call) {
         assertThatThrownBy(call::run)
                 .isInstanceOf(DcsException.NotApplied.class)
-                .hasMessageContaining("not Consul's API");
+                .hasMessageContaining("not from the Consul API");
     }
 
     private Outcome<Outcome.Done> release(Optional<Value> status) {

@@ -1,6 +1,7 @@
 package io.matriarch.dcs.etcd;
 
 import io.matriarch.backend.Daemons;
+import io.matriarch.backend.ErrorText;
 import io.matriarch.backend.Knock;
 import io.matriarch.spi.Deadline;
 import io.matriarch.spi.Ticker;
@@ -67,7 +68,7 @@ final class Absences {
             return CompletableFuture.supplyAsync(() -> nobodyIsAt(endpoint), KNOCKERS)
                     .get(deadline.remainingNanos(), TimeUnit.NANOSECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            LOG.debug("a knock at {} tells nothing: {}", endpoint, e.toString());
+            LOG.debug("could not probe {}: {}", endpoint, ErrorText.of(e));
             return false;
         }
     }

@@ -50,7 +50,7 @@ final class Connections implements AutoCloseable {
             throw new DcsException.NotApplied("the connection to etcd was closed");
         }
         if (endpoint.tls() && tls.changed()) {
-            LOG.info("certificate files changed, connecting to etcd anew");
+            LOG.info("TLS files have changed; reconnecting to etcd");
             discardAll();
         }
         return clients.computeIfAbsent(endpoint, this::connect);
@@ -113,7 +113,7 @@ final class Connections implements AutoCloseable {
     /** Connects without user and password from now on, because the store knows no users. */
     synchronized void withoutCredentials() {
         if (withCredentials) {
-            LOG.warn("etcd has authentication disabled, username and password are not used");
+            LOG.warn("authentication is disabled in etcd; ignoring username and password");
         }
         withCredentials = false;
     }

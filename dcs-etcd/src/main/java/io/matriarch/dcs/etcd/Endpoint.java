@@ -25,7 +25,7 @@ record Endpoint(boolean tls, String host, int port) {
             throw new DcsException.Misconfigured(
                     "'"
                             + withoutUser(text)
-                            + "' is not an address of etcd; write host:port or"
+                            + "' is not a valid etcd address; use host:port or"
                             + " http(s)://host:port",
                     e);
         }

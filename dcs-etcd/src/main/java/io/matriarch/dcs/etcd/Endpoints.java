@@ -1,5 +1,6 @@
 package io.matriarch.dcs.etcd;
 
+import io.matriarch.backend.ErrorText;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -65,7 +66,7 @@ final class Endpoints {
             return;
         }
         discovered = shuffled(found);
-        LOG.info("etcd serves clients at {}", found);
+        LOG.info("discovered etcd endpoints: {}", ErrorText.list(found));
     }
 
     /** Members of one cluster should not all use the same endpoint. */

@@ -60,7 +60,7 @@ final class Entries {
 
         Write(EntryKind kind, Optional<String> text, Guard guard, Deadline deadline) {
             this.key = keys.of(kind);
-            this.what = (text.isPresent() ? "writing " : "deleting ") + kind.key();
+            this.what = (text.isPresent() ? "write" : "delete") + " the /" + kind.key() + " key";
             this.text = text;
             this.guard = guard;
             this.deadline = deadline;
@@ -71,7 +71,8 @@ final class Entries {
                 Optional<Long> revision = revision(unchanged.version());
                 return revision.isEmpty()
                         ? Outcome.refused(
-                                Outcome.Refusal.VERSION_CHANGED, "no version of etcd was given")
+                                Outcome.Refusal.VERSION_CHANGED,
+                                "the expected version is not an etcd revision")
                         : once(new Expected(revision));
             }
             if (guard instanceof Guard.Absent) {
@@ -126,7 +127,7 @@ final class Entries {
             GetResponse now = store.get(key, what, deadline);
             return now.getKvs().isEmpty()
                     ? Outcome.applied(Stored.version(now.getHeader().getRevision()))
-                    : Outcome.refused(Outcome.Refusal.EXISTS, "the entry exists");
+                    : Outcome.refused(Outcome.Refusal.EXISTS, "the key already exists");
         }
 
         private TxnResponse send(Expected expected) {
@@ -150,16 +151,21 @@ final class Entries {
             }
             Optional<Stored> now = Stored.first(answer.getGetResponses());
             if (doubt.isRaised()) {
-                return resolved(now, new DcsException.OutcomeUnknown(what + ": reply was lost"));
+                return resolved(
+                        now,
+                        new DcsException.OutcomeUnknown(
+                                "could not confirm the request to "
+                                        + what
+                                        + ": the reply was lost"));
             }
             if (now.isEmpty()) {
-                return Outcome.refused(Outcome.Refusal.MISSING, "the entry does not exist");
+                return Outcome.refused(Outcome.Refusal.MISSING, "the key does not exist");
             }
             return expected.revision().isEmpty()
-                    ? Outcome.refused(Outcome.Refusal.EXISTS, "the entry exists")
+                    ? Outcome.refused(Outcome.Refusal.EXISTS, "the key already exists")
                     : Outcome.refused(
                             Outcome.Refusal.VERSION_CHANGED,
-                            "the entry has version " + now.get().revision());
+                            "the key was changed and now has version " + now.get().revision());
         }
 
         private Outcome<Version> applied(long revision) {

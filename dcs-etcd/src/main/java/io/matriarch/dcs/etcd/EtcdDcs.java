@@ -101,9 +101,9 @@ final class EtcdDcs implements Dcs {
         Duration effective = membership.map(m -> m.session().effectiveTtl()).orElse(settings.ttl());
         String note =
                 effective.compareTo(wanted) > 0
-                        ? "etcd grants no lease shorter than "
+                        ? "the minimum lease in etcd is "
                                 + effective.toSeconds()
-                                + " s with its election timeout"
+                                + " s, because of its election timeout"
                         : "";
         return new DcsTraits(effective, SMALLEST_TTL, false, true, note);
     }
@@ -115,7 +115,7 @@ final class EtcdDcs implements Dcs {
         long sentAt = ticker.nanos();
         long before = memory.newest();
         GetResponse answer =
-                answered(() -> store.range(of.prefix(), "reading the scope", deadline));
+                answered(() -> store.range(of.prefix(), "read the cluster state", deadline));
         Snapshot snapshot = snapshot(of, answer, sentAt);
         if (own) {
             membership.ifPresent(m -> m.session().sawTerm(answer.getHeader().getRaftTerm()));
@@ -169,7 +169,8 @@ final class EtcdDcs implements Dcs {
     public Outcome<Lease> acquire(Snapshot judged, Deadline deadline) {
         Membership me = member();
         refuseBesideOldKeys(deadline);
-        return answered(() -> me.leader().claim("taking the lease", LeaderUpdate.NONE, deadline));
+        return answered(
+                () -> me.leader().claim("acquire the leader lease", LeaderUpdate.NONE, deadline));
     }
 
     @Override
@@ -179,7 +180,7 @@ final class EtcdDcs implements Dcs {
         if (!me.leader().holds() || oldKeys.filter(OldKeySpace::inUse).isPresent()) {
             refuseBesideOldKeys(deadline);
         }
-        return answered(() -> me.leader().claim("renewing the lease", update, deadline));
+        return answered(() -> me.leader().claim("renew the leader lease", update, deadline));
     }
 
     @Override
@@ -217,7 +218,7 @@ final class EtcdDcs implements Dcs {
         return answered(
                 () -> {
                     calls.call(
-                            "removing the scope",
+                            "remove the cluster's keys",
                             Calls.Repeat.HARMLESS,
                             deadline,
                             client -> client.getKVClient().delete(keys.prefix(), everything));
@@ -236,7 +237,10 @@ final class EtcdDcs implements Dcs {
 
     private Membership member() {
         return membership.orElseThrow(
-                () -> new IllegalStateException("a read-only client has no lease and no record"));
+                () ->
+                        new IllegalStateException(
+                                "a read-only client cannot hold the leader lease or write a member"
+                                        + " key"));
     }
 
     @Override

@@ -53,7 +53,7 @@ record EtcdSettings(
         if (endpoints.isEmpty() && srv.isEmpty()) {
             throw new DcsException.Misconfigured(
                     section.name()
-                            + " names no address of etcd; set one of host, hosts, url, proxy or srv");
+                            + " has no etcd address; set one of host, hosts, url, proxy or srv");
         }
         return new EtcdSettings(
                 endpoints,
@@ -112,8 +112,7 @@ record EtcdSettings(
         }
         if (user.isPresent() != password.isPresent()) {
             throw new DcsException.Misconfigured(
-                    section.name()
-                            + " has only one of username and password; set both or none of them");
+                    section.name() + " has only one of username and password; set both or neither");
         }
         String secret = password.orElse("");
         return user.map(name -> new Credentials(name, secret));
@@ -128,7 +127,7 @@ record EtcdSettings(
         if (files.key().isPresent() && files.certificate().isEmpty()) {
             throw new DcsException.Misconfigured(
                     section.name()
-                            + ".key is set without cert; set cert to the certificate's file");
+                            + ".key is set without cert; set cert to the client certificate file");
         }
         return files;
     }

@@ -5,6 +5,7 @@ import io.etcd.jetcd.common.exception.EtcdException;
 import io.grpc.Status;
 import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
+import io.matriarch.backend.ErrorText;
 import java.security.cert.CertificateException;
 import java.util.Locale;
 import java.util.Optional;
@@ -72,9 +73,24 @@ enum Fault {
         if (failure instanceof TimeoutException) {
             return failure.getMessage();
         }
-        return said(failure)
-                ? description(failure).lines().findFirst().orElse("")
-                : "no answer in time";
+        return said(failure) ? reason(failure) : "request timed out";
+    }
+
+    /** Omits the gRPC status code, and replaces gRPC's "io exception" with its cause. */
+    private static String reason(Throwable failure) {
+        String description = description(failure);
+        String text =
+                description.equals(failure.toString())
+                        ? ErrorText.of(failure)
+                        : description.replaceFirst("^[A-Z_]+: ", "");
+        if (text.startsWith("io exception")) {
+            Throwable root = failure;
+            while (root.getCause() != null) {
+                root = root.getCause();
+            }
+            text = ErrorText.of(root);
+        }
+        return text.lines().findFirst().orElse("");
     }
 
     /** The innermost one: the library wraps what the store said, also when it logged in. */

@@ -11,11 +11,11 @@ import java.util.stream.Collectors;
 /** What releases of etcd do wrong to those who rely on a lease or on a read, by its changelogs. */
 enum KnownFaults {
     /** By a leader that was deposed without knowing it, be it that its successor prolonged them. */
-    ENDED_LEASES("end a lease that was just prolonged", Map.of(4, 31, 5, 13)),
+    ENDED_LEASES("revoke a lease that was just renewed", Map.of(4, 31, 5, 13)),
     /** Acknowledged as the time ran out. */
-    LATE_RENEWALS("acknowledge a renewal that came too late", Map.of(4, 38, 5, 23, 6, 5)),
+    LATE_RENEWALS("acknowledge the renewal of an expired lease", Map.of(4, 38, 5, 23, 6, 5)),
     /** After a server stood still, or while another one is elected. */
-    OLD_READS("answer a read with what stood before", Map.of(4, 42, 5, 28, 6, 9));
+    OLD_READS("return stale reads", Map.of(4, 42, 5, 28, 6, 9));
 
     /** Of the third major version, like the fixes. */
     private static final int OLDEST_MINOR = 4;
@@ -56,9 +56,9 @@ enum KnownFaults {
                         + " may "
                         + present.stream()
                                 .map(fault -> fault.what)
-                                .collect(Collectors.joining(", and "))
-                        + ", when one of its servers stood still; that makes no second primary, but"
-                        + " may cost a good one its lease; upgrade etcd to 3."
+                                .collect(Collectors.joining(" or "))
+                        + " after one of its servers has stalled; this cannot cause split-brain,"
+                        + " but a healthy primary may lose its leader lease; upgrade etcd to 3."
                         + line
                         + "."
                         + good

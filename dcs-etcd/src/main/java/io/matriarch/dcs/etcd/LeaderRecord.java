@@ -112,7 +112,7 @@ final class LeaderRecord {
                         held = Optional.empty();
                         return Outcome.refused(
                                 Outcome.Refusal.HELD_BY_OTHER,
-                                "the leader record names " + other.name());
+                                "the leader key is held by " + other.name());
                     }
                     Proven proven = (Proven) step;
                     held = Optional.of(proven.held());
@@ -300,7 +300,7 @@ final class LeaderRecord {
 
     /** One release with its repetitions. */
     private final class Release {
-        private static final String WHAT = "giving up the lease";
+        private static final String WHAT = "release the leader lease";
 
         private final Deadline deadline;
         private Optional<Value> status;

@@ -52,7 +52,7 @@ final class MemberRecord {
         PutOption option = PutOption.builder().withLeaseId(lease).build();
         long revision =
                 calls.call(
-                                "writing the member record",
+                                "write the member key",
                                 Calls.Repeat.HARMLESS,
                                 deadline,
                                 client ->

@@ -110,7 +110,7 @@ final class OddNames extends NameResolverProvider {
             } catch (UnknownHostException e) {
                 return StatusOr.fromStatus(
                         Status.UNAVAILABLE
-                                .withDescription("no name service knows " + place)
+                                .withDescription("could not resolve host name " + place)
                                 .withCause(e));
             }
         }

@@ -1,5 +1,6 @@
 package io.matriarch.dcs.etcd;
 
+import io.matriarch.backend.ErrorText;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.Deadline;
 import java.io.IOException;
@@ -59,9 +60,10 @@ final class OldKeySpace {
                 throw new DcsException.Misconfigured(beside());
             default:
                 throw new DcsException.NotApplied(
-                        "no etcd endpoint tells whether its v2 API holds keys below "
+                        "could not check the etcd v2 API for keys under "
                                 + keys.folder()
-                                + "; without v2, name the section etcd3 instead of etcd");
+                                + ": no endpoint gave a usable response; if you do not use v2,"
+                                + " rename the section from etcd to etcd3");
         }
     }
 
@@ -78,11 +80,11 @@ final class OldKeySpace {
     }
 
     private String beside() {
-        return "etcd holds keys below "
+        return "found keys under "
                 + keys.folder()
-                + " in its v2 API, so a cluster of the same name uses etcd v2 while this member"
-                + " uses v3 and may not lead; move all members to the section etcd3, then remove"
-                + " the v2 keys";
+                + " in the etcd v2 API: a cluster with the same name uses etcd v2, so this member,"
+                + " which uses v3, cannot be the leader; move all members to the etcd3 section,"
+                + " then remove the v2 keys";
     }
 
     private Answer look(Deadline deadline) {
@@ -97,7 +99,7 @@ final class OldKeySpace {
                     return answer;
                 }
             } catch (IOException e) {
-                LOG.debug("the v2 API of {} does not answer: {}", endpoint, e.toString());
+                LOG.debug("could not query the v2 API of {}: {}", endpoint, ErrorText.of(e));
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 return Answer.UNKNOWN;
@@ -112,7 +114,7 @@ final class OldKeySpace {
         String path = "/v2/keys" + keys.path() + "?recursive=true&quorum=true";
         HttpResponse<String> answer =
                 http.get(endpoint, path.replace(" ", "%20"), budget, credentials.get());
-        LOG.debug("the v2 API of {} answers {}: {}", endpoint, answer.statusCode(), answer.body());
+        LOG.debug("the v2 API of {} returned {}: {}", endpoint, answer.statusCode(), answer.body());
         return judge(answer.statusCode(), answer.body());
     }
 

@@ -1,5 +1,6 @@
 package io.matriarch.dcs.etcd;
 
+import io.matriarch.backend.ErrorText;
 import io.matriarch.spi.tls.TrustEveryone;
 import java.io.IOException;
 import java.net.http.HttpClient;
@@ -43,7 +44,7 @@ final class PeerMembers {
                     return found;
                 }
             } catch (IOException | GeneralSecurityException e) {
-                LOG.warn("etcd at {} does not name its members: {}", peer, e.toString());
+                LOG.warn("could not get the etcd member list from {}: {}", peer, ErrorText.of(e));
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 return List.of();

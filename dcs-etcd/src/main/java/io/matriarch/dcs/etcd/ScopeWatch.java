@@ -109,7 +109,7 @@ final class ScopeWatch implements AutoCloseable {
             }
             watchOnce();
         } catch (DcsException | StoreRejected e) {
-            LOG.debug("cannot watch etcd: {}", e.getMessage());
+            LOG.debug("could not watch etcd: {}", e.getMessage());
             unresolved = true;
         }
         return WatchThread.PAUSE;
@@ -121,7 +121,7 @@ final class ScopeWatch implements AutoCloseable {
         // One at a time, and looking around has just found who answers: two would tell all twice.
         Stream stream =
                 calls.call(
-                        "watching the scope",
+                        "watch the cluster state",
                         Calls.Repeat.HARMLESS,
                         deadline,
                         c -> new Stream(c).open());
@@ -138,7 +138,7 @@ final class ScopeWatch implements AutoCloseable {
     private void lookAround(Deadline deadline) {
         GetResponse now =
                 calls.call(
-                        "looking for the revision",
+                        "read the current revision",
                         Calls.Repeat.READ,
                         deadline,
                         client -> client.getKVClient().get(keys.of(EntryKind.LEADER)));
@@ -154,7 +154,7 @@ final class ScopeWatch implements AutoCloseable {
         // At once, so that a server which freezes soon is known to answer while it lives.
         do {
             if (!stream.answers() && (answersProbes || !answersReads(stream.client))) {
-                LOG.warn("etcd does not answer on the watch's connection, connecting anew");
+                LOG.warn("etcd is not responding on the watch connection; reconnecting");
                 connections.discard(stream.client);
                 return;
             }
@@ -176,10 +176,10 @@ final class ScopeWatch implements AutoCloseable {
             answer.get(budget, TimeUnit.NANOSECONDS);
             return true;
         } catch (ExecutionException e) {
-            LOG.debug("etcd did not carry out a read on the watch's connection", e);
+            LOG.debug("a read on the etcd watch connection failed", e);
             return Fault.of(e.getCause()) != Fault.UNREACHABLE;
         } catch (TimeoutException e) {
-            LOG.debug("etcd does not answer a read on the watch's connection either", e);
+            LOG.debug("a read on the etcd watch connection timed out", e);
             return false;
         }
     }
@@ -301,10 +301,12 @@ final class ScopeWatch implements AutoCloseable {
         @Override
         public void onError(Throwable failure) {
             if (Fault.of(failure) == Fault.COMPACTED) {
-                LOG.warn("etcd compacted the revision of the watch, starting at the newest");
+                LOG.warn(
+                        "etcd has compacted the watched revision; restarting the watch at the"
+                                + " current revision");
                 next = 0;
             } else {
-                LOG.debug("the watch of etcd ended", failure);
+                LOG.debug("the watch on etcd ended", failure);
             }
             opened.completeExceptionally(failure);
             end();

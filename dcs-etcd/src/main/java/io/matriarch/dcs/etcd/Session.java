@@ -151,12 +151,12 @@ final class Session {
                 lease.get().proven(alive.sentAt());
                 return new Prolonged(inTime, term > lease.get().term());
             }
-            LOG.info("the lease of this member may have run out in etcd, asking for a new one");
+            LOG.info("the etcd lease of this member may have expired; requesting a new lease");
         } catch (StoreRejected e) {
             if (e.fault() != Fault.LEASE_GONE) {
                 throw e;
             }
-            LOG.warn("etcd lost the lease of this member, asking for a new one");
+            LOG.warn("the etcd lease of this member no longer exists; requesting a new lease");
         }
         forget(lease.get().id());
         return Prolonged.NOT;
@@ -168,7 +168,7 @@ final class Session {
 
     private Alive prolong(Granted lease, Deadline deadline) {
         return calls.call(
-                "prolonging the lease",
+                "renew the etcd lease",
                 Calls.Repeat.READ,
                 deadline,
                 client -> {
@@ -213,7 +213,9 @@ final class Session {
             if (e.fault() != Fault.NO_SPACE || known.alive().isEmpty()) {
                 throw e;
             }
-            LOG.warn("etcd is full and grants no new lease, so this member keeps its old one");
+            LOG.warn(
+                    "could not get a new lease: etcd has exceeded its space quota; keeping the"
+                            + " current lease");
             return known.alive().get();
         }
     }
@@ -223,7 +225,7 @@ final class Session {
         long before = seenTerm.get();
         Alive fresh =
                 calls.call(
-                        "granting a lease",
+                        "get an etcd lease",
                         Calls.Repeat.READ,
                         deadline,
                         client -> {
@@ -253,7 +255,8 @@ final class Session {
     private void lockWithin(Deadline deadline) {
         try {
             if (!granting.tryLock(deadline.remainingNanos(), TimeUnit.NANOSECONDS)) {
-                throw new DcsException.NotApplied("another call waits for a new lease from etcd");
+                throw new DcsException.NotApplied(
+                        "timed out while another request was waiting for a new etcd lease");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

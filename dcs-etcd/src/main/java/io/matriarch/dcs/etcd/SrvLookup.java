@@ -1,5 +1,6 @@
 package io.matriarch.dcs.etcd;
 
+import io.matriarch.backend.ErrorText;
 import java.util.ArrayList;
 import java.util.Hashtable;
 import java.util.List;
@@ -47,10 +48,13 @@ final class SrvLookup {
                     return peers ? PeerMembers.clientEndpoints(found) : found;
                 }
             }
-            LOG.warn("no SRV record of etcd in {}", domain);
+            LOG.warn("found no etcd SRV records in domain {}", domain);
         } catch (CommunicationException e) {
             // Who does not answer for one name will not for the next: the watch waits for us.
-            LOG.warn("no name server answers for {}: {}", domain, e.toString());
+            LOG.warn(
+                    "could not look up SRV records in domain {}: {}",
+                    domain,
+                    ErrorText.of(e.getCause() == null ? e : e.getCause()));
         }
         return List.of();
     }
@@ -85,7 +89,7 @@ final class SrvLookup {
         } catch (CommunicationException e) {
             throw e;
         } catch (NamingException e) {
-            LOG.debug("no SRV record {}: {}", name, e.toString());
+            LOG.debug("no SRV record {}: {}", name, ErrorText.of(e));
         }
         return records;
     }

@@ -64,8 +64,8 @@ final class Tls {
             // Encrypted, and nobody is identified: as the peer does.
             if (!warned.getAndSet(true)) {
                 LOG.warn(
-                        "cacert is not set, so the certificate of etcd is not verified: whoever"
-                                + " answers at its address is believed; set cacert");
+                        "cacert is not set, so the certificate of etcd is not verified and any"
+                                + " server at its address is trusted; set cacert");
             }
             return new TrustEveryone();
         }

@@ -69,7 +69,7 @@ final class Topology {
                     ? Stream.of(endpoint)
                     : Arrays.stream(all).map(address -> at(endpoint, address));
         } catch (UnknownHostException e) {
-            LOG.warn("the name {} of etcd is not known: {}", endpoint.host(), e.getMessage());
+            LOG.warn("could not resolve etcd host name {}: {}", endpoint.host(), e.getMessage());
             return Stream.of(endpoint);
         }
     }
@@ -102,18 +102,18 @@ final class Topology {
         } catch (DcsException.Misconfigured e) {
             denied = true;
             LOG.info(
-                    "etcd does not tell this user where its members serve clients, so only the"
-                            + " configured addresses are used; name all servers there ({})",
+                    "etcd endpoint discovery is disabled, so only the configured addresses are"
+                            + " used; list all etcd servers in hosts ({})",
                     e.getMessage());
         } catch (DcsException | StoreRejected e) {
-            LOG.debug("etcd does not tell where it serves clients", e);
+            LOG.debug("could not discover etcd endpoints", e);
         }
     }
 
     private List<Endpoint> servers() {
         MemberListResponse answer =
                 calls.call(
-                        "listing the members of etcd",
+                        "list the etcd members",
                         Calls.Repeat.READ,
                         Deadline.after(ticker, BUDGET),
                         client -> client.getClusterClient().listMember());
@@ -130,7 +130,7 @@ final class Topology {
         try {
             return Optional.of(Endpoint.of(uri, Endpoint.DEFAULT_PORT));
         } catch (IllegalArgumentException e) {
-            LOG.debug("etcd names {}, which this client cannot use", uri, e);
+            LOG.debug("ignoring unsupported etcd client URL {}", uri, e);
             return Optional.empty();
         }
     }

@@ -60,7 +60,7 @@ final class Trip<T> extends Attempts<T> {
         /** What the store said; if nothing, its time is up. */
         T said() throws ExecutionException, TimeoutException {
             if (!answer.isDone()) {
-                throw new TimeoutException("no answer from " + endpoint);
+                throw new TimeoutException("no response from " + endpoint);
             }
             try {
                 return answer.join();
@@ -87,7 +87,7 @@ final class Trip<T> extends Attempts<T> {
     /** Whether an endpoint failed in this lap that may have too much to do. */
     private boolean strained;
 
-    private Throwable last = new TimeoutException("nothing was sent before the deadline");
+    private Throwable last = new TimeoutException("timed out before the request could be sent");
 
     /** From then on nobody reads {@link #ended}. */
     private volatile boolean over;
@@ -204,9 +204,9 @@ final class Trip<T> extends Attempts<T> {
     private void mustNotAllBeBadTls() {
         if (badTls.containsAll(endpoints.order())) {
             throw new DcsException.Misconfigured(
-                    "etcd and this member do not agree on TLS ("
+                    "could not establish a TLS connection to etcd: "
                             + Fault.text(last)
-                            + "); check protocol, cacert, cert and key",
+                            + "; check protocol, cacert, cert and key",
                     last);
         }
     }
@@ -230,7 +230,10 @@ final class Trip<T> extends Attempts<T> {
         if (!over) {
             ended.add(one);
         } else if (failure.filter(f -> Fault.of(f) == Fault.UNREACHABLE).isPresent()) {
-            LOG.debug("{} at {} was overtaken and never answered", what, one.endpoint());
+            LOG.debug(
+                    "the request to {} got no response from {}; another endpoint responded first",
+                    what,
+                    one.endpoint());
             connections.discard(one.client());
         }
     }
@@ -259,7 +262,7 @@ final class Trip<T> extends Attempts<T> {
         remember(failure);
         Fault fault = Fault.of(failure);
         doubt.raiseIf(changes() && one.attempt().sent() && !fault.rejected());
-        LOG.debug("{} at {} failed as {}", what, one.endpoint(), fault, failure);
+        LOG.debug("could not {} at {}", what, one.endpoint(), failure);
         strained |= !String.valueOf(Fault.text(failure)).contains(NO_LEADER);
         if (fault == Fault.UNREACHABLE && Fault.said(failure) && !one.attempt().sent()) {
             endpoints.absences().note(one.endpoint(), failure, deadline.ticker());
@@ -279,8 +282,8 @@ final class Trip<T> extends Attempts<T> {
             case BAD_CREDENTIALS:
                 connections.replace(one.client());
                 throw new DcsException.Misconfigured(
-                        "etcd refused the user or the password; correct username and password"
-                                + " in the section of etcd",
+                        "etcd authentication failed; check username and password in the etcd3 or"
+                                + " etcd section",
                         last);
             case LEASE_GONE:
             case NO_SPACE:
@@ -288,7 +291,10 @@ final class Trip<T> extends Attempts<T> {
             case INVALID:
                 endpoints.answered(one.endpoint());
                 throw new StoreRejected(
-                        fault, doubt.isRaised(), what + ": " + Fault.text(last), last);
+                        fault,
+                        doubt.isRaised(),
+                        "could not " + what + ": " + Fault.text(last),
+                        last);
             default:
                 if (doubt.isRaised() && repeat == Calls.Repeat.NEVER) {
                     throw unanswered();
@@ -308,7 +314,9 @@ final class Trip<T> extends Attempts<T> {
     private Fault authenticateAnew(Sent<T> one, Fault fault) {
         if (fault == Fault.AUTH_WANTED && !connections.withCredentials()) {
             throw new DcsException.Misconfigured(
-                    "etcd wants a user; set username and password in the section of etcd", last);
+                    "etcd requires authentication; set username and password in the etcd3 or etcd"
+                            + " section",
+                    last);
         }
         if (authenticatedAnew.add(one.endpoint())) {
             connections.replace(one.client());
@@ -319,14 +327,17 @@ final class Trip<T> extends Attempts<T> {
             return Fault.UNREACHABLE;
         }
         throw new DcsException.Misconfigured(
-                "etcd denies this user: " + what + "; grant it readwrite on all keys of the scope",
+                "could not "
+                        + what
+                        + ": permission denied by etcd; grant the etcd user readwrite on the"
+                        + " cluster's key prefix",
                 last);
     }
 
     @Override
     protected DcsException unanswered() {
         String message =
-                "%s: no answer from etcd at %s (%s)"
+                "could not %s: no response from etcd at %s (%s)"
                         .formatted(what, endpoints.text(), Fault.text(last));
         return new DcsException.NotApplied(message, last);
     }

@@ -1,5 +1,6 @@
 package io.matriarch.dcs.etcd;
 
+import io.matriarch.backend.ErrorText;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.Deadline;
 import io.matriarch.spi.StoreReport;
@@ -9,7 +10,6 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -57,9 +57,7 @@ final class Versions {
                     endpoint.toString(),
                     version.find() ? Optional.of(version.group(1)) : Optional.empty());
         } catch (IOException | DcsException.Misconfigured e) {
-            return Server.silent(
-                    endpoint.toString(),
-                    Objects.requireNonNullElse(e.getMessage(), "nobody listens there"));
+            return Server.silent(endpoint.toString(), ErrorText.of(e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return Server.silent(endpoint.toString(), "interrupted");

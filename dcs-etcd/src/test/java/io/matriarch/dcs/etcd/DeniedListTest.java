@@ -77,7 +77,8 @@ class DeniedListTest {
                 .extracting(ILoggingEvent::getFormattedMessage)
                 .singleElement()
                 .asString()
-                .contains("only the configured addresses are used", "name all servers there");
+                .contains(
+                        "only the configured addresses are used", "list all etcd servers in hosts");
     }
 
     private static final class Entries extends KVGrpc.KVImplBase {

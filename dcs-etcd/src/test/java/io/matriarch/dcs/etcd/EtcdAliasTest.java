@@ -118,7 +118,7 @@ class EtcdAliasTest {
         assertThatThrownBy(() -> dcs.renew(seen, LeaderUpdate.NONE, Opening.within(5)))
                 .isInstanceOf(DcsException.Misconfigured.class)
                 .hasMessageContaining("uses etcd v2")
-                .hasMessageContaining("may not lead");
+                .hasMessageContaining("cannot be the leader");
     }
 
     /** The leader record with its lease and revisions. */

@@ -3,6 +3,7 @@ package io.matriarch.dcs.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
+import java.net.ConnectException;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 
@@ -16,13 +17,19 @@ class FaultTest {
                                 "CallOptions deadline exceeded after 0.003s. [open=[[error=Status{"
                                         + "cause=Connection refused\n\tat java.base/sun.nio.ch.Net")
                         .asRuntimeException();
-        assertThat(Fault.text(late)).isEqualTo("no answer in time");
+        assertThat(Fault.text(late)).isEqualTo("request timed out");
         assertThat(Fault.said(late)).isFalse();
         assertThat(Fault.of(late)).isEqualTo(Fault.UNREACHABLE);
         Throwable refused =
                 Status.UNAVAILABLE.withDescription("io exception\nChannel").asRuntimeException();
         assertThat(Fault.text(refused)).isEqualTo("UNAVAILABLE: io exception");
         assertThat(Fault.said(refused)).isTrue();
+        Throwable withCause =
+                Status.UNAVAILABLE
+                        .withDescription("io exception")
+                        .withCause(new ConnectException("Connection refused"))
+                        .asRuntimeException();
+        assertThat(Fault.text(withCause)).isEqualTo("Connection refused");
         Throwable unsent = new TimeoutException("nothing was sent before the deadline");
         assertThat(Fault.text(unsent)).isEqualTo("nothing was sent before the deadline");
         assertThat(Fault.said(unsent)).isFalse();

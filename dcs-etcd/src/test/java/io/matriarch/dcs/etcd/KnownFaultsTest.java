@@ -11,11 +11,11 @@ class KnownFaultsTest {
     void eachFaultIsToldWithTheReleaseThatHasNone() {
         assertThat(KnownFaults.of("3.5.12").orElseThrow())
                 .startsWith(
-                        "etcd 3.5.12 may end a lease that was just prolonged, and acknowledge a"
-                                + " renewal that came too late, and answer a read")
+                        "etcd 3.5.12 may revoke a lease that was just renewed or acknowledge the"
+                                + " renewal of an expired lease or return stale reads")
                 .endsWith("upgrade etcd to 3.5.28 or newer");
         assertThat(KnownFaults.of("3.5.23").orElseThrow())
-                .startsWith("etcd 3.5.23 may answer a read with what stood before")
+                .startsWith("etcd 3.5.23 may return stale reads")
                 .endsWith("upgrade etcd to 3.5.28 or newer");
         assertThat(KnownFaults.of("3.4.23").orElseThrow()).endsWith("to 3.4.42 or newer");
         assertThat(KnownFaults.of("3.6.8").orElseThrow()).endsWith("to 3.6.9 or newer");

@@ -2,6 +2,7 @@ package io.matriarch.dcs.kubernetes;
 
 import io.fabric8.kubernetes.api.model.NamedContext;
 import io.fabric8.kubernetes.client.Config;
+import io.matriarch.backend.ErrorText;
 import io.matriarch.spi.DcsException;
 import java.io.File;
 import java.nio.file.Files;
@@ -98,13 +99,17 @@ final class Access {
             }
         }
         throw new DcsException.Misconfigured(
-                "no way to the Kubernetes API: this is not a Pod with a service account, and "
+                "could not locate the Kubernetes API: this process is not in a Pod with a service"
+                        + " account, and "
                         + (known.isEmpty()
-                                ? "there is no kubeconfig file at " + files
-                                : "the kubeconfig file has no context "
-                                        + settings.context().orElse("that is current")
-                                        + " but "
-                                        + known)
+                                ? "there is no kubeconfig file at " + ErrorText.list(files)
+                                : "the kubeconfig file has no "
+                                        + settings.context()
+                                                .map(name -> "context " + name)
+                                                .orElse("current context")
+                                        + " (available: "
+                                        + ErrorText.list(known)
+                                        + ")")
                         + "; set KUBECONFIG or kubernetes.context");
     }
 
@@ -113,7 +118,7 @@ final class Access {
             return Config.fromKubeconfig(context, file.toFile());
         } catch (RuntimeException e) {
             throw new DcsException.Misconfigured(
-                    "the kubeconfig file " + file + " cannot be used (" + e + "); correct it", e);
+                    "could not load kubeconfig file \"" + file + "\": " + ErrorText.of(e), e);
         }
     }
 

@@ -24,7 +24,7 @@ record ApiRequest(
 
     /** Asks whether the server has all that it decides by; every account may, unless forbidden. */
     static ApiRequest readiness() {
-        return get("asking whether the API server is ready", READY);
+        return get("check whether the API server is ready", READY);
     }
 
     static ApiRequest create(String what, String target, JsonNode document) {

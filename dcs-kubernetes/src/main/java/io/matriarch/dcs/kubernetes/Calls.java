@@ -2,6 +2,7 @@ package io.matriarch.dcs.kubernetes;
 
 import io.matriarch.backend.Attempts;
 import io.matriarch.backend.Backoff;
+import io.matriarch.backend.ErrorText;
 import io.matriarch.backend.Lifetime;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.Deadline;
@@ -78,7 +79,7 @@ final class Calls implements AutoCloseable {
 
         private final Set<Server> ready = new HashSet<>();
         private Optional<Duration> wanted = Optional.empty();
-        private Exception last = new TimeoutException("nothing was sent before the deadline");
+        private Exception last = new TimeoutException("timed out before the request could be sent");
 
         Trip(ApiRequest request, Deadline deadline, boolean patient) {
             super(lifetime, deadline);
@@ -112,8 +113,8 @@ final class Calls implements AutoCloseable {
             }
             if (badTls > 0 && badTls == round.size()) {
                 throw new DcsException.Misconfigured(
-                        "the Kubernetes API at %s and this member do not agree on TLS (%s); check cacert and the certificates"
-                                .formatted(round, Failure.text(last)),
+                        "could not establish a TLS connection to the Kubernetes API at %s: %s; check cacert and the certificates"
+                                .formatted(ErrorText.list(round), Failure.text(last)),
                         last);
             }
             pause(wanted.map(Duration::toNanos).orElse(backoff.next()));
@@ -143,7 +144,8 @@ final class Calls implements AutoCloseable {
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 doubt.raiseIf(request.writes());
-                throw new DcsException.NotApplied(request.what() + ": interrupted", e);
+                throw new DcsException.NotApplied(
+                        "could not " + request.what() + ": interrupted", e);
             } finally {
                 sent.giveUp().run();
             }
@@ -195,7 +197,7 @@ final class Calls implements AutoCloseable {
             try {
                 return !timeIsUp() && send(ApiRequest.readiness(), server, left).good();
             } catch (ExecutionException | TimeoutException e) {
-                LOG.debug("{} does not say whether it is ready: {}", server, Failure.text(e));
+                LOG.debug("could not check whether {} is ready: {}", server, Failure.text(e));
                 return false;
             }
         }
@@ -204,9 +206,9 @@ final class Calls implements AutoCloseable {
             last = new IllegalStateException(reply.message());
             if (credentialsRead && !retriable.contains(Reply.UNAUTHORIZED)) {
                 throw new DcsException.Misconfigured(
-                        "the Kubernetes API refused the credentials ("
+                        "authentication to the Kubernetes API failed ("
                                 + reply.message()
-                                + "); correct the service account's token or the kubeconfig file");
+                                + "); check the service account token or the kubeconfig file");
             }
             credentialsRead = true;
             wire.doubt();
@@ -214,11 +216,12 @@ final class Calls implements AutoCloseable {
 
         private DcsException forbidden() {
             return new DcsException.Misconfigured(
-                    "the Kubernetes API forbids "
+                    "could not "
                             + request.what()
-                            + " ("
+                            + ": forbidden by the Kubernetes API ("
                             + last.getMessage()
-                            + "); grant the role of docs/kubernetes.md to this service account",
+                            + "); grant the RBAC role described in docs/kubernetes.md to this"
+                            + " service account",
                     last);
         }
 
@@ -228,8 +231,11 @@ final class Calls implements AutoCloseable {
                 return forbidden();
             }
             String message =
-                    "%s: no answer from the Kubernetes API at %s (%s)"
-                            .formatted(request.what(), servers.order(), Failure.text(last));
+                    "could not %s: no response from the Kubernetes API at %s (%s)"
+                            .formatted(
+                                    request.what(),
+                                    ErrorText.list(servers.order()),
+                                    Failure.text(last));
             return new DcsException.NotApplied(message, last);
         }
     }

@@ -49,24 +49,24 @@ final class Discovery implements Runnable {
         try {
             Reply reply =
                     calls.call(
-                            ApiRequest.get("looking for the API servers", Servers.LIST),
+                            ApiRequest.get("list the API servers", Servers.LIST),
                             Deadline.after(ticker, LONGEST));
             if (reply.good()) {
                 servers.learn(reply.body());
                 learnedAt = now;
                 refused = false;
             } else {
-                LOG.warn("cannot look for the API servers: {}", reply.message());
+                LOG.warn("could not list the Kubernetes API servers: {}", reply.message());
                 refused = true;
                 learnedAt = now;
             }
         } catch (DcsException.Misconfigured e) {
-            LOG.warn("bypass_api_service is not in force: {}", e.getMessage());
+            LOG.warn("bypass_api_service is not in effect: {}", e.getMessage());
             refused = true;
             learnedAt = now;
             servers.forget();
         } catch (DcsException e) {
-            LOG.debug("cannot look for the API servers: {}", e.getMessage());
+            LOG.debug("API server discovery failed: {}", e.getMessage());
         }
     }
 }

@@ -51,7 +51,11 @@ final class Entries {
         Write(Layout layout, Optional<Value> value, Guard guard, Deadline deadline) {
             this.layout = layout;
             this.name = names.of(layout.kind());
-            this.what = (value.isPresent() ? "writing " : "deleting ") + layout.kind().key();
+            this.what =
+                    (value.isPresent() ? "write" : "delete")
+                            + " the /"
+                            + layout.kind().key()
+                            + " key";
             this.value = value;
             this.guard = guard;
             this.deadline = deadline;
@@ -104,17 +108,17 @@ final class Entries {
             Optional<Version> version = version(now);
             if (guard instanceof Guard.Absent && version.isPresent()) {
                 return Optional.of(
-                        Outcome.refused(Outcome.Refusal.EXISTS, "the entry exists already"));
+                        Outcome.refused(Outcome.Refusal.EXISTS, "the key already exists"));
             }
             if (guard instanceof Guard.Unchanged unchanged
                     && !version.equals(Optional.of(unchanged.version()))) {
                 return Optional.of(
                         version.isEmpty()
-                                ? Outcome.refused(
-                                        Outcome.Refusal.MISSING, "the entry does not exist")
+                                ? Outcome.refused(Outcome.Refusal.MISSING, "the key does not exist")
                                 : Outcome.refused(
                                         Outcome.Refusal.VERSION_CHANGED,
-                                        "the entry has version " + version.get()));
+                                        "the key was changed and now has version "
+                                                + version.get()));
             }
             return Optional.empty();
         }
@@ -158,7 +162,9 @@ final class Entries {
                             : guard instanceof Guard.Any && version(now).isEmpty();
             if (!mine) {
                 throw new DcsException.OutcomeUnknown(
-                        what + ": the reply was lost and the entry was changed since");
+                        "could not confirm the request to "
+                                + what
+                                + ": the reply was lost, and the key has changed since");
             }
             return now.map(this::applied)
                     .orElseGet(() -> Outcome.applied(new Version("none-" + mark)));

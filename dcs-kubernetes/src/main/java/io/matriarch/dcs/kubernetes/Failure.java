@@ -1,11 +1,11 @@
 package io.matriarch.dcs.kubernetes;
 
+import io.matriarch.backend.ErrorText;
 import java.net.ConnectException;
 import java.net.UnknownHostException;
 import java.net.http.HttpConnectTimeoutException;
 import java.nio.channels.UnresolvedAddressException;
 import java.security.GeneralSecurityException;
-import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 
@@ -54,6 +54,6 @@ final class Failure {
         if (innermost.getMessage() != null) {
             return innermost.getMessage();
         }
-        return innermost instanceof TimeoutException ? "it is silent" : innermost.toString();
+        return ErrorText.of(failure);
     }
 }

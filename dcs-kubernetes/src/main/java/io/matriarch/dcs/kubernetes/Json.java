@@ -17,7 +17,7 @@ final class Json {
         try {
             return MAPPER.readTree(text);
         } catch (JacksonException e) {
-            throw new UnusableAnswer("the API server did not answer in JSON", e);
+            throw new UnusableAnswer("the response is not valid JSON", e);
         }
     }
 

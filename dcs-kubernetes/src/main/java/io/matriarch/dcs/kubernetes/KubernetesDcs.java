@@ -157,9 +157,9 @@ final class KubernetesDcs implements Dcs {
                 SMALLEST_TTL,
                 false,
                 true,
-                "each member times the leader record on its own clock, so one that has just started"
-                        + " waits a whole ttl; a member's record stays as long as its Pod does, and is"
-                        + " listed just before the rest of a snapshot");
+                "each member measures the leader lease on its own clock, so a member that has just"
+                        + " started waits a full ttl before it takes over; a member key exists as long"
+                        + " as its Pod, and is read just before the other keys");
     }
 
     @Override
@@ -177,9 +177,10 @@ final class KubernetesDcs implements Dcs {
                     long sentAt = ticker.nanos();
                     long before = judge.version();
                     Store.Listing pods =
-                            store.list("reading the Pods", of.pods(), of.query(), deadline);
+                            store.list("list the Pods", of.pods(), of.query(), deadline);
                     Store.Listing objects =
-                            store.list("reading the scope", of.objects(), of.query(), deadline);
+                            store.list(
+                                    "read the cluster state", of.objects(), of.query(), deadline);
                     boolean setBack = judge.setBack(before, objects.version());
                     judge.saw(objects.object(of.leader()), objects.version());
                     if (own) {
@@ -281,7 +282,7 @@ final class KubernetesDcs implements Dcs {
     public Outcome<Outcome.Done> purge(Deadline deadline) {
         return answered(
                 () -> {
-                    String what = "removing the scope";
+                    String what = "remove the cluster's keys";
                     Reply reply =
                             calls.call(
                                     ApiRequest.delete(what, names.objects() + "?" + names.query()),
@@ -296,7 +297,7 @@ final class KubernetesDcs implements Dcs {
     /** Nothing that needs no request may be answered late either (D3). */
     private static void mustNotHavePassed(Deadline deadline) {
         if (deadline.passed()) {
-            throw new DcsException.NotApplied("the deadline had passed, nothing was sent");
+            throw new DcsException.NotApplied("timed out before the request could be sent");
         }
     }
 
@@ -306,13 +307,16 @@ final class KubernetesDcs implements Dcs {
             return operation.get();
         } catch (UnusableAnswer e) {
             throw new DcsException.OutcomeUnknown(
-                    "what answers is not a Kubernetes API: " + e.getMessage(), e);
+                    "unexpected response from the Kubernetes API address: " + e.getMessage(), e);
         }
     }
 
     private Membership member() {
         return membership.orElseThrow(
-                () -> new IllegalStateException("a read-only client has no lease and no record"));
+                () ->
+                        new IllegalStateException(
+                                "a read-only client cannot hold the leader lease or write a member"
+                                        + " key"));
     }
 
     @Override
@@ -329,7 +333,7 @@ final class KubernetesDcs implements Dcs {
         try {
             Reply reply =
                     calls.call(
-                            ApiRequest.get("asking for the version", "/version"),
+                            ApiRequest.get("get the Kubernetes version", "/version"),
                             deadline.atMost(LONGEST_REPORT));
             return new StoreReport(
                     List.of(

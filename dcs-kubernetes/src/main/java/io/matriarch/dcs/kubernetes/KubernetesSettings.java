@@ -51,17 +51,17 @@ record KubernetesSettings(
                 "configmaps",
                 63,
                 "PART([.]PART)*".replace("PART", "[a-z0-9]([-a-z0-9]*[a-z0-9])?"),
-                "it is the value of a label and part of the names of ConfigMaps; use lower-case"
-                        + " letters, digits, '-' and '.', with a letter or a digit at both ends and"
-                        + " beside each '.'"),
+                "it is used as a label value and in ConfigMap names; use lower-case letters,"
+                        + " digits, '-' and '.', with a letter or a digit at both ends and on both"
+                        + " sides of each '.'"),
         ENDPOINTS(
                 "Endpoints",
                 "endpoints",
                 63 - "-config".length(),
                 "[a-z]([-a-z0-9]*[a-z0-9])?",
-                "with use_endpoints it is the name of a Service, and with -config behind it of"
-                        + " another; use lower-case letters, digits and '-', a letter first and a"
-                        + " letter or a digit last");
+                "with use_endpoints it is used in the Service names SCOPE and SCOPE-config; use"
+                        + " lower-case letters, digits and '-', with a letter first and a letter or a"
+                        + " digit last");
 
         private final String kind;
         private final String resource;
@@ -109,8 +109,8 @@ record KubernetesSettings(
         if (labels.isEmpty()) {
             throw new DcsException.Misconfigured(
                     section.name()
-                            + ".labels is missing; set the labels that all objects and Pods of the"
-                            + " clusters carry, such as {application: patroni}");
+                            + ".labels is missing; set it to the labels that identify the cluster's"
+                            + " Pods and objects, such as {application: patroni}");
         }
         return new KubernetesSettings(
                 section.text("namespace").orElse("default"),

@@ -83,12 +83,12 @@ final class LeaderObject {
 
     /** Takes the lease if it is free, mine, or was seen to end. */
     Outcome<Lease> acquire(Deadline deadline) {
-        return claimed(new Claim("taking the lease", true, LeaderUpdate.NONE, deadline));
+        return claimed(new Claim("acquire the leader lease", true, LeaderUpdate.NONE, deadline));
     }
 
     /** Prolongs the lease if it is mine, or free. */
     Outcome<Lease> renew(LeaderUpdate update, Deadline deadline) {
-        return claimed(new Claim("renewing the lease", false, update, deadline));
+        return claimed(new Claim("renew the leader lease", false, update, deadline));
     }
 
     private static Outcome<Lease> claimed(Claim claim) {
@@ -139,7 +139,7 @@ final class LeaderObject {
                         held = Optional.empty();
                         return Outcome.refused(
                                 Outcome.Refusal.HELD_BY_OTHER,
-                                "the leader record names " + record.leader());
+                                "the leader key is held by " + record.leader());
                     }
                     now = look(what, deadline);
                     fresh = true;
@@ -267,7 +267,7 @@ final class LeaderObject {
 
     /** One release with its repetitions. */
     private final class Release {
-        private static final String WHAT = "giving up the lease";
+        private static final String WHAT = "release the leader lease";
 
         private final Deadline deadline;
         private Optional<Value> status;

@@ -40,7 +40,9 @@ final class LeaseEnd implements Observation.Changed, AutoCloseable {
                 timer.execute(this::tell);
             }
         } catch (RejectedExecutionException e) {
-            LOG.debug("closed while the leader record changed", e);
+            LOG.debug(
+                    "ignoring a change of the leader key: the connection to Kubernetes was closed",
+                    e);
         }
     }
 
@@ -48,7 +50,7 @@ final class LeaseEnd implements Observation.Changed, AutoCloseable {
         try {
             listener.changed(Set.of(EntryKind.LEADER));
         } catch (RuntimeException e) {
-            LOG.error("the listener failed on the end of a lease", e);
+            LOG.error("could not process the expiry of the leader lease", e);
         }
     }
 

@@ -20,7 +20,7 @@ import tools.jackson.databind.node.ObjectNode;
 final class MemberPod {
     static final String STATUS = "status";
 
-    private static final String WHAT = "writing the member record";
+    private static final String WHAT = "write the member key";
 
     private final String name;
     private final String path;
@@ -77,7 +77,7 @@ final class MemberPod {
     /** The own Pod, asked for if it was never seen; empty if there is none of the name. */
     Optional<StoredObject> pod(Deadline deadline) {
         if (last.isEmpty()) {
-            Reply reply = calls.patiently(ApiRequest.get("looking at the own Pod", path), deadline);
+            Reply reply = calls.patiently(ApiRequest.get("read this member's Pod", path), deadline);
             if (reply.good()) {
                 saw(reply.object());
             }
@@ -105,7 +105,9 @@ final class MemberPod {
             if (reply.missing()) {
                 return Outcome.refused(
                         Outcome.Refusal.MISSING,
-                        "there is no Pod " + name + "; the member's name must be its Pod's");
+                        "Pod \""
+                                + name
+                                + "\" does not exist; the member name must be the name of its Pod");
             }
             if (reply.is(Reply.NOT_FOUND)) {
                 doubtful = true;

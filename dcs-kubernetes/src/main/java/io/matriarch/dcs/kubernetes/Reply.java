@@ -50,6 +50,6 @@ record Reply(int status, JsonNode body, Optional<Duration> retryAfter, boolean d
     String message() {
         return Optional.of(body.path("message").asString(""))
                 .filter(text -> !text.isEmpty())
-                .orElse("HTTP code " + status);
+                .orElse("HTTP status " + status);
     }
 }

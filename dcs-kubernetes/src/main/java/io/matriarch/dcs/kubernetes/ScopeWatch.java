@@ -45,7 +45,7 @@ final class ScopeWatch implements AutoCloseable {
     private static final Duration MORE_PATIENCE = Duration.ofSeconds(5);
 
     private static final Duration LONGEST_CHECK = Duration.ofSeconds(2);
-    private static final String WHAT = "watching the scope";
+    private static final String WHAT = "watch the cluster state";
 
     private final Names names;
     private final Store store;
@@ -112,7 +112,7 @@ final class ScopeWatch implements AutoCloseable {
         } catch (DcsException | UnusableAnswer | ExecutionException | TimeoutException e) {
             patience = MORE_PATIENCE;
             if (!thread.isClosed()) {
-                LOG.debug("cannot watch Kubernetes: {}", Failure.text(e));
+                LOG.debug("could not watch Kubernetes: {}", Failure.text(e));
             }
         }
         return pause;
@@ -158,8 +158,9 @@ final class ScopeWatch implements AutoCloseable {
         pause = AFTER_REFUSAL;
         if (code != refusal) {
             LOG.warn(
-                    "the Kubernetes API refuses the watch of {} (HTTP {}), so changes are seen late;"
-                            + " if it goes on, grant the role of docs/kubernetes.md",
+                    "could not watch {}: the Kubernetes API returned HTTP {}, so changes are"
+                            + " detected late; if this persists, grant the RBAC role described in"
+                            + " docs/kubernetes.md",
                     names.objects(),
                     code);
         }
@@ -179,13 +180,14 @@ final class ScopeWatch implements AutoCloseable {
         while (!stream.endsWithin(check) && !thread.isClosed()) {
             discovery.run();
             if (newestBefore > watched) {
-                LOG.warn("the watch of Kubernetes does not show what reads do, watching anew");
+                LOG.warn("the watch on Kubernetes has missed changes; restarting it");
                 return;
             }
             newestBefore = known.newest();
             if (ticker.nanos() - heardAt > longestSilence.toNanos()) {
                 LOG.debug(
-                        "the watch of Kubernetes is silent for {}, watching anew", longestSilence);
+                        "the watch on Kubernetes received nothing for {} s; restarting it",
+                        longestSilence.toSeconds());
                 return;
             }
             if (wire.generation() != generation) {
@@ -225,7 +227,7 @@ final class ScopeWatch implements AutoCloseable {
                 // Still alive.
                 return false;
             } catch (ExecutionException e) {
-                LOG.debug("the watch of Kubernetes ended", e);
+                LOG.debug("the watch on Kubernetes ended", e);
                 return true;
             }
         }
@@ -251,7 +253,7 @@ final class ScopeWatch implements AutoCloseable {
                 JsonNode event = Json.parse(text);
                 String type = event.path("type").asString("");
                 if (type.equals("ERROR")) {
-                    LOG.debug("the watch of Kubernetes was ended: {}", event.path("object"));
+                    LOG.debug("the API server ended the watch: {}", event.path("object"));
                     ended.complete(null);
                     return;
                 }

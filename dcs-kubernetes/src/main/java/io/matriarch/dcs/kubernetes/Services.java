@@ -37,19 +37,19 @@ final class Services {
         if (object.equals(names.leader()) || done.contains(object) || deadline.passed()) {
             return;
         }
-        String what = "creating the Service " + object;
+        String what = "create the Service " + object;
         try {
             Reply reply = create(what, names.services(), object, deadline);
             if (reply.good() || reply.is(Reply.CONFLICT)) {
                 done.add(object);
             } else {
-                LOG.warn("{}: the Kubernetes API answered {}", what, reply.message());
+                LOG.warn("could not {}: {}", what, reply.message());
             }
         } catch (DcsException.Misconfigured e) {
-            LOG.warn("{}; not tried again, create it by hand", e.getMessage());
+            LOG.warn("{}, or create the Service manually; not retrying", e.getMessage());
             done.add(object);
         } catch (DcsException e) {
-            LOG.warn("{}; the next write tries again", e.getMessage());
+            LOG.warn("{}; retrying at the next write", e.getMessage());
         }
     }
 
@@ -62,22 +62,22 @@ final class Services {
         if (done.contains(object) || deadline.passed()) {
             return;
         }
-        String what = "looking for the Service " + object;
+        String what = "check for the Service " + object;
         try {
             Reply reply = create(what, names.services() + "?dryRun=All", object, deadline);
             done.add(object);
             if (reply.good()) {
                 LOG.warn(
-                        "there is no Service {}, so Kubernetes removes the Endpoints of that name, and"
-                                + " the leader's lease with them, when its control plane starts anew;"
+                        "Service \"{}\" does not exist, so a restart of the Kubernetes control"
+                                + " plane will delete its Endpoints, which hold the leader lease;"
                                 + " create the Service, without a selector",
                         object);
             }
         } catch (DcsException.Misconfigured e) {
-            LOG.debug("whether there is a Service {} cannot be told: {}", object, e.getMessage());
+            LOG.debug("skipping the check for Service {}: {}", object, e.getMessage());
             done.add(object);
         } catch (DcsException e) {
-            LOG.debug("{}; asked again later", e.getMessage());
+            LOG.debug("{}; retrying later", e.getMessage());
         }
     }
 

@@ -130,7 +130,8 @@ final class Store {
         subsets.ifPresent(list -> body.set("subsets", list));
         Reply reply = call(ApiRequest.create(what, names.objects(), body), deadline);
         if (reply.missing()) {
-            String message = what + ": " + reply.message() + "; correct kubernetes.namespace";
+            String message =
+                    "could not " + what + ": " + reply.message() + "; correct kubernetes.namespace";
             throw Doubt.told(reply.doubtful(), new DcsException.Misconfigured(message));
         }
         return written(what, reply);
@@ -152,12 +153,17 @@ final class Store {
             // Of something in between: nobody knows how far the write came. Another look tells.
             return new Conflict(true);
         }
-        return new Unacceptable(what + ": " + reply.message(), reply.doubtful());
+        return new Unacceptable("could not " + what + ": " + reply.message(), reply.doubtful());
     }
 
     /** An answer that blames a request which cannot be wrong. */
     static DcsException refused(String what, Reply reply) {
-        String message = what + ": the Kubernetes API answered " + reply.message();
+        String message =
+                "could not "
+                        + what
+                        + ": the Kubernetes API returned an error ("
+                        + reply.message()
+                        + ")";
         return Doubt.told(reply.doubtful(), new DcsException.NotApplied(message));
     }
 }

@@ -1,5 +1,6 @@
 package io.matriarch.dcs.kubernetes;
 
+import io.matriarch.backend.ErrorText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,7 +43,9 @@ final class TokenFile {
             readAt = System.nanoTime();
         } catch (IOException e) {
             // It is being replaced, or gone: the old token serves until the API server says no.
-            LOG.warn("cannot read the token of the service account, keeping the last one", e);
+            LOG.warn(
+                    "could not read the service account token: {}; keeping the previous token",
+                    ErrorText.of(e));
         }
     }
 }

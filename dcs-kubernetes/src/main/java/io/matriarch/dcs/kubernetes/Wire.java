@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.client.http.HttpRequest;
 import io.fabric8.kubernetes.client.http.HttpResponse;
 import io.fabric8.kubernetes.client.internal.SSLUtils;
 import io.fabric8.kubernetes.client.jdkhttp.JdkHttpClientFactory;
+import io.matriarch.backend.ErrorText;
 import io.matriarch.spi.DcsException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -214,9 +215,9 @@ final class Wire implements AutoCloseable {
             return new Made(config, named, unnamed, times, System.nanoTime());
         } catch (IOException | GeneralSecurityException | RuntimeException e) {
             throw new DcsException.Misconfigured(
-                    "the credentials for the Kubernetes API cannot be used ("
-                            + e
-                            + "); correct cacert, the service account or the kubeconfig file",
+                    "could not load the credentials for the Kubernetes API: "
+                            + ErrorText.of(e)
+                            + "; check cacert, and the service account or the kubeconfig file",
                     e);
         }
     }

@@ -99,7 +99,7 @@ class CallsTest {
     }
 
     private Reply write(double seconds) {
-        return calls.call(ApiRequest.patch("writing", PATH, Json.object()), within(seconds));
+        return calls.call(ApiRequest.patch("write", PATH, Json.object()), within(seconds));
     }
 
     @Test
@@ -131,12 +131,12 @@ class CallsTest {
         script(0, 200);
         assertThat(write(5).doubtful()).isTrue();
         script(0, 200);
-        assertThat(calls.call(ApiRequest.get("reading", PATH), within(5)).doubtful()).isFalse();
+        assertThat(calls.call(ApiRequest.get("read", PATH), within(5)).doubtful()).isFalse();
         script(503, 503, 503, 503, 503, 503, 503, 503, 503, 503);
         assertThatThrownBy(() -> write(0.3)).isInstanceOf(DcsException.OutcomeUnknown.class);
-        assertThatThrownBy(() -> calls.call(ApiRequest.get("reading", PATH), within(0.2)))
+        assertThatThrownBy(() -> calls.call(ApiRequest.get("read", PATH), within(0.2)))
                 .isInstanceOf(DcsException.NotApplied.class)
-                .hasMessageContaining("reading: no answer from the Kubernetes API at [http")
+                .hasMessageContaining("could not read: no response from the Kubernetes API at http")
                 .hasMessageContaining("as scripted");
     }
 
@@ -158,7 +158,7 @@ class CallsTest {
         script(403, 200, 403);
         assertThatThrownBy(() -> write(5))
                 .isInstanceOf(DcsException.Misconfigured.class)
-                .hasMessageContaining("forbids writing");
+                .hasMessageContaining("could not write: forbidden");
         assertThat(asked()).isEqualTo(3);
         ApiRequest request = ApiRequest.patch("renewing", PATH, Json.object());
         script(403, 200, 403, 403, 200);
@@ -192,7 +192,7 @@ class CallsTest {
         script(401, 401, 401, 401);
         assertThatThrownBy(() -> write(5))
                 .isInstanceOf(DcsException.Misconfigured.class)
-                .hasMessageContaining("refused the credentials");
+                .hasMessageContaining("authentication to the Kubernetes API failed");
     }
 
     /** Some gateways answer so while they cannot ask who the member is. */
@@ -200,9 +200,9 @@ class CallsTest {
     void refusedCredentialsAreNoAnswerIfTheOperatorSaysSo() {
         try (Calls bearing = new Calls(wire, servers(), Set.of(Reply.UNAUTHORIZED))) {
             script(401, 401, 401, 401, 401, 401, 200);
-            assertThat(bearing.call(ApiRequest.get("reading", PATH), within(5)).good()).isTrue();
+            assertThat(bearing.call(ApiRequest.get("read", PATH), within(5)).good()).isTrue();
             script(401, 401, 401, 401, 401, 401, 401, 401, 401, 401, 401, 401);
-            assertThatThrownBy(() -> bearing.call(ApiRequest.get("reading", PATH), within(0.5)))
+            assertThatThrownBy(() -> bearing.call(ApiRequest.get("read", PATH), within(0.5)))
                     .isInstanceOf(DcsException.NotApplied.class)
                     .hasMessageContaining("as scripted");
         }

@@ -114,7 +114,7 @@ class EndpointsWireTest {
                     .extracting(ILoggingEvent::getFormattedMessage)
                     .singleElement()
                     .asString()
-                    .startsWith("there is no Service batman, so Kubernetes removes")
+                    .startsWith("Service \"batman\" does not exist, so a restart")
                     .endsWith("create the Service, without a selector");
             assertThat(cluster.admin().exists(tenant.path("services/batman"))).isFalse();
             assertThat(tenant.get("services/batman-sync").path("spec").has("selector")).isFalse();

@@ -95,7 +95,10 @@ class KubernetesSecurityTest {
     @Test
     void theServiceAccountOfAPod() throws IOException {
         proves(inPod(tenant.token(), "ca"), Map.of());
-        misconfigured(inPod("not-a-token", "ca"), Map.of(), "refused the credentials");
+        misconfigured(
+                inPod("not-a-token", "ca"),
+                Map.of(),
+                "authentication to the Kubernetes API failed");
         Surroundings wrongAuthority = inPod(tenant.token(), "other");
         misconfigured(wrongAuthority, Map.of(), "TLS");
         proves(wrongAuthority, Map.of("cacert", cluster.certificates().file("ca.pem").toString()));
@@ -198,7 +201,7 @@ class KubernetesSecurityTest {
                 new Surroundings(Map.of("KUBECONFIG", file.toString()), folder, folder);
         proves(around, Map.of("context", "by-token"));
         // Known by its certificate, and without rights yet.
-        misconfigured(around, Map.of(), "grant the role of docs/kubernetes.md");
+        misconfigured(around, Map.of(), "grant the RBAC role described in docs/kubernetes.md");
         misconfigured(around, Map.of(), "operator");
         cluster.admin()
                 .merge(
@@ -212,7 +215,7 @@ class KubernetesSecurityTest {
         misconfigured(
                 new Surroundings(Map.of(), folder, folder), Map.of(), "no kubeconfig file at");
         Files.writeString(file, "{ this is no kubeconfig");
-        misconfigured(around, Map.of(), "cannot be used");
+        misconfigured(around, Map.of(), "could not load kubeconfig file");
     }
 
     @Test

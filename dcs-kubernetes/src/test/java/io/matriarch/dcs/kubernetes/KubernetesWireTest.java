@@ -337,7 +337,7 @@ class KubernetesWireTest {
                         hint -> {})) {
             Outcome<Outcome.Done> outcome =
                     stray.touch(Opened.me("stray", "{}", "replica", "running"), Opening.within(5));
-            assertThat(outcome.toString()).contains("there is no Pod stray");
+            assertThat(outcome.toString()).contains("Pod \"stray\" does not exist");
         }
     }
 

@@ -29,9 +29,9 @@ record Address(String host, int port) {
                     setting
                             + ": '"
                             + host
-                            + "' is no host name: those have letters, digits, '-' and '.' only, and"
-                            + " the last part begins with a letter; use such a name, or the IP"
-                            + " address");
+                            + "' is not a valid host name: only letters, digits, '-' and '.' are"
+                            + " allowed, and the last part must begin with a letter; use a valid"
+                            + " name or the IP address");
         }
         return address;
     }

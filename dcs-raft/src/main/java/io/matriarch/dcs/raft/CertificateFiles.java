@@ -1,5 +1,6 @@
 package io.matriarch.dcs.raft;
 
+import io.matriarch.backend.ErrorText;
 import io.matriarch.backend.KeyStores;
 import io.matriarch.spi.tls.Pem;
 import java.io.IOException;
@@ -62,13 +63,13 @@ final class CertificateFiles {
             List<FileTime> times = times(files);
             if (!times.equals(loaded.times())) {
                 loaded = load(files, times);
-                LOG.info("the certificates of section raft were read again");
+                LOG.info("reloaded the TLS files for embedded Raft");
             }
         } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
             LOG.warn(
-                    "the changed files for TLS between members cannot be used, those that were read"
-                            + " before stay in force: {}",
-                    e.toString());
+                    "could not reload the TLS files for embedded Raft: {}; keeping the previous"
+                            + " certificates",
+                    ErrorText.of(e));
         }
         return loaded;
     }

@@ -1,5 +1,6 @@
 package io.matriarch.dcs.raft;
 
+import io.matriarch.backend.ErrorText;
 import io.matriarch.dcs.raft.machine.Command;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.Deadline;
@@ -83,7 +84,7 @@ final class Joining {
                     return;
                 }
             } catch (IOException e) {
-                tell("waits to be let into the store (" + e.getMessage() + ")");
+                tell("is waiting to join the Raft group: " + ErrorText.of(e));
             }
             TimeUnit.NANOSECONDS.sleep(PAUSE.toNanos());
         }
@@ -91,9 +92,9 @@ final class Joining {
 
     private void tell(String what) {
         if (rounds++ % TELL_EVERY == 0) {
-            LOG.warn("the member {} {}", self, what);
+            LOG.warn("Raft member {} {}", self, what);
         } else {
-            LOG.debug("the member {} {}", self, what);
+            LOG.debug("Raft member {} {}", self, what);
         }
     }
 
@@ -110,7 +111,7 @@ final class Joining {
                     established = Optional.of(new Heard(partner, info.get()));
                 }
             } catch (IOException e) {
-                LOG.debug("{} does not tell whether the store is new", partner, e);
+                LOG.debug("could not ask {} whether the Raft group already exists", partner, e);
                 silent.add(partner);
             }
         }
@@ -119,13 +120,16 @@ final class Joining {
         }
         if (!silent.isEmpty()) {
             tell(
-                    "has no data and waits for "
-                            + silent
-                            + ": a new store begins when all its members are there");
+                    "has no data and is waiting for "
+                            + ErrorText.list(silent)
+                            + ": a new Raft group starts only when all its members are running");
             return false;
         }
         enter(Group.of(settings.members()));
-        LOG.info("the member {} begins a new store with {}", self, settings.partners());
+        LOG.info(
+                "Raft member {} created a new Raft group with the members {}",
+                self,
+                ErrorText.list(settings.members()));
         return true;
     }
 
@@ -139,23 +143,31 @@ final class Joining {
         RaftConfigurationProto configuration =
                 heard.info()
                         .getConf()
-                        .orElseThrow(() -> new IOException(heard.from() + " tells no members"));
+                        .orElseThrow(
+                                () ->
+                                        new IOException(
+                                                heard.from()
+                                                        + " did not return the list of Raft"
+                                                        + " members"));
         List<RaftPeer> members = configuration.getPeersList().stream().map(Joining::peer).toList();
         if (configuration.getOldPeersCount() > 0) {
-            throw new IOException("the members of the store are being changed");
+            throw new IOException("another membership change is in progress");
         }
         List<RaftPeer> others = remaining(members);
         if (!inside && others.size() < members.size()) {
             warnOfOlderData(members);
             change(members, others);
-            LOG.info("the store of {} became one of {}, to be joined anew", members, others);
+            LOG.info(
+                    "changed the Raft members from ({}) to ({}) so that this member can join",
+                    addresses(members),
+                    addresses(others));
             return false;
         }
         if (!inside) {
             // Who lags may tell of a time before this member; the leader says that it is not in.
             change(members, members);
             // Without a vote until the others add it; a crash before that must not leave one.
-            Files.writeString(unfinished, "this member was not added to the store yet");
+            Files.writeString(unfinished, "this member has not joined the Raft group yet");
             SnapshotFiles.force(unfinished.getParent());
             enter(RaftGroup.valueOf(Group.ID, members));
             inside = true;
@@ -185,9 +197,9 @@ final class Joining {
         if (told) {
             Files.delete(unfinished);
             SnapshotFiles.force(unfinished.getParent());
-            LOG.info("the member {} was added to the store", self);
+            LOG.info("Raft member {} has joined the Raft group", self);
         } else {
-            tell("was let into the store by the others, and waits to be told so");
+            tell("was accepted by the other members and is waiting for the new membership list");
         }
         return told;
     }
@@ -196,9 +208,9 @@ final class Joining {
     private void warnOfOlderData(List<RaftPeer> members) {
         if (members.stream().anyMatch(this::isSelf)) {
             LOG.warn(
-                    "the store knows the member {}, but {} holds nothing of it, so it is added"
-                            + " anew; if its data is elsewhere, as on a disk that is not mounted,"
-                            + " remove it: it must not be used again",
+                    "Raft member {} is in the Raft group, but directory \"{}\" has no data, so it"
+                            + " rejoins as a new member; if its old data still exists, for example on"
+                            + " an unmounted disk, delete that data: it must never be used again",
                     self,
                     unfinished.getParent());
         }
@@ -224,10 +236,10 @@ final class Joining {
         for (RaftPeer peer : unnamed) {
             if (unnamed.size() > 1 || answers(peer)) {
                 throw new IOException(
-                        "raft.partner_addrs does not name "
-                                + unnamed
-                                + ", which belong to the store; name them, or end the one that"
-                                + " this member replaces, which must have been silent for "
+                        "raft.partner_addrs does not list every Raft member (missing: "
+                                + addresses(unnamed)
+                                + "); add the missing addresses, or, to replace one member, stop it"
+                                + " and wait "
                                 + GONE.toSeconds()
                                 + " s");
             }
@@ -242,11 +254,11 @@ final class Joining {
     private boolean answers(RaftPeer peer) {
         long askedAt = System.nanoTime();
         try {
-            wire.info(Address.parse(peer.getAddress(), "a member's address"), QUESTION);
+            wire.info(Address.parse(peer.getAddress(), "the address of a Raft member"), QUESTION);
             silence.end();
             return true;
         } catch (IOException e) {
-            LOG.debug("{} does not answer", peer, e);
+            LOG.debug("no response from {}", peer.getAddress(), e);
             return silence.goesOn(askedAt, System.nanoTime()).compareTo(GONE) < 0;
         }
     }
@@ -264,6 +276,10 @@ final class Joining {
             since = OptionalLong.of(since.orElse(askedAt));
             return Duration.ofNanos(now - since.getAsLong());
         }
+    }
+
+    private static String addresses(List<RaftPeer> peers) {
+        return ErrorText.list(peers.stream().map(RaftPeer::getAddress).toList());
     }
 
     private static RaftPeer peer(RaftPeerProto proto) {
@@ -304,8 +320,8 @@ final class Joining {
 
     private void endReign(Address leader) throws IOException {
         LOG.warn(
-                "{} leads the store and cannot change its members any more, so another one is to be"
-                        + " elected",
+                "Raft leader {} cannot complete a membership change; requesting a new Raft"
+                        + " election",
                 leader);
         busySince = OptionalLong.empty();
         wire.endReign(leader, QUESTION);
@@ -317,10 +333,10 @@ final class Joining {
         try {
             log.read(
                     new Command.CountSessions(),
-                    "asking for a majority",
+                    "reach a majority of the Raft members",
                     Deadline.after(Ticker.system(), MAJORITY));
         } catch (DcsException e) {
-            throw new IOException("no majority of the store answers: " + e.getMessage(), e);
+            throw new IOException(e.getMessage(), e);
         }
         return log.leader();
     }
@@ -331,7 +347,8 @@ final class Joining {
                         GroupManagementRequest.newAdd(
                                 ClientId.randomId(), server.getId(), 1, group));
         if (!reply.isSuccess()) {
-            throw new IOException("cannot begin: " + reply.getException());
+            throw new IOException(
+                    "could not initialize the Raft group: " + Wire.reason(reply.getException()));
         }
     }
 }

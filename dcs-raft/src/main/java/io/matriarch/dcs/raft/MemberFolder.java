@@ -37,11 +37,11 @@ final class MemberFolder {
             if (!Files.exists(data.resolve("current").resolve(VOTE))) {
                 throw new IOException(
                         data
-                                + " holds a log without "
+                                + " has a Raft log but no "
                                 + VOTE
-                                + ", so it is not known how this member voted; empty "
+                                + " file, so this member's last vote is unknown; empty "
                                 + folder
-                                + ", and the member is added anew");
+                                + ", and this member will rejoin the Raft group");
             }
             return true;
         }

@@ -65,10 +65,10 @@ final class Pacemaker implements AutoCloseable {
                 try {
                     reign();
                 } catch (IllegalStateException e) {
-                    LOG.debug("the replicated clock stands until a leader is sure", e);
+                    LOG.debug("the replicated clock is paused until a Raft leader is confirmed", e);
                 } catch (RuntimeException | OutOfMemoryError e) {
                     // The top of the thread: without it no lease would ever end.
-                    LOG.error("the replicated clock failed and is begun anew", e);
+                    LOG.error("the replicated clock of embedded Raft failed; restarting it", e);
                 }
                 pause(Clock.PERIOD.toMillis());
             }

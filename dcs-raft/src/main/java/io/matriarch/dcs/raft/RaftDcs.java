@@ -118,7 +118,8 @@ final class RaftDcs implements Dcs {
     public Snapshot read(Scope wanted, Deadline deadline) {
         long sentAt = ticker.nanos();
         Reply reply =
-                log.read(new Command.Read(wanted.path()), "reading the scope", deadline).reply();
+                log.read(new Command.Read(wanted.path()), "read the cluster state", deadline)
+                        .reply();
         Reply.View view = (Reply.View) reply;
         Map<EntryKind, Entry> entries = new EnumMap<>(EntryKind.class);
         TreeMap<String, Entry> members = new TreeMap<>();
@@ -157,12 +158,12 @@ final class RaftDcs implements Dcs {
 
     @Override
     public Outcome<Lease> acquire(Snapshot judged, Deadline deadline) {
-        return claim("taking the lease", LeaderUpdate.NONE, deadline);
+        return claim("acquire the leader lease", LeaderUpdate.NONE, deadline);
     }
 
     @Override
     public Outcome<Lease> renew(Snapshot seen, LeaderUpdate update, Deadline deadline) {
-        return claim("renewing the lease", update, deadline);
+        return claim("renew the leader lease", update, deadline);
     }
 
     private Outcome<Lease> claim(String what, LeaderUpdate update, Deadline deadline) {
@@ -191,7 +192,8 @@ final class RaftDcs implements Dcs {
     private static Optional<String> storable(EntryKind kind, Optional<Value> value) {
         Optional<String> text = value.map(Value::text);
         if (text.filter(RaftDcs::tooLarge).isPresent()) {
-            LOG.warn("the new {} is larger than the store takes, and not written", kind.key());
+            LOG.warn(
+                    "cannot write the /{} key: the value exceeds the limit of 512 KiB", kind.key());
             return Optional.empty();
         }
         return text;
@@ -207,12 +209,12 @@ final class RaftDcs implements Dcs {
             Lease lease, Optional<Value> lastStatus, Deadline deadline) {
         Command.Release release =
                 new Command.Release(scope.path(), member(), storable(EntryKind.STATUS, lastStatus));
-        return done("giving up the lease", release, deadline);
+        return done("release the leader lease", release, deadline);
     }
 
     @Override
     public Outcome<Outcome.Done> touch(MemberEntry me, Deadline deadline) {
-        String what = "writing the member record";
+        String what = "write the member key";
         member();
         refuseTooLarge(what, me.value());
         Command.Touch touch =
@@ -229,7 +231,7 @@ final class RaftDcs implements Dcs {
     @Override
     public Outcome<Version> write(
             EntryKind kind, Optional<Value> value, Guard guard, Deadline deadline) {
-        value.ifPresent(text -> refuseTooLarge("writing " + kind.key(), text));
+        value.ifPresent(text -> refuseTooLarge("write the /" + kind.key() + " key", text));
         return guard == Guard.any()
                 ? overwrite(kind, value, deadline)
                 : put(kind, value, condition(guard), deadline);
@@ -260,7 +262,7 @@ final class RaftDcs implements Dcs {
 
     private Outcome<Version> put(
             EntryKind kind, Optional<Value> value, Condition condition, Deadline deadline) {
-        String what = "writing " + kind.key();
+        String what = "write the /" + kind.key() + " key";
         Command.Put put =
                 new Command.Put(scope.path(), kind.key(), value.map(Value::text), condition);
         Reply reply = log.write(put, what, deadline).reply();
@@ -277,7 +279,8 @@ final class RaftDcs implements Dcs {
 
     private static void refuseTooLarge(String what, Value value) {
         if (tooLarge(value.text())) {
-            throw new DcsException.NotApplied(what + ": it is larger than 512 KiB");
+            throw new DcsException.NotApplied(
+                    "cannot " + what + ": the value exceeds the limit of 512 KiB");
         }
     }
 
@@ -293,12 +296,15 @@ final class RaftDcs implements Dcs {
 
     @Override
     public Outcome<Outcome.Done> purge(Deadline deadline) {
-        return done("removing the scope", new Command.Purge(scope.path()), deadline);
+        return done("remove the cluster's keys", new Command.Purge(scope.path()), deadline);
     }
 
     private static <T> Outcome<T> refused(String what, Reply reply) {
         if (!(reply instanceof Reply.Refused refused)) {
-            throw new DcsException.OutcomeUnknown(what + ": the store answered " + reply);
+            throw new DcsException.OutcomeUnknown(
+                    "could not confirm the request to "
+                            + what
+                            + ": unexpected reply from embedded Raft");
         }
         return switch (refused.reason()) {
             case HELD_BY_OTHER -> Outcome.refused(Refusal.HELD_BY_OTHER, refused.detail());
@@ -306,9 +312,12 @@ final class RaftDcs implements Dcs {
             case VERSION_CHANGED -> Outcome.refused(Refusal.VERSION_CHANGED, refused.detail());
             case EXISTS -> Outcome.refused(Refusal.EXISTS, refused.detail());
             case MISSING -> Outcome.refused(Refusal.MISSING, refused.detail());
-            case FORGOTTEN -> throw new DcsException.OutcomeUnknown(what + ": " + refused.detail());
+            case FORGOTTEN ->
+                    throw new DcsException.OutcomeUnknown(
+                            "could not confirm the request to " + what + ": " + refused.detail());
             case OVERTAKEN, TOO_LATE, FORBIDDEN ->
-                    throw new DcsException.NotApplied(what + ": " + refused.detail());
+                    throw new DcsException.NotApplied(
+                            "could not " + what + ": " + refused.detail());
         };
     }
 
@@ -326,7 +335,8 @@ final class RaftDcs implements Dcs {
         try {
             return wire.info(asked, patience).isPresent()
                     ? StoreReport.Server.answering(asked.toString(), Optional.empty())
-                    : StoreReport.Server.silent(asked.toString(), "it has not joined the store");
+                    : StoreReport.Server.silent(
+                            asked.toString(), "the member has not joined the Raft group");
         } catch (IOException e) {
             return StoreReport.Server.silent(asked.toString(), e.getMessage());
         }
@@ -334,7 +344,10 @@ final class RaftDcs implements Dcs {
 
     private String member() {
         return member.orElseThrow(
-                () -> new IllegalStateException("a read-only client has no lease and no record"));
+                () ->
+                        new IllegalStateException(
+                                "a read-only client cannot hold the leader lease or write a member"
+                                        + " key"));
     }
 
     @Override

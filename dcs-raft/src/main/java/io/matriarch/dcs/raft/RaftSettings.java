@@ -75,7 +75,7 @@ record RaftSettings(
         }
         boolean witness = section.flag(WITNESS, false);
         if (witness && self.isEmpty()) {
-            throw wrong("raft.self_addr is not set, and a witness needs it; set it");
+            throw wrong("raft.self_addr is not set; a witness requires it");
         }
         Timeouts timeouts = Timeouts.of(section);
         tellWithoutEffect(section);
@@ -116,10 +116,10 @@ record RaftSettings(
                 .forEach(
                         key ->
                                 LOG.warn(
-                                        "raft.{} has no effect here: heartbeats come twice in"
-                                                + " min_timeout, connections are retried at once, and a"
-                                                + " leader without a majority steps down within"
-                                                + " max_timeout; remove it",
+                                        "raft.{} has no effect in Matriarch: heartbeats are sent"
+                                                + " twice per min_timeout, connections are retried at"
+                                                + " once, and a leader without a majority steps down"
+                                                + " within max_timeout; remove it",
                                         key));
     }
 
@@ -138,16 +138,16 @@ record RaftSettings(
             Duration max = chosenMax.orElseGet(() -> longer(MAX, min.multipliedBy(2)));
             if (min.compareTo(SHORTEST) < 0 || max.compareTo(min) <= 0) {
                 throw wrong(
-                        "raft.max_timeout must be above raft.min_timeout, and that at least 0.1 s;"
-                                + " correct them");
+                        "raft.max_timeout must be greater than raft.min_timeout, and"
+                                + " raft.min_timeout must be at least 0.1 s");
             }
             Duration connection =
                     seconds(section, "connection_timeout").orElseGet(() -> longer(CONNECTION, max));
             if (connection.compareTo(max) < 0) {
                 throw wrong(
-                        "raft.connection_timeout must not be below raft.max_timeout (%s s); raise"
+                        "raft.connection_timeout must not be less than raft.max_timeout (%s s); raise"
                                         .formatted(max.toMillis() / 1e3)
-                                + " it, or lower the other");
+                                + " it, or lower raft.max_timeout");
             }
             return new Timeouts(min, max, connection);
         }
@@ -167,7 +167,12 @@ record RaftSettings(
 
         private static Duration seconds(String text, String key) {
             Supplier<DcsException.Misconfigured> unusable =
-                    () -> wrong("raft." + key + " must be a number of seconds above 0; correct it");
+                    () ->
+                            wrong(
+                                    "raft."
+                                            + key
+                                            + " must be a number of seconds, greater than 0 and at"
+                                            + " most 3600");
             try {
                 double value = Double.parseDouble(text);
                 if (!(value > 0) || value > 3600) {
@@ -192,8 +197,8 @@ record RaftSettings(
         }
         if (files.get(0).isEmpty() || files.get(1).isEmpty()) {
             throw wrong(
-                    "raft needs cafile and certfile together, because members prove themselves to"
-                            + " each other; set both, and keyfile unless the key is in certfile");
+                    "raft needs cafile and certfile together, because members authenticate each"
+                            + " other; set both, and keyfile unless the key is in certfile");
         }
         if (section.text("password").isPresent()) {
             throw wrong("raft has both a password and certificates; remove one of them");
@@ -216,7 +221,7 @@ record RaftSettings(
                             + key
                             + " and "
                             + elsewhere
-                            + ", which are one setting; remove one of them");
+                            + ", which are two names for the same setting; remove one of them");
         }
         return file.or(() -> other);
     }

@@ -86,7 +86,7 @@ final class RatisMachine extends BaseStateMachine {
         try {
             RequestCodec.decode(request.getMessage().getContent().toByteArray());
         } catch (IllegalArgumentException e) {
-            context.setException(new IOException("not a request of this store", e));
+            context.setException(new IOException("invalid embedded Raft request", e));
         }
         return context;
     }
@@ -121,7 +121,7 @@ final class RatisMachine extends BaseStateMachine {
         try {
             snapshots.save(last, SnapshotCodec.encode(machine));
         } catch (RuntimeException e) {
-            throw new IOException("a snapshot could not be written", e);
+            throw new IOException("could not write a Raft snapshot", e);
         }
         return last.getIndex();
     }

@@ -88,7 +88,7 @@ final class ScopeWatch implements AutoCloseable {
             }
         } catch (InterruptedException e) {
             if (!closed) {
-                LOG.error("the watch of {} was interrupted and ends", path, e);
+                LOG.error("the watch on {} was interrupted and has stopped", path, e);
             }
         }
     }
@@ -98,7 +98,7 @@ final class ScopeWatch implements AutoCloseable {
         try {
             return ask();
         } catch (RuntimeException | OutOfMemoryError e) {
-            LOG.error("the watch of {} failed and is started again", path, e);
+            LOG.error("the watch on {} failed; restarting it", path, e);
             return false;
         }
     }
@@ -119,10 +119,15 @@ final class ScopeWatch implements AutoCloseable {
             if (answer instanceof Answer.Content content) {
                 return heard(Poll.News.decode(content.bytes()));
             }
-            LOG.debug("no news of {}: {}", members.get(at), answer);
+            LOG.debug(
+                    "could not poll {} for changes: {}",
+                    members.get(at),
+                    answer instanceof Answer.Failed failed
+                            ? failed.detail()
+                            : "not the Raft leader");
             return false;
         } catch (TimeoutException e) {
-            LOG.debug("no news of {}, which is silent", members.get(at));
+            LOG.debug("could not poll {} for changes: no response", members.get(at));
             return false;
         } catch (ExecutionException e) {
             throw new IllegalStateException("an answer never fails", e);

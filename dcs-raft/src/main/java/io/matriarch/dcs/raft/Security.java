@@ -1,9 +1,9 @@
 package io.matriarch.dcs.raft;
 
+import io.matriarch.backend.ErrorText;
 import io.matriarch.backend.KeyStores;
 import io.matriarch.spi.DcsException;
 import java.io.IOException;
-import java.nio.file.NoSuchFileException;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
@@ -44,10 +44,9 @@ final class Security {
             return Optional.empty();
         } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
             throw new DcsException.Misconfigured(
-                    "the files for TLS between members cannot be used ("
-                            + (e instanceof NoSuchFileException ? "there is no " : "")
-                            + e.getMessage()
-                            + "); correct raft.cafile, raft.certfile or raft.keyfile, or the file",
+                    "could not load the TLS files for embedded Raft: "
+                            + ErrorText.of(e)
+                            + "; check raft.cafile, raft.certfile and raft.keyfile",
                     e);
         }
     }

@@ -146,7 +146,7 @@ final class SnapshotFiles {
                 what
                         + "; empty "
                         + member.getStorageDir().getRoot().getParent()
-                        + ", and the other members fill it again");
+                        + ", and this member will copy the data from the other Raft members");
     }
 
     private Path folder() {

@@ -1,6 +1,7 @@
 package io.matriarch.dcs.raft;
 
 import io.matriarch.backend.Daemons;
+import io.matriarch.backend.ErrorText;
 import io.matriarch.dcs.raft.machine.Command;
 import io.matriarch.dcs.raft.machine.Reply;
 import io.matriarch.dcs.raft.machine.ReplyCodec;
@@ -82,8 +83,8 @@ final class StoreMember implements AutoCloseable, RatisMachine.Events {
         member.check();
         if (security.isEmpty()) {
             LOG.warn(
-                    "raft has neither a password nor certificates: whoever reaches {} can change"
-                            + " everything in the store",
+                    "embedded Raft has no authentication: anyone who can connect to {} can change"
+                            + " the cluster state; set raft.password or configure certificates",
                     settings.bind());
         }
         member.thread.start();
@@ -96,11 +97,12 @@ final class StoreMember implements AutoCloseable, RatisMachine.Events {
             Files.createDirectories(folder);
         } catch (IOException e) {
             throw new DcsException.Misconfigured(
-                    "raft.data_dir "
+                    "could not write to raft.data_dir \""
                             + settings.dataDir()
-                            + " cannot be written ("
-                            + e.getMessage()
-                            + "); create it, owned by the user of this process",
+                            + "\": "
+                            + ErrorText.of(e)
+                            + "; create the directory and make it writable for the user that runs"
+                            + " Matriarch",
                     e);
         }
         InetSocketAddress address =
@@ -110,11 +112,12 @@ final class StoreMember implements AutoCloseable, RatisMachine.Events {
             probe.bind(address);
         } catch (IOException | IllegalArgumentException e) {
             throw new DcsException.Misconfigured(
-                    "raft cannot listen on "
+                    "embedded Raft could not listen on "
                             + settings.bind()
-                            + " ("
-                            + e.getMessage()
-                            + "); correct raft.bind_addr or raft.self_addr, or end who listens there",
+                            + ": "
+                            + ErrorText.of(e)
+                            + "; correct raft.bind_addr or raft.self_addr, or stop the process that"
+                            + " uses the port",
                     e);
         }
     }
@@ -127,10 +130,10 @@ final class StoreMember implements AutoCloseable, RatisMachine.Events {
                 } catch (IOException | RuntimeException | OutOfMemoryError e) {
                     // The library throws the first two for a folder that it cannot use.
                     LOG.error(
-                            "the member {} of the store cannot start, it tries again: {}",
+                            "could not start Raft member {}: {}; retrying",
                             self,
-                            unwrapped(e).toString());
-                    LOG.debug("why it cannot start", e);
+                            ErrorText.of(unwrapped(e)));
+                    LOG.debug("details of the failed start", e);
                     failed();
                 }
                 if (!awaitTrouble()) {
@@ -142,7 +145,7 @@ final class StoreMember implements AutoCloseable, RatisMachine.Events {
                 }
             }
         } catch (InterruptedException e) {
-            LOG.debug("the member {} of the store was interrupted", self, e);
+            LOG.debug("Raft member {} was interrupted", self, e);
         }
     }
 
@@ -173,23 +176,23 @@ final class StoreMember implements AutoCloseable, RatisMachine.Events {
         }
         server.start();
         if (!known) {
-            LOG.info("the member {} of the store has no data yet, it asks the others", self);
+            LOG.info("Raft member {} has no data yet; contacting the other members", self);
             try (Wire wire = new Wire(security, settings.routes())) {
                 new Joining(settings, MemberFolder.unfinished(folder), server, wire, this::isOver)
                         .run();
             }
         }
         if (!isOver()) {
-            LOG.info("the member {} of the store has started", self);
+            LOG.info("embedded Raft started on {}", self);
         }
     }
 
     private synchronized boolean isOver() {
         if (!broken && !closed && server().filter(StoreMember::hasEnded).isPresent()) {
             LOG.error(
-                    "the member {} of the store has ended by itself and is started again; the"
-                            + " messages before this one tell why, and if another member took its"
-                            + " place, end this one for good",
+                    "Raft member {} stopped unexpectedly and will be restarted; see the preceding"
+                            + " messages for the cause; if another member has replaced it, shut it down"
+                            + " permanently",
                     self);
             broken = true;
         }
@@ -236,7 +239,7 @@ final class StoreMember implements AutoCloseable, RatisMachine.Events {
                 server.get().close();
             }
         } catch (IOException | RuntimeException e) {
-            LOG.warn("the member {} of the store did not end cleanly: {}", self, e.toString());
+            LOG.warn("could not stop Raft member {} cleanly: {}", self, ErrorText.of(e));
         }
     }
 
@@ -247,7 +250,7 @@ final class StoreMember implements AutoCloseable, RatisMachine.Events {
     private Reply propose(Command command) {
         Optional<RaftServer> server = server();
         if (server.isEmpty()) {
-            throw new IllegalStateException("this member does not run");
+            throw new IllegalStateException("the Raft member is not running");
         }
         byte[] entry = RequestCodec.encode(new Request("clock " + self, calls.get(), 0, command));
         RaftClientRequest request =
@@ -278,7 +281,7 @@ final class StoreMember implements AutoCloseable, RatisMachine.Events {
 
     @Override
     public void leads() {
-        LOG.info("the member {} leads the store", self);
+        LOG.info("Raft member {} is now the Raft leader", self);
         pacemaker.leads(true);
     }
 
@@ -291,10 +294,10 @@ final class StoreMember implements AutoCloseable, RatisMachine.Events {
     public synchronized void broken(Throwable cause) {
         if (!broken && !closed) {
             LOG.error(
-                    "the log of the store in {} cannot be written ({}); this member leaves the"
-                            + " store until it can be: make room on the disk, or replace it",
+                    "could not write the Raft log in \"{}\": {}; this member does not take part in"
+                            + " Raft until the log is writable; free disk space or replace the disk",
                     folder,
-                    cause.toString());
+                    ErrorText.of(cause));
         }
         broken = true;
         notifyAll();

@@ -46,7 +46,7 @@ final class Submission {
 
     private final String process = UUID.randomUUID().toString();
     private final AtomicLong sequences = new AtomicLong();
-    private final Lifetime lifetime = new Lifetime("the embedded store");
+    private final Lifetime lifetime = new Lifetime("embedded Raft");
     private final Wire wire;
     private final List<Address> members;
     private final Ticker ticker;
@@ -95,7 +95,8 @@ final class Submission {
     Result write(Command command, String what, Deadline deadline) {
         long sequence = sequences.incrementAndGet();
         if (deadline.passed()) {
-            throw new DcsException.NotApplied(what + ": the deadline has passed already");
+            throw new DcsException.NotApplied(
+                    "could not " + what + ": timed out before the request could be sent");
         }
         refreshClock(what, deadline);
         Request request = new Request(process, sequence, notAfter(deadline), command);
@@ -127,7 +128,7 @@ final class Submission {
         private final long sentAt = ticker.nanos();
         private boolean redirected;
         private final Set<Address> mistrustful = new HashSet<>();
-        private String trouble = "no member of the store was asked in time";
+        private String trouble = "timed out before the request could be sent";
 
         Trip(Request request, String what, boolean writes, Deadline deadline) {
             super(lifetime, deadline);
@@ -145,7 +146,7 @@ final class Submission {
             }
             if (answer instanceof Answer.NotLeader other) {
                 doubt.raiseIf(writes);
-                trouble = "no member of the store leads";
+                trouble = "embedded Raft has no leader";
                 mistrustful.remove(member);
                 follow(member, other);
             } else if (answer instanceof Answer.Failed failed) {
@@ -168,7 +169,7 @@ final class Submission {
                 return answer.get(share.toNanos(), TimeUnit.NANOSECONDS);
             } catch (TimeoutException e) {
                 silent.add(member);
-                return new Answer.Failed(Failure.UNKNOWN, member + " is silent");
+                return new Answer.Failed(Failure.UNKNOWN, "no response from Raft member " + member);
             } catch (ExecutionException e) {
                 throw new IllegalStateException("an answer never fails", e);
             } catch (InterruptedException e) {
@@ -191,9 +192,9 @@ final class Submission {
             // reader missed, as by a slow handshake, leaves it in no doubt.
             if (mistrustful.containsAll(members) && !doubt.isRaised()) {
                 throw new DcsException.Misconfigured(
-                        "no member of the store trusts this one, or is trusted by it ("
+                        "authentication failed with every Raft member ("
                                 + trouble
-                                + "); correct password, cafile, certfile or keyfile of section"
+                                + "); check password, cafile, certfile and keyfile in section"
                                 + " raft");
             }
         }
@@ -201,7 +202,7 @@ final class Submission {
         private void follow(Address member, Answer.NotLeader other) {
             Optional<Address> leader =
                     other.leader()
-                            .map(text -> Address.parse(text, "a member's address"))
+                            .map(text -> Address.parse(text, "the address of a Raft member"))
                             .filter(each -> !each.equals(member));
             if (leader.isPresent()) {
                 // Also one that the section does not name yet, because it replaced another.
@@ -224,7 +225,7 @@ final class Submission {
 
         @Override
         protected DcsException unanswered() {
-            return new DcsException.NotApplied(what + ": " + trouble);
+            return new DcsException.NotApplied("could not " + what + ": " + trouble);
         }
     }
 }

@@ -19,7 +19,7 @@ final class TrustOneKey extends X509ExtendedTrustManager {
     private void check(X509Certificate[] chain) throws CertificateException {
         if (chain.length == 0
                 || !MessageDigest.isEqual(trusted, chain[0].getPublicKey().getEncoded())) {
-            throw new CertificateException("the other side has another raft.password");
+            throw new CertificateException("the other side has a different raft.password");
         }
     }
 

@@ -1,6 +1,7 @@
 package io.matriarch.dcs.raft;
 
 import io.matriarch.backend.Daemons;
+import io.matriarch.backend.ErrorText;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.security.cert.CertificateException;
@@ -131,7 +132,9 @@ final class Wire implements AutoCloseable {
         RaftClientRequestProto request = request(member, way, message);
         Optional<ManagedChannel> channel = channel(member);
         if (channel.isEmpty()) {
-            answer.complete(new Answer.Failed(Failure.NOT_SENT, "closed"));
+            answer.complete(
+                    new Answer.Failed(
+                            Failure.NOT_SENT, "the connection to embedded Raft was closed"));
             return answer;
         }
         try {
@@ -143,8 +146,10 @@ final class Wire implements AutoCloseable {
             stream.onCompleted();
         } catch (RejectedExecutionException | IllegalStateException e) {
             // This side was closed meanwhile, or the call ended before it had begun.
-            LOG.debug("a request to {} was not sent whole", member, e);
-            answer.complete(new Answer.Failed(Failure.UNKNOWN, member + ": not sent whole"));
+            LOG.debug("could not finish sending a request to {}", member, e);
+            answer.complete(
+                    new Answer.Failed(
+                            Failure.UNKNOWN, member + ": could not finish sending the request"));
         }
         return answer;
     }
@@ -168,7 +173,7 @@ final class Wire implements AutoCloseable {
             if (told instanceof GroupMismatchException) {
                 return Optional.empty();
             }
-            throw new IOException(member + ": " + told, e);
+            throw new IOException(member + ": " + reason(told), e);
         }
     }
 
@@ -246,8 +251,22 @@ final class Wire implements AutoCloseable {
         }
     }
 
+    /** Describes a failed call without gRPC's status codes and connection details. */
+    static String reason(Throwable failure) {
+        if (failure == null) {
+            return "request failed";
+        }
+        Status status = Status.fromThrowable(failure);
+        return switch (status.getCode()) {
+            case DEADLINE_EXCEEDED -> "request timed out";
+            case UNAVAILABLE ->
+                    status.getCause() == null ? "connection lost" : ErrorText.of(status.getCause());
+            default -> ErrorText.of(failure);
+        };
+    }
+
     private static IOException notDone(Address member, Throwable told) {
-        String message = member + ": " + told;
+        String message = member + ": " + reason(told);
         if (told instanceof ReconfigurationInProgressException) {
             return new Busy(message, told);
         }
@@ -259,7 +278,12 @@ final class Wire implements AutoCloseable {
 
     private AdminProtocolServiceBlockingStub admin(Address member, Duration patience)
             throws IOException {
-        ManagedChannel channel = channel(member).orElseThrow(() -> new IOException("closed"));
+        ManagedChannel channel =
+                channel(member)
+                        .orElseThrow(
+                                () ->
+                                        new IOException(
+                                                "the connection to embedded Raft was closed"));
         channel.resetConnectBackoff();
         return AdminProtocolServiceGrpc.newBlockingStub(channel)
                 .withDeadlineAfter(patience.toNanos(), TimeUnit.NANOSECONDS);
@@ -342,20 +366,21 @@ final class Wire implements AutoCloseable {
 
         @Override
         public void onError(Throwable failure) {
-            LOG.debug("no answer of {}", member, failure);
+            LOG.debug("no response from {}", member, failure);
             if (!(GrpcUtil.unwrapThrowable(failure) instanceof IOException told)
                     || Status.fromThrowable(failure).getCode() != Status.Code.INTERNAL) {
                 abandon(member, channel);
                 answer.complete(failed(failure));
             } else {
                 // The member itself says that it cannot: it starts, or it ends.
-                answer.complete(new Answer.Failed(Failure.UNKNOWN, member + ": " + told));
+                answer.complete(new Answer.Failed(Failure.UNKNOWN, member + ": " + reason(told)));
             }
         }
 
         @Override
         public void onCompleted() {
-            answer.complete(new Answer.Failed(Failure.UNKNOWN, member + " gave no answer"));
+            answer.complete(
+                    new Answer.Failed(Failure.UNKNOWN, "no response from Raft member " + member));
         }
 
         private Answer understood(RaftClientReply reply) {
@@ -366,7 +391,7 @@ final class Wire implements AutoCloseable {
                 return new Answer.NotLeader(
                         Optional.ofNullable(other.getSuggestedLeader()).map(RaftPeer::getAddress));
             }
-            return new Answer.Failed(Failure.UNKNOWN, member + ": " + reply.getException());
+            return new Answer.Failed(Failure.UNKNOWN, member + ": " + reason(reply.getException()));
         }
 
         /** A connection that is cut during a handshake is an exception of TLS, too. */
@@ -391,8 +416,7 @@ final class Wire implements AutoCloseable {
                             Failure.NOT_TRUSTED, member + ": " + cause.getMessage());
                 }
             }
-            return new Answer.Failed(
-                    Failure.UNKNOWN, member + ": " + Status.fromThrowable(failure).getCode());
+            return new Answer.Failed(Failure.UNKNOWN, member + ": " + reason(failure));
         }
     }
 

@@ -91,7 +91,7 @@ final class RaftCluster implements AutoCloseable {
     private void awaitBegun() {
         awaitServing();
         for (int member = 0; member < size(); member++) {
-            awaitLog(member, "of the store has started");
+            awaitLog(member, "embedded Raft started");
         }
     }
 

@@ -140,7 +140,7 @@ class RaftClusterTest {
         cluster.kill(lost);
         delete(cluster.data(lost));
         cluster.restart(lost);
-        cluster.awaitLog(lost, "was added to the store");
+        cluster.awaitLog(lost, "has joined the Raft group");
         cluster.kill(leader);
         put("with the new disk's vote");
         assertThat(config()).contains("with the new disk's vote");
@@ -153,7 +153,7 @@ class RaftClusterTest {
         cluster.kill(2);
         delete(cluster.data(2));
         cluster.replace(2);
-        cluster.awaitLog(2, "was added to the store");
+        cluster.awaitLog(2, "has joined the Raft group");
         cluster.kill(0);
         put("with the new member's vote");
         cluster.restart(0);
@@ -220,7 +220,7 @@ class RaftClusterTest {
         assertThatThrownBy(() -> a.read(Opening.SCOPE, Opening.within(4)))
                 .isInstanceOf(DcsException.class);
         cluster.restart(1);
-        cluster.awaitLog(2, "was added to the store");
+        cluster.awaitLog(2, "has joined the Raft group");
         assertThat(config()).contains("before");
     }
 
@@ -234,8 +234,8 @@ class RaftClusterTest {
         delete(cluster.data(lost));
         cluster.restart(other);
         cluster.restart(lost);
-        cluster.awaitLog(lost, "another one is to be elected");
-        cluster.awaitLog(lost, "was added to the store");
+        cluster.awaitLog(lost, "requesting a new Raft election");
+        cluster.awaitLog(lost, "has joined the Raft group");
         cluster.kill(other);
         put("with the new disk's vote");
         assertThat(config()).contains("with the new disk's vote");

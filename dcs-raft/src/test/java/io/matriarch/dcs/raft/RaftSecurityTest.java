@@ -45,7 +45,7 @@ class RaftSecurityTest {
         try (Dcs dcs = open(cluster, settings)) {
             assertThatThrownBy(() -> dcs.read(Opening.SCOPE, Opening.within(5)))
                     .isInstanceOf(DcsException.Misconfigured.class)
-                    .hasMessageContaining("no member of the store trusts this one")
+                    .hasMessageContaining("authentication failed with every Raft member")
                     .satisfies(e -> assertThat(e.getMessage()).doesNotContain("\n", "passw0rd"));
         }
     }
@@ -97,7 +97,7 @@ class RaftSecurityTest {
     void aMemberThatIsSomebodyElseIsNotBelieved() throws IOException {
         Certificates made = new Certificates(folder);
         try (RaftCluster cluster = RaftCluster.launch(1, made.settings("ca", "elsewhere"))) {
-            cluster.awaitLog(0, "leads the store");
+            cluster.awaitLog(0, "is now the Raft leader");
             refused(cluster, made.settings("ca", "member"));
         }
     }
@@ -107,7 +107,7 @@ class RaftSecurityTest {
     void aSlowHandshakeDoesNotHideThatNobodyIsTrusted() throws IOException {
         Certificates made = new Certificates(folder);
         try (RaftCluster cluster = RaftCluster.launch(1, made.settings("ca", "elsewhere"))) {
-            cluster.awaitLog(0, "leads the store");
+            cluster.awaitLog(0, "is now the Raft leader");
             Address address = cluster.addresses().get(0);
             try (FaultProxy way =
                     FaultProxy.before(new InetSocketAddress(address.host(), address.port()))) {
@@ -134,7 +134,7 @@ class RaftSecurityTest {
     @Test
     void oneMemberThatDoesNotTrustIsNotAllOfThem() {
         try (RaftCluster cluster = RaftCluster.launch(1, Map.of("password", "of another store"))) {
-            cluster.awaitLog(0, "leads the store");
+            cluster.awaitLog(0, "is now the Raft leader");
             List<Address> members = new ArrayList<>(cluster.addresses());
             LoopbackPorts.free(2).forEach(port -> members.add(new Address("127.0.0.1", port)));
             Section section = RaftCluster.section(members, Map.of("password", "of this store"));
@@ -168,7 +168,7 @@ class RaftSecurityTest {
                                         hint -> {}))
                 .isInstanceOf(DcsException.Misconfigured.class)
                 .hasMessageContaining(says)
-                .hasMessageContaining("raft.cafile, raft.certfile or raft.keyfile");
+                .hasMessageContaining("raft.cafile, raft.certfile and raft.keyfile");
     }
 
     /** The certificate names 127.0.0.1 only. */

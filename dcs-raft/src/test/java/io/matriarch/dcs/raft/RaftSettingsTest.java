@@ -106,7 +106,10 @@ class RaftSettingsTest {
 
     @Test
     void namesThatCannotBeConnectedToAreSaidAtOnce() {
-        wrong(Map.of("self_addr", "db_1:2222"), "raft.self_addr", "'db_1' is no host name");
+        wrong(
+                Map.of("self_addr", "db_1:2222"),
+                "raft.self_addr",
+                "'db_1' is not a valid host name");
         wrong(memberWith("partner_addrs", "db.1a:2222"), "raft.partner_addrs", "'db.1a'");
         wrong(memberWith("bind_addr", "a_b:2222"), "raft.bind_addr", "'a_b'");
         wrong(memberWith("routes", "10.0.0.2:1=x_y:1"), "raft.routes", "'x_y'");

@@ -92,7 +92,7 @@ final class Calls {
                 if (patient && live.silentSince(begunAt)) {
                     live.handle().reconnect();
                 }
-                throw new Lost("no answer in time");
+                throw new Lost("request timed out");
             } catch (ExecutionException e) {
                 throw new Lost(e.getCause().getMessage());
             } catch (InterruptedException e) {
@@ -117,7 +117,11 @@ final class Calls {
             } catch (DcsException.NotApplied e) {
                 throw wrote.getAsBoolean()
                         ? new DcsException.OutcomeUnknown(
-                                what + ": ZooKeeper did not answer" + last, e)
+                                "could not confirm the request to "
+                                        + what
+                                        + ": no response from ZooKeeper"
+                                        + last,
+                                e)
                         : new DcsException.NotApplied(e.getMessage() + last, e);
             } catch (DcsException.Misconfigured e) {
                 throw Doubt.told(doubtful, e);
@@ -133,9 +137,9 @@ final class Calls {
                 if (Thread.currentThread().isInterrupted()) {
                     throw Doubt.told(
                             wrote.getAsBoolean(),
-                            new DcsException.NotApplied(what + ": interrupted", e));
+                            new DcsException.NotApplied("could not " + what + ": interrupted", e));
                 }
-                LOG.debug("{}:{}", what, last);
+                LOG.debug("could not {}{}", what, last);
                 pause(BETWEEN_ROUNDS.toNanos() - (ticker.nanos() - begunAt), deadline);
             }
         }
@@ -166,7 +170,7 @@ final class Calls {
     static DcsException.Misconfigured credentials(String before, String section) {
         return new DcsException.Misconfigured(
                 before
-                        + "ZooKeeper rejects the credentials of this client; correct auth_data in"
+                        + "ZooKeeper authentication failed; correct auth_data in"
                         + " section "
                         + section);
     }
@@ -174,18 +178,21 @@ final class Calls {
     /** Some answers no repetition can mend. */
     private static void reject(String what, String section, Code code) {
         switch (code) {
-            case AUTHFAILED -> throw credentials(what + ": ", section);
+            case AUTHFAILED -> throw credentials("could not " + what + ": ", section);
             case NOAUTH, INVALIDACL ->
                     throw new DcsException.Misconfigured(
-                            what
-                                    + ": ZooKeeper does not allow it ("
-                                    + code
-                                    + "); correct auth_data or set_acls in section "
+                            "could not "
+                                    + what
+                                    + ": ZooKeeper rejected the request ("
+                                    + ErrorCodes.text(code)
+                                    + "); check auth_data and set_acls in section "
                                     + section
-                                    + ", or the ACLs in the store");
+                                    + ", and the ACLs of the znodes");
             case UNIMPLEMENTED ->
                     throw new DcsException.Misconfigured(
-                            what + ": this server is older than ZooKeeper 3.6; upgrade it");
+                            "could not "
+                                    + what
+                                    + ": the ZooKeeper server is older than 3.6; upgrade it");
             default -> {}
         }
     }

@@ -1,5 +1,6 @@
 package io.matriarch.dcs.zookeeper;
 
+import io.matriarch.backend.ErrorText;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.Ticker;
 import java.io.IOException;
@@ -100,9 +101,9 @@ final class Connection implements AutoCloseable {
             throw e;
         } catch (Exception e) { // Curator declares no less
             throw new DcsException.Misconfigured(
-                    "the connection to ZooKeeper cannot be set up ("
-                            + e
-                            + "); correct "
+                    "could not set up the connection to ZooKeeper: "
+                            + ErrorText.of(e)
+                            + "; check section "
                             + settings.section(),
                     e);
         }
@@ -140,7 +141,8 @@ final class Connection implements AutoCloseable {
                 curator.reset();
             } else if (givenUp()) {
                 LOG.warn(
-                        "no server of {} answered for the time of the session, beginning a new one",
+                        "no response from ZooKeeper at {} within the session timeout; starting a"
+                                + " new session",
                         servers());
                 curator.reset();
             } else {
@@ -153,7 +155,7 @@ final class Connection implements AutoCloseable {
             Thread.currentThread().interrupt();
         } catch (Exception e) { // Curator declares no less
             // Not connected, which the caller finds out and waits for anyway.
-            LOG.debug("no connection to ZooKeeper yet: {}", e.toString());
+            LOG.debug("no connection to ZooKeeper yet: {}", ErrorText.of(e));
         }
     }
 
@@ -205,7 +207,7 @@ final class Connection implements AutoCloseable {
                     case SyncConnected -> connected();
                     case AuthFailed -> refused();
                     case Expired -> {
-                        LOG.warn("ZooKeeper ended the session of this client, beginning a new one");
+                        LOG.warn("the ZooKeeper session has expired; starting a new session");
                         gone();
                         overAt.set(Optional.empty());
                     }
@@ -233,7 +235,7 @@ final class Connection implements AutoCloseable {
             tls.connected();
             if (newSession) {
                 LOG.info(
-                        "ZooKeeper granted session {} for {} ms",
+                        "established ZooKeeper session {} with a timeout of {} ms",
                         Long.toHexString(fresh.session()),
                         mine.getSessionTimeout());
             }

@@ -49,7 +49,9 @@ final class Entries {
         Optional<String> text = value.map(Value::text);
         if (!deadline.passed() && text.filter(t -> !fits(t)).isPresent()) {
             throw new DcsException.NotApplied(
-                    kind.key() + " is larger than the megabyte that ZooKeeper takes");
+                    "cannot write the /"
+                            + kind.key()
+                            + " key: the value exceeds ZooKeeper's limit of 1 MB");
         }
         Write write = new Write(kind, text, guard);
         return calls.call(write.what, deadline, () -> write.wrote, write::round);
@@ -79,7 +81,7 @@ final class Entries {
         Write(EntryKind kind, Optional<String> text, Guard guard) {
             this.kind = kind;
             this.path = paths.of(kind);
-            this.what = (text.isPresent() ? "writing " : "deleting ") + kind.key();
+            this.what = (text.isPresent() ? "write" : "delete") + " the /" + kind.key() + " key";
             this.text = text;
             this.guard = guard;
         }
@@ -152,19 +154,19 @@ final class Entries {
 
         private Optional<Outcome<Version>> refusal(Optional<Stored> now) {
             if (guard instanceof Guard.Absent) {
-                return now.map(s -> refused(Outcome.Refusal.EXISTS, "the entry exists"));
+                return now.map(s -> refused(Outcome.Refusal.EXISTS, "the key already exists"));
             }
             if (guard instanceof Guard.Unchanged unchanged) {
                 if (now.isEmpty()) {
-                    return Optional.of(
-                            refused(Outcome.Refusal.MISSING, "the entry does not exist"));
+                    return Optional.of(refused(Outcome.Refusal.MISSING, "the key does not exist"));
                 }
                 return now.filter(s -> !s.token().equals(unchanged.version()))
                         .map(
                                 s ->
                                         refused(
                                                 Outcome.Refusal.VERSION_CHANGED,
-                                                "the entry has version " + s.token()));
+                                                "the key was changed and now has version "
+                                                        + s.token()));
             }
             return Optional.empty();
         }
@@ -239,7 +241,12 @@ final class Entries {
             switch (code) {
                 case BADVERSION, NONODE, NODEEXISTS -> {}
                 default ->
-                        throw new DcsException.NotApplied(what + ": ZooKeeper rejects it: " + code);
+                        throw new DcsException.NotApplied(
+                                "could not "
+                                        + what
+                                        + ": ZooKeeper rejected the request ("
+                                        + ErrorCodes.text(code)
+                                        + ")");
             }
         }
 
@@ -253,7 +260,9 @@ final class Entries {
             boolean asWanted = now.map(Stored::text).equals(text);
             if (!asWanted || !(guard instanceof Guard.Any)) {
                 throw new DcsException.OutcomeUnknown(
-                        what + ": the reply was lost, and the entry has changed since");
+                        "could not confirm the request to "
+                                + what
+                                + ": the reply was lost, and the key has changed since");
             }
             return Outcome.applied(
                     now.map(Stored::token).orElseGet(() -> expected.orElseThrow().deleted()));

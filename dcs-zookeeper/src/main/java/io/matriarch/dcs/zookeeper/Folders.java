@@ -45,6 +45,6 @@ record Folders(List<ACL> acl) {
         if (forbidden.isPresent()) {
             throw forbidden.get();
         }
-        throw new Lost("the folders above " + path + " were removed just now");
+        throw new Lost("the parent znodes of " + path + " were removed concurrently");
     }
 }

@@ -1,6 +1,7 @@
 package io.matriarch.dcs.zookeeper;
 
 import io.matriarch.backend.Daemons;
+import io.matriarch.backend.ErrorText;
 import java.io.IOException;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooKeeper;
@@ -97,7 +98,7 @@ final class Handle extends ZooKeeper {
                                 work.run();
                             } catch (IOException | InterruptedException e) {
                                 // The socket was gone already, or the process ends: as wanted.
-                                LOG.debug("{}: {}", name, e.toString());
+                                LOG.debug("{}: {}", name, ErrorText.of(e));
                             }
                         });
         thread.start();

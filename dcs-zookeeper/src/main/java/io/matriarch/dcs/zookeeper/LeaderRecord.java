@@ -171,7 +171,7 @@ final class LeaderRecord {
                 return Optional.of(
                         Outcome.refused(
                                 Outcome.Refusal.HELD_BY_OTHER,
-                                "the leader record names " + seen.get().text()));
+                                "the leader key is held by " + seen.get().text()));
             }
             Optional<Stored> mine = seen.filter(s -> s.owner() == live.session());
             Optional<Stored> put = pair.write().ok() ? replaced : Optional.empty();
@@ -220,7 +220,7 @@ final class LeaderRecord {
      */
     private List<Op> deletion(Answer<Stat> before, Stored record) {
         if (!before.ok()) {
-            throw new Lost("the folder of the leader record was created just now");
+            throw new Lost("the parent znode of the leader key was created concurrently");
         }
         Creations known = Creations.of(paths.base(), before.value());
         List<Op> ops = new ArrayList<>(known.unchanged(folders.acl()));
@@ -238,7 +238,9 @@ final class LeaderRecord {
         Answer<Stored> seen = round.answer(read);
         if (!written.ok() && !LOST_RACE.contains(written.code())) {
             throw new DcsException.NotApplied(
-                    "ZooKeeper rejects a change of the leader record: " + written.code());
+                    "could not write the leader key: ZooKeeper rejected the request ("
+                            + ErrorCodes.text(written.code())
+                            + ")");
         }
         return new Pair(written, seen.ok() ? Optional.of(seen.value()) : Optional.empty());
     }
@@ -250,18 +252,23 @@ final class LeaderRecord {
         }
         String text = value.get().text();
         if (!Entries.fits(text)) {
-            LOG.warn("{} is larger than the megabyte that ZooKeeper takes", kind.key());
+            LOG.warn(
+                    "cannot write the /{} key: the value exceeds ZooKeeper's limit of 1 MB",
+                    kind.key());
             return;
         }
         try {
             boolean[] sent = {false};
             calls.call(
-                    "writing " + kind.key(),
+                    "write the /" + kind.key() + " key",
                     deadline,
                     () -> sent[0],
                     round -> blindly(round, paths.of(kind), text, sent));
         } catch (DcsException e) {
-            LOG.info("{} was not written with the renewal: {}", kind.key(), e.getMessage());
+            LOG.info(
+                    "the leader lease was renewed, but the /{} key was not updated: {}",
+                    kind.key(),
+                    e.getMessage());
         }
     }
 
@@ -295,13 +302,13 @@ final class LeaderRecord {
         boolean[] wrote = {false};
         boolean ended =
                 calls.call(
-                        "ending a lease that was not renewed",
+                        "remove the expired leader key",
                         deadline,
                         () -> wrote[0],
                         round -> lapsed(round, wrote));
         held = Optional.empty();
         if (ended) {
-            LOG.warn("the lease was not renewed in its time, so its record was removed");
+            LOG.warn("removed the leader key because the leader lease was not renewed in time");
         }
     }
 
@@ -328,7 +335,7 @@ final class LeaderRecord {
         boolean[] wrote = {false};
         Optional<Value> fitting = lastStatus.filter(status -> Entries.fits(status.text()));
         return calls.call(
-                "giving up the lease",
+                "release the leader lease",
                 deadline,
                 () -> wrote[0],
                 round -> released(round, fitting, wrote));
@@ -353,7 +360,7 @@ final class LeaderRecord {
             }
             if (!seen.value().text().equals(name)) {
                 free();
-                String names = "the leader record names " + seen.value().text();
+                String names = "the leader key is held by " + seen.value().text();
                 if (doubtful) {
                     throw new DcsException.OutcomeUnknown("the reply was lost, and " + names);
                 }

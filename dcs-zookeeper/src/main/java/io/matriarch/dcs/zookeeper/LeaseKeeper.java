@@ -54,7 +54,7 @@ final class LeaseKeeper implements AutoCloseable {
                         step(end);
                     } catch (RuntimeException e) {
                         // The timer would end with it, and nobody would end the lease then.
-                        LOG.warn("the care for the lease failed once", e);
+                        LOG.warn("the periodic check of the leader lease failed; retrying", e);
                     }
                 },
                 STEP_MILLIS,
@@ -74,7 +74,7 @@ final class LeaseKeeper implements AutoCloseable {
                 running = Optional.empty();
             }
         } catch (DcsException e) {
-            LOG.debug("a lease that was not renewed is still there: {}", e.getMessage());
+            LOG.debug("the expired leader key still exists: {}", e.getMessage());
         } finally {
             ending.unlock();
         }
@@ -96,7 +96,7 @@ final class LeaseKeeper implements AutoCloseable {
     void claimed(Live live, Deadline deadline) {
         try {
             if (!ending.tryLock(Math.max(0, deadline.remainingNanos()), TimeUnit.NANOSECONDS)) {
-                throw new Lost("the former lease is being ended");
+                throw new Lost("the expired leader key is still being removed");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

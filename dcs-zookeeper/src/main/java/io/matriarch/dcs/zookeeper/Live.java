@@ -184,7 +184,8 @@ final class Live {
         void answered(int rc, T value) {
             Code code = Code.get(rc);
             if (code == null || NO_ANSWER.contains(code)) {
-                reply.completeExceptionally(new Lost(code == null ? "error " + rc : code.name()));
+                reply.completeExceptionally(
+                        new Lost(code == null ? "error " + rc : ErrorCodes.text(code)));
             } else {
                 answeredAt.accumulateAndGet(ticker.nanos(), (a, b) -> a - b > 0 ? a : b);
                 reply.complete(new Answer<>(code, value, sentAt, arrivedAt));

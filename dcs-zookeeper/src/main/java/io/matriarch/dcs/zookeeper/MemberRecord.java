@@ -12,7 +12,7 @@ import org.apache.zookeeper.Op;
  * this name left behind is replaced in one step.
  */
 final class MemberRecord {
-    private static final String WHAT = "writing the member record";
+    private static final String WHAT = "write the member key";
 
     private final String name;
     private final String path;
@@ -42,7 +42,7 @@ final class MemberRecord {
         String text = me.value().text();
         if (!deadline.passed() && !Entries.fits(text)) {
             throw new DcsException.NotApplied(
-                    WHAT + ": it is larger than the megabyte that ZooKeeper takes");
+                    "cannot " + WHAT + ": the value exceeds ZooKeeper's limit of 1 MB");
         }
         boolean[] wrote = {false};
         return calls.call(WHAT, deadline, () -> wrote[0], round -> written(round, text, wrote));
@@ -74,7 +74,11 @@ final class MemberRecord {
                 case BADVERSION, NODEEXISTS -> {}
                 default ->
                         throw new DcsException.NotApplied(
-                                WHAT + ": ZooKeeper rejects it: " + answer.code());
+                                "could not "
+                                        + WHAT
+                                        + ": ZooKeeper rejected the request ("
+                                        + ErrorCodes.text(answer.code())
+                                        + ")");
             }
         }
     }

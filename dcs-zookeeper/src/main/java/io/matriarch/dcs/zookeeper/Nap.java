@@ -1,5 +1,6 @@
 package io.matriarch.dcs.zookeeper;
 
+import io.matriarch.backend.ErrorText;
 import java.lang.reflect.Field;
 import java.time.Duration;
 import java.util.Optional;
@@ -29,7 +30,10 @@ final class Nap {
             first.setAccessible(true);
             return Optional.of(first);
         } catch (ReflectiveOperationException e) {
-            LOG.warn("ZooKeeper's return will be noticed up to a second late: {}", e.toString());
+            LOG.warn(
+                    "could not disable the reconnect delay of the ZooKeeper client, so reconnecting"
+                            + " may take up to 1 s longer: {}",
+                    ErrorText.of(e));
             return Optional.empty();
         }
     }

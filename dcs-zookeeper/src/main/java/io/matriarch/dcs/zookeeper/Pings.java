@@ -1,6 +1,7 @@
 package io.matriarch.dcs.zookeeper;
 
 import io.matriarch.backend.Daemons;
+import io.matriarch.backend.ErrorText;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -73,8 +74,9 @@ final class Pings implements AutoCloseable {
     private void learned(Duration time) {
         if (!isShort(time) && !shortest.equals(Optional.of(time))) {
             LOG.info(
-                    "ZooKeeper grants no session shorter than {} ms, so its leader may be silent for {}"
-                            + " ms, and a proof of the lease is counted from so much earlier",
+                    "ZooKeeper's minimum session timeout is {} ms, so its servers may ping each"
+                            + " other only every {} ms; each lease renewal is valid for that much less"
+                            + " time",
                     time.toMillis(),
                     time.dividedBy(4).plus(RESERVE).toMillis());
         }
@@ -90,7 +92,9 @@ final class Pings implements AutoCloseable {
                 handle.complete(asking.handle(this));
             } catch (Exception e) { // the library declares no less
                 // The next session asks again, and the quarter of a session is safe till then.
-                LOG.debug("could not ask ZooKeeper for its shortest session: {}", e.toString());
+                LOG.debug(
+                        "could not determine ZooKeeper's minimum session timeout: {}",
+                        ErrorText.of(e));
                 handle.cancel(false);
             }
         }
@@ -108,7 +112,10 @@ final class Pings implements AutoCloseable {
                     end();
                 }
                 case AuthFailed, Expired -> end();
-                default -> LOG.debug("the question for the shortest session: {}", event.getState());
+                default ->
+                        LOG.debug(
+                                "state of the session that probes the minimum timeout: {}",
+                                event.getState());
             }
         }
 

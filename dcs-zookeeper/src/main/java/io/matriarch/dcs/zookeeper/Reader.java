@@ -29,7 +29,7 @@ import org.apache.zookeeper.OpResult;
  * has seen answer. So reads do not go back across reconnects and sessions.
  */
 final class Reader {
-    private static final String WHAT = "reading the scope";
+    private static final String WHAT = "read the cluster state";
 
     private static final List<EntryKind> SINGLE =
             Arrays.stream(EntryKind.values()).filter(kind -> kind != EntryKind.MEMBER).toList();
@@ -65,7 +65,7 @@ final class Reader {
             round.passed(barrier);
             Answer<List<OpResult>> answer = round.answer(reply);
             if (answer.value() == null) {
-                throw new Lost("the server answered " + answer.code());
+                throw new Lost(ErrorCodes.text(answer.code()));
             }
             List<String> present = present(round, answer.value().get(0));
             if (!new HashSet<>(present).equals(new HashSet<>(names))) {
@@ -130,7 +130,7 @@ final class Reader {
                         : Code.MARSHALLINGERROR;
         round.reject(code);
         if (code != Code.NONODE) {
-            throw new Lost("the server answered " + code);
+            throw new Lost(ErrorCodes.text(code));
         }
     }
 }

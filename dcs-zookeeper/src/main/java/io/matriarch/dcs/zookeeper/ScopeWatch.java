@@ -60,15 +60,18 @@ final class ScopeWatch {
     private static void check(
             Set<EntryKind> confirmed, EntryKind kind, Answer<String> answer, Throwable failure) {
         if (failure != null) {
-            LOG.debug("whether {} is watched is not known, it is asked for again", kind, failure);
+            LOG.debug(
+                    "could not confirm the watch on the /{} key; retrying on the next connection",
+                    kind.key(),
+                    failure);
         } else if (answer.ok()) {
             confirmed.add(kind);
         } else {
             LOG.warn(
-                    "ZooKeeper does not tell of changes of {} ({}); they are seen with the next"
-                            + " loop",
+                    "could not watch the /{} key in ZooKeeper: {}; changes are detected only in the"
+                            + " next HA loop cycle",
                     kind.key(),
-                    answer.code());
+                    ErrorCodes.text(answer.code()));
         }
     }
 }

@@ -63,20 +63,21 @@ final class Sessions implements AutoCloseable {
         Duration granted = effectiveTtl();
         int sign = granted.compareTo(current.terms().session());
         if (sign > 0) {
-            return "ZooKeeper grants no session shorter than "
+            return "ZooKeeper's minimum session timeout is "
                     + granted.toMillis()
-                    + " ms (minSessionTimeout, or twice tickTime), so that is the ttl";
+                    + " ms (minSessionTimeout, or twice tickTime) and is used instead of ttl";
         }
         if (sign < 0) {
-            return "ZooKeeper grants no session longer than "
+            return "ZooKeeper's maximum session timeout is "
                     + granted.toMillis()
-                    + " ms, so that is the ttl: lower ttl, or raise maxSessionTimeout of the servers";
+                    + " ms and is used instead of ttl; lower ttl, or raise maxSessionTimeout on the"
+                    + " servers";
         }
         return next.map(fresh -> fresh.terms().session())
                 .filter(asked -> !asked.equals(granted))
                 .map(
                         asked ->
-                                "ZooKeeper has not yet granted a session of "
+                                "ZooKeeper has not yet granted a session with a timeout of "
                                         + asked.toMillis()
                                         + " ms")
                 .orElse("");
@@ -105,7 +106,8 @@ final class Sessions implements AutoCloseable {
      */
     Live live(String what, Deadline deadline) {
         if (deadline.passed()) {
-            throw new DcsException.NotApplied(what + ": no time left to ask ZooKeeper");
+            throw new DcsException.NotApplied(
+                    "could not " + what + ": timed out waiting for ZooKeeper");
         }
         // For a session on new terms while the old one would do.
         Deadline patience = deadline.atMost(wanted().attempt());
@@ -126,7 +128,10 @@ final class Sessions implements AutoCloseable {
                 }
                 if (closed || deadline.passed()) {
                     throw new DcsException.NotApplied(
-                            what + ": no connection to ZooKeeper at " + current.servers());
+                            "could not "
+                                    + what
+                                    + ": no connection to ZooKeeper at "
+                                    + current.servers());
                 }
             }
         }
@@ -176,7 +181,10 @@ final class Sessions implements AutoCloseable {
             fresh = opening.apply(terms);
             next = Optional.of(fresh);
         }
-        LOG.info("asking ZooKeeper for another session, of {} s", terms.session().toSeconds());
+        LOG.info(
+                "timing settings have changed; requesting a new ZooKeeper session with a timeout of"
+                        + " {} s",
+                terms.session().toSeconds());
         try {
             fresh.start();
         } catch (RuntimeException e) {

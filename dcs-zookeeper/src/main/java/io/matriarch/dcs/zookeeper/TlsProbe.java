@@ -1,5 +1,6 @@
 package io.matriarch.dcs.zookeeper;
 
+import io.matriarch.backend.ErrorText;
 import io.matriarch.backend.KeyStores;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.tls.Pem;
@@ -61,11 +62,10 @@ final class TlsProbe {
 
     static DcsException.Misconfigured unusable(String section, Exception e) {
         return new DcsException.Misconfigured(
-                "the files for TLS to ZooKeeper cannot be used ("
-                        + e
-                        + "); correct cacert, cert, key or key_password in section "
-                        + section
-                        + ", or the file",
+                "could not load the TLS files for ZooKeeper: "
+                        + ErrorText.of(e)
+                        + "; check cacert, cert, key and key_password in section "
+                        + section,
                 e);
     }
 
@@ -105,7 +105,7 @@ final class TlsProbe {
         } catch (SSLException e) {
             throw failed(server, e);
         } catch (IOException e) {
-            LOG.debug("{} cannot be reached: {}", server, e.getMessage());
+            LOG.debug("could not connect to {}: {}", server, e.getMessage());
             return Optional.empty();
         }
     }
@@ -133,12 +133,19 @@ final class TlsProbe {
     private DcsException.Misconfigured failed(InetSocketAddress server, SSLException e) {
         String way =
                 tellsOfNames(e)
-                        ? "; the peer does not compare names: put a name that the certificate has into"
-                                + " hosts, or have one made for the host, or set verify to false, which"
-                                + " identifies nobody, in section "
-                        : "; correct cacert, cert, key or verify in section ";
+                        ? "; unlike Patroni, Matriarch verifies the host name: use a name from the"
+                                + " certificate in hosts, issue a certificate for this host, or turn"
+                                + " verification off with verify: false in section "
+                        : "; check cacert, cert, key and verify in section ";
         return new DcsException.Misconfigured(
-                "TLS to ZooKeeper at " + server + " fails (" + e.getMessage() + ")" + way + section,
+                "could not establish a TLS connection to ZooKeeper at "
+                        + server.getHostString()
+                        + ":"
+                        + server.getPort()
+                        + ": "
+                        + ErrorText.of(e)
+                        + way
+                        + section,
                 e);
     }
 
@@ -160,7 +167,7 @@ final class TlsProbe {
         try {
             socket.getInputStream().read();
         } catch (SocketTimeoutException e) {
-            LOG.trace("the server waits for a request: it is content");
+            LOG.trace("the server accepted the TLS handshake");
         }
     }
 

@@ -1,5 +1,6 @@
 package io.matriarch.dcs.zookeeper;
 
+import io.matriarch.backend.ErrorText;
 import io.matriarch.backend.KeyStores;
 import io.matriarch.spi.DcsException;
 import java.io.IOException;
@@ -163,7 +164,7 @@ final class TlsStores implements AutoCloseable {
             Files.deleteIfExists(Path.of(file("trusted")));
             Files.deleteIfExists(folder.get());
         } catch (IOException e) {
-            LOG.warn("{} cannot be removed: {}", folder.get(), e.toString());
+            LOG.warn("could not remove directory \"{}\": {}", folder.get(), ErrorText.of(e));
         }
     }
 }

@@ -58,9 +58,9 @@ final class Versions {
     static Optional<String> fault(String version) {
         return version.equals("3.9.3")
                 ? Optional.of(
-                        "ZooKeeper 3.9.3 may lose what it has confirmed, the leader's record too, when"
-                                + " a server leads that had fallen behind; upgrade its servers to 3.9.4"
-                                + " or newer")
+                        "ZooKeeper 3.9.3 may lose acknowledged writes, including the leader key,"
+                                + " when a lagging server becomes the ensemble leader; upgrade"
+                                + " ZooKeeper to 3.9.4 or newer")
                 : Optional.empty();
     }
 
@@ -68,7 +68,7 @@ final class Versions {
         try (Socket plain = new Socket()) {
             InetSocketAddress server = new InetSocketAddress(host.getHostString(), host.getPort());
             if (server.isUnresolved()) {
-                throw new UnknownHostException("the name is not known");
+                throw new UnknownHostException("could not resolve host name");
             }
             plain.connect(server, millis);
             plain.setSoTimeout(millis);
@@ -81,7 +81,7 @@ final class Versions {
             }
         } catch (IOException | DcsException.Misconfigured e) {
             return Server.silent(
-                    address, Objects.requireNonNullElse(e.getMessage(), "the connection broke"));
+                    address, Objects.requireNonNullElse(e.getMessage(), "connection lost"));
         }
     }
 
@@ -92,7 +92,7 @@ final class Versions {
                 new String(
                         server.getInputStream().readNBytes(LONGEST_ANSWER), StandardCharsets.UTF_8);
         if (text.contains(NO_QUORUM)) {
-            return Server.silent(address, "it has no quorum");
+            return Server.silent(address, "the server has no quorum");
         }
         Matcher version = VERSION.matcher(text);
         return Server.answering(

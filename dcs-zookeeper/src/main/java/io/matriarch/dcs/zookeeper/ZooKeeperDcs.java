@@ -144,12 +144,12 @@ final class ZooKeeperDcs implements Dcs {
 
     @Override
     public Outcome<Lease> acquire(Snapshot judged, Deadline deadline) {
-        return member().leader().claim("taking the lease", LeaderUpdate.NONE, deadline);
+        return member().leader().claim("acquire the leader lease", LeaderUpdate.NONE, deadline);
     }
 
     @Override
     public Outcome<Lease> renew(Snapshot seen, LeaderUpdate update, Deadline deadline) {
-        return member().leader().claim("renewing the lease", update, deadline);
+        return member().leader().claim("renew the leader lease", update, deadline);
     }
 
     @Override
@@ -177,7 +177,7 @@ final class ZooKeeperDcs implements Dcs {
     public Outcome<Outcome.Done> purge(Deadline deadline) {
         Purge purge = new Purge();
         calls.call(
-                "removing the scope",
+                "remove the cluster's keys",
                 deadline,
                 purge::wrote,
                 round -> purge.round(round, scope.path()));
@@ -186,7 +186,10 @@ final class ZooKeeperDcs implements Dcs {
 
     private Membership member() {
         return membership.orElseThrow(
-                () -> new IllegalStateException("a read-only client has no lease and no record"));
+                () ->
+                        new IllegalStateException(
+                                "a read-only client cannot hold the leader lease or write a member"
+                                        + " key"));
     }
 
     @Override

@@ -38,8 +38,8 @@ public final class ZooKeeperProvider implements DcsProvider {
     private static void refuseExhibitor(Section section) {
         if (section.name().equals(EXHIBITOR)) {
             throw new DcsException.Misconfigured(
-                    "Exhibitor is not supported; name the ZooKeeper servers themselves in a section"
-                            + " zookeeper with the key hosts");
+                    "Exhibitor is not supported; replace the exhibitor section with a zookeeper"
+                            + " section and list the servers in zookeeper.hosts");
         }
     }
 

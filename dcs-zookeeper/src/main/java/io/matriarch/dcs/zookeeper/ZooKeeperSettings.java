@@ -56,7 +56,7 @@ record ZooKeeperSettings(
         List<InetSocketAddress> hosts = new ArrayList<>();
         section.list("hosts").forEach(text -> hosts.add(host(section, text)));
         if (hosts.isEmpty()) {
-            throw wrong(section, "hosts names no server; set it to a list of host:port");
+            throw wrong(section, "hosts must list at least one server as host:port");
         }
         return new ZooKeeperSettings(
                 section.name(), List.copyOf(hosts), tls(section), acl(section), auths(section));
@@ -122,7 +122,7 @@ record ZooKeeperSettings(
         Optional<Path> certificate = section.text("cert").map(Path::of);
         Optional<Path> key = section.text("key").map(Path::of);
         if (key.isPresent() && certificate.isEmpty()) {
-            throw wrong(section, "key is set without cert; set both");
+            throw wrong(section, "key is set without cert");
         }
         return Optional.of(
                 new TlsFiles(
@@ -172,7 +172,7 @@ record ZooKeeperSettings(
                             section,
                             "set_acls: '"
                                     + word
-                                    + "' is none of CREATE, READ, WRITE, DELETE, ADMIN, ALL");
+                                    + "' is not one of CREATE, READ, WRITE, DELETE, ADMIN, ALL");
         };
     }
 

@@ -108,7 +108,7 @@ class ZooKeeperSecurityTest {
         try (Ensemble ensemble = Ensemble.startTls(made)) {
             Map<String, Object> section = tls(ensemble, made);
             section.put("hosts", ensemble.hosts().replace("127.0.0.1", "127.0.0.2"));
-            misconfigured(section, "put a name that the certificate has into hosts");
+            misconfigured(section, "use a name from the certificate in hosts");
             section.put("verify", "false");
             proves(section);
         }
@@ -238,7 +238,7 @@ class ZooKeeperSecurityTest {
             Map<String, Object> section = Map.of("hosts", ensemble.hosts());
             operator.put("/service/robin", "");
             operator.protect("/service");
-            misconfigured(section, "ACLs in the store");
+            misconfigured(section, "ACLs of the znodes");
             try (Dcs dcs = member(section)) {
                 assertThatThrownBy(() -> dcs.touch(Opening.replica("a", "{}"), Opening.within(5)))
                         .isInstanceOf(DcsException.Misconfigured.class);

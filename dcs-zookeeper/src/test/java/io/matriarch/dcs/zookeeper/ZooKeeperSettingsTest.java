@@ -67,7 +67,7 @@ class ZooKeeperSettingsTest {
 
     @Test
     void whatCannotWorkIsSaidWithoutSecrets() {
-        wrong(Map.of(), "hosts names no server");
+        wrong(Map.of(), "hosts must list at least one server");
         wrong(Map.of("hosts", "a:b"), "'a:b' is not host:port");
         wrong(Map.of("hosts", "a", "use_ssl", true, "key", "k"), "key is set without cert");
         wrong(Map.of("hosts", "a", "set_acls", Map.of("x", List.of("FLY"))), "'FLY'");
@@ -93,7 +93,7 @@ class ZooKeeperSettingsTest {
                         Opening.TICKER);
         assertThatThrownBy(() -> new ZooKeeperProvider().open(config, hint -> {}))
                 .isInstanceOf(DcsException.Misconfigured.class)
-                .hasMessageContaining("section zookeeper with the key hosts");
+                .hasMessageContaining("list the servers in zookeeper.hosts");
     }
 
     @Test
@@ -102,7 +102,7 @@ class ZooKeeperSettingsTest {
             assertThatThrownBy(() -> dcs.read(Opening.SCOPE, Opening.within(0.5)))
                     .isInstanceOf(DcsException.NotApplied.class)
                     .hasMessage(
-                            "reading the scope: no connection to ZooKeeper at"
+                            "could not read the cluster state: no connection to ZooKeeper at"
                                     + " 127.0.0.1:9,localhost:9");
         }
     }
@@ -156,6 +156,6 @@ class ZooKeeperSettingsTest {
                                                 new Section("exhibitor", Map.of("hosts", "a")),
                                                 server -> server))
                 .isInstanceOf(DcsException.Misconfigured.class)
-                .hasMessageContaining("section zookeeper with the key hosts");
+                .hasMessageContaining("list the servers in zookeeper.hosts");
     }
 }

@@ -98,7 +98,7 @@ class ZooKeeperWireTest {
                             assertThat(server.address()).isEqualTo(ensemble.hosts());
                             assertThat(ensemble.version()).contains(server.version().orElseThrow());
                         });
-        assertThat(Versions.fault("3.9.3").orElseThrow()).contains("upgrade its servers to 3.9.4");
+        assertThat(Versions.fault("3.9.3").orElseThrow()).contains("upgrade ZooKeeper to 3.9.4");
         assertThat(List.of("3.8.0", "3.9.2", "3.9.4"))
                 .allSatisfy(good -> assertThat(Versions.fault(good)).isEmpty());
     }
@@ -124,7 +124,8 @@ class ZooKeeperWireTest {
                                     "/service - ",
                                     "/service/batman - ",
                                     "/service/batman/config - {\"ttl\":30,\"loop_wait\":10}",
-                                    "/service/batman/failover - {\"leader\":\"a\",\"member\":\"b\"}",
+                                    "/service/batman/failover -"
+                                            + " {\"leader\":\"a\",\"member\":\"b\"}",
                                     "/service/batman/failsafe -"
                                             + " {\"a\":\"http://10.0.0.11:8008/patroni\"}",
                                     "/service/batman/history -"

@@ -22,11 +22,12 @@ final class In {
         try {
             T value = form.apply(in);
             if (in.bytes.hasRemaining()) {
-                throw new IllegalArgumentException(in.bytes.remaining() + " bytes too many");
+                throw new IllegalArgumentException(
+                        in.bytes.remaining() + " unexpected bytes at the end of the data");
             }
             return value;
         } catch (BufferUnderflowException e) {
-            throw new IllegalArgumentException("the bytes end too early", e);
+            throw new IllegalArgumentException("unexpected end of data", e);
         }
     }
 
@@ -41,7 +42,7 @@ final class In {
     int size() {
         int size = bytes.getInt();
         if (size < 0 || size > bytes.remaining()) {
-            throw new IllegalArgumentException("a size of " + size + " bytes");
+            throw new IllegalArgumentException("invalid length " + size);
         }
         return size;
     }
@@ -62,6 +63,6 @@ final class In {
 
     static IllegalArgumentException unknown(String what, int tag) {
         return new IllegalArgumentException(
-                "a " + what + " of kind " + tag + ", which this version does not know");
+                "this version does not support a " + what + " of kind " + tag);
     }
 }

@@ -73,12 +73,12 @@ public final class Machine {
                 return ReplyCodec.decode(before.get());
             }
             if (request.sequence() <= recent.floor) {
-                return refused(Reason.FORGOTTEN, "its reply was forgotten");
+                return refused(Reason.FORGOTTEN, "the request is too old to look up its result");
             }
         }
         if (clock.now() > request.notAfter()
                 || request.notAfter() > clock.now() + LONGEST_REQUEST) {
-            return refused(Reason.TOO_LATE, "it came after its time");
+            return refused(Reason.TOO_LATE, "the request arrived after its deadline");
         }
         Reply reply = run(index, request);
         recents.computeIfAbsent(request.process(), name -> new Recent())
@@ -130,7 +130,8 @@ public final class Machine {
         String process = request.process();
         Optional<Session> session = Optional.ofNullable(sessions.get(process));
         if (session.filter(known -> known.lastClaim() > request.sequence()).isPresent()) {
-            return refused(Reason.OVERTAKEN, "a newer request of this process was applied");
+            return refused(
+                    Reason.OVERTAKEN, "a newer request from this process was already applied");
         }
         ScopeState scope = scopes.computeIfAbsent(claim.path(), path -> new ScopeState());
         Optional<Refusal> refusal = refusal(scope, process, session, claim.member());
@@ -161,14 +162,16 @@ public final class Machine {
         }
         if (!leader.get().equals(member)) {
             return Optional.of(
-                    new Refusal(Reason.HELD_BY_OTHER, "the leader record names " + leader.get()));
+                    new Refusal(Reason.HELD_BY_OTHER, "the leader key is held by " + leader.get()));
         }
         long bound = scope.item(ScopeState.LEADER).orElseThrow().session();
         boolean mine = scope.seat.filter(seat -> seat.process().equals(process)).isPresent();
         // The younger process of one name wins, or a dying one would take the record back.
         if (!mine && session.filter(known -> known.id() < bound).isPresent()) {
             return Optional.of(
-                    new Refusal(Reason.NOT_MINE, "a younger process named " + member + " leads"));
+                    new Refusal(
+                            Reason.NOT_MINE,
+                            "the leader key is held by a newer process named " + member));
         }
         return Optional.empty();
     }
@@ -210,13 +213,15 @@ public final class Machine {
         String process = request.process();
         Session known = sessions.get(process);
         if (known != null && known.lastTouch() > request.sequence()) {
-            return refused(Reason.OVERTAKEN, "a newer record of this process was written");
+            return refused(Reason.OVERTAKEN, "this process has already written a newer member key");
         }
         String key = ScopeState.MEMBERS + touch.member();
         Optional<Item> before =
                 Optional.ofNullable(scopes.get(touch.path())).flatMap(scope -> scope.item(key));
         if (known != null && before.filter(item -> item.session() > known.id()).isPresent()) {
-            return refused(Reason.NOT_MINE, "a younger process named " + touch.member() + " runs");
+            return refused(
+                    Reason.NOT_MINE,
+                    "the member key is held by a newer process named " + touch.member());
         }
         long until = clock.now() + Clock.life(touch.ttl());
         Session mine = refreshed(index, process, until).touched(request.sequence());
@@ -237,7 +242,8 @@ public final class Machine {
         Session known = sessions.get(request.process());
         if (known != null) {
             if (known.lastClaim() > request.sequence()) {
-                return refused(Reason.OVERTAKEN, "a newer request of this process was applied");
+                return refused(
+                        Reason.OVERTAKEN, "a newer request from this process was already applied");
             }
             sessions.put(request.process(), known.claimed(request.sequence()));
         }
@@ -251,7 +257,7 @@ public final class Machine {
                                 .filter(seat -> seat.process().equals(request.process()))
                                 .isPresent();
         if (!mine) {
-            return refused(Reason.NOT_MINE, "the leader record names " + scope.leader().get());
+            return refused(Reason.NOT_MINE, "the leader key is held by " + scope.leader().get());
         }
         release.status()
                 .ifPresent(text -> writeIfNew(index, request, release.path(), "status", text));
@@ -266,16 +272,16 @@ public final class Machine {
         Optional<Item> before =
                 Optional.ofNullable(scopes.get(put.path())).flatMap(scope -> scope.item(put.key()));
         if (put.condition() instanceof Condition.Absent && before.isPresent()) {
-            return refused(Reason.EXISTS, put.key() + " exists");
+            return refused(Reason.EXISTS, "the key already exists");
         }
         if (put.condition() instanceof Condition.Unchanged wanted) {
             if (before.isEmpty()) {
-                return refused(Reason.MISSING, put.key() + " does not exist");
+                return refused(Reason.MISSING, "the key does not exist");
             }
             if (before.get().version() != wanted.version()) {
                 return refused(
                         Reason.VERSION_CHANGED,
-                        put.key() + " has version " + before.get().version());
+                        "the key was changed and now has version " + before.get().version());
             }
         }
         if (put.text().isPresent()) {
@@ -301,7 +307,7 @@ public final class Machine {
 
     private Reply tick(long index, Command.Tick tick) {
         if (!clock.advance(tick)) {
-            return refused(Reason.OVERTAKEN, "another member leads");
+            return refused(Reason.OVERTAKEN, "another member is the Raft leader");
         }
         expireSeats();
         expireSessions();
