@@ -1,9 +1,9 @@
-# Additionally for `bypass_api_service: true`. Set the namespace of the service account.
+# Additional permissions for `bypass_api_service: true`. Set the namespace of your service account in the last line.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
   name: matriarch-api-servers
-  namespace: default # where the Endpoints of the API servers are, in every cluster
+  namespace: default # do not change: the Endpoints of the API servers are always in this namespace
 rules:
   - apiGroups: [""]
     resources: [endpoints]
@@ -14,7 +14,7 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
   name: matriarch-api-servers
-  namespace: default # the role's
+  namespace: default # do not change: the namespace of the Role
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -22,4 +22,4 @@ roleRef:
 subjects:
   - kind: ServiceAccount
     name: matriarch
-    namespace: default # the service account's
+    namespace: default # the namespace of your service account

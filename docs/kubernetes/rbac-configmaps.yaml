@@ -1,4 +1,4 @@
-# What a member needs with `use_endpoints: false`, the default. Set the namespace in all four places.
+# Permissions that a member needs with `use_endpoints: false`, the default. Set your namespace in all four places.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -13,7 +13,7 @@ metadata:
 rules:
   - apiGroups: [""]
     resources: [configmaps]
-    # delete and deletecollection are for removing a cluster's entries only.
+    # delete and deletecollection are needed only to remove a cluster from the DCS.
     verbs: [create, get, list, patch, update, watch, delete, deletecollection]
   - apiGroups: [""]
     resources: [pods]

@@ -1,4 +1,4 @@
-# What a member needs with `use_endpoints: true`. Set the namespace in all four places.
+# Permissions that a member needs with `use_endpoints: true`. Set your namespace in all four places.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -13,12 +13,13 @@ metadata:
 rules:
   - apiGroups: [""]
     resources: [endpoints]
-    # delete and deletecollection are for removing a cluster's entries only.
+    # delete and deletecollection are needed only to remove a cluster from the DCS.
     verbs: [create, get, list, patch, update, watch, delete, deletecollection]
   - apiGroups: [""]
     resources: [pods]
     verbs: [get, list, patch, update, watch]
-  # For the headless Service of the configuration; not needed if you create it.
+  # To create the headless Services SCOPE-config, SCOPE-sync and SCOPE-failover.
+  # Not needed if you create them yourself.
   - apiGroups: [""]
     resources: [services]
     verbs: [create]

@@ -64,7 +64,7 @@ final class Tenant {
             String yaml =
                     Files.readString(Path.of("..", "docs", "kubernetes", manifest + ".yaml"))
                             .replaceAll(
-                                    "namespace: default( # the service account's)?\n",
+                                    "namespace: default( # the namespace of your service account)?\n",
                                     "namespace: " + namespace + "\n");
             for (String each : yaml.split("(?m)^---$")) {
                 create(new YAMLMapper().readTree(each));
