@@ -11,6 +11,7 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.lang.ArchRule;
+import com.tngtech.archunit.lang.CompositeArchRule;
 import java.util.Date;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -36,6 +37,7 @@ final class ArchitectureRules {
     static Map<String, ArchRule> forRoot(String root) {
         ArchitectureRules made = new ArchitectureRules(root);
         made.addArrows();
+        made.addLayouts();
         made.addPurity();
         made.addShape();
         return made.rules;
@@ -102,6 +104,17 @@ final class ArchitectureRules {
                                 .resideInAnyPackage(
                                         Stream.of(to).map(this::under).toArray(String[]::new))
                                 .because(reason));
+    }
+
+    private void addLayouts() {
+        rules.put(
+                "a package uses only those below it",
+                CompositeArchRule.of(
+                        PackageLayout.ALL.stream().map(each -> each.layersRule(root)).toList()));
+        rules.put(
+                "outside code uses only entry types",
+                CompositeArchRule.of(
+                        PackageLayout.ALL.stream().map(each -> each.entryRule(root)).toList()));
     }
 
     private void addPurity() {

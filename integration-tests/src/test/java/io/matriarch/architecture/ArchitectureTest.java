@@ -76,6 +76,12 @@ class ArchitectureTest {
                                     "engine.decide.AsksTheMachine",
                                     "engine.decide.Logs",
                                     "engine.model.WritesJson")),
+                    Map.entry(
+                            "a package uses only those below it",
+                            Set.of("postgres.os.UsesAHigherPackage")),
+                    Map.entry(
+                            "outside code uses only entry types",
+                            Set.of("daemon.UsesAnInternalClass")),
                     Map.entry("decide calls no port", Set.of("engine.decide.CallsAPort")),
                     Map.entry(
                             "time is handed in",
