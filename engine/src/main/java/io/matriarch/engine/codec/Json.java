@@ -69,13 +69,13 @@ public final class Json {
             }
             Object value = value(parser);
             if (parser.nextToken() != null) {
-                throw new JsonParseException(parser, "there is more behind the value");
+                throw new JsonParseException(parser, "unexpected text after the value");
             }
             return value;
         } catch (JsonProcessingException e) {
             throw new IllegalArgumentException(sentence(e), e);
         } catch (IOException e) {
-            throw new UncheckedIOException("a text in memory cannot be read", e);
+            throw new UncheckedIOException("could not read JSON from memory", e);
         }
     }
 

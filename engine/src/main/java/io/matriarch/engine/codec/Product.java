@@ -33,7 +33,8 @@ public final class Product {
             String version = properties.getProperty("version", UNKNOWN);
             return version.startsWith("$") ? UNKNOWN : version;
         } catch (IOException e) {
-            throw new UncheckedIOException("the own version cannot be read from the jar", e);
+            throw new UncheckedIOException(
+                    "could not read the product version from the jar file", e);
         }
     }
 }

@@ -18,11 +18,11 @@ final class AbandonedPromotion {
 
     // spotless:off
     static final List<Rule> END = List.of(
-        rule(110, "PostgreSQL still promotes itself, by the word of an earlier daemon",
+        rule(110, "A promotion that the previous daemon started is still running: stop PostgreSQL",
             s -> s.hasAbandonedPromotion() && !s.settings().pause(), AbandonedPromotion::end));
 
     static final List<Rule> AWAIT = List.of(
-        rule(660, "maintenance mode lets the promotion of an earlier daemon go on",
+        rule(660, "In maintenance mode, a promotion that the previous daemon started is still running: wait",
             s -> s.hasAbandonedPromotion() && !isStillWanted(s), AbandonedPromotion::await));
     // spotless:on
 
@@ -35,12 +35,15 @@ final class AbandonedPromotion {
     }
 
     private static Move end(Situation s) {
-        return Move.say(s, "stopping PostgreSQL, whose promotion an earlier daemon has begun")
+        return Move.say(
+                        s,
+                        "stopping PostgreSQL because a promotion that the previous"
+                                + " daemon started is still running")
                 .then(new Effect.Fence(StopMode.IMMEDIATE, SafetyRules.IMMEDIATE_BUDGET));
     }
 
     private static Move await(Situation s) {
-        return Move.say(s, "waiting for the promotion that an earlier daemon has begun")
+        return Move.say(s, "waiting for the promotion that the previous daemon started")
                 .lookAgainAfter(SOON);
     }
 }

@@ -21,20 +21,20 @@ final class ActionRules {
 
     // spotless:off
     static final List<Rule> TABLE = List.of(
-        rule(201, "the lease was lost before the promotion",
+        rule(201, "The lease was lost before the promotion: cancel the promotion",
             s -> promotionCanBeStopped(s) && !s.leading(), ActionRules::cancelForLostLease),
-        rule(202, "the cluster has come to follow another site before the promotion",
+        rule(202, "The cluster became a standby cluster before the promotion: cancel the promotion",
             s -> promotionCanBeStopped(s) && s.followsOtherSite(), ActionRules::cancelForOtherSite),
-        rule(203, "the operator's word is stronger than the action in flight",
+        rule(203, "A shutdown or a forced reinitialization was requested: cancel the running action",
             ActionRules::mustYield, ActionRules::cancelForOrder),
-        rule(204, "the cluster has come to follow another site while PostgreSQL still promotes itself",
+        rule(204, "The cluster became a standby cluster during the promotion: stop PostgreSQL",
             s -> promotes(s) && s.followsOtherSite() && !s.paused(), ActionRules::fencePromotion),
-        rule(205, "PostgreSQL has shut down cleanly and still archives: hand over as soon as somebody has everything",
+        rule(205, "PostgreSQL has shut down cleanly and is still archiving: release the lease as soon as a candidate has all WAL",
             ActionRules::cleanButAlive, ActionRules::handOverEarly),
-        rule(207, "the lease is kept while the action runs",
+        rule(207, "An action is running on the leader: keep the lease and wait",
             s -> s.action().isPresent() && s.leading(),
             s -> Move.say(s, "updated leader lock during " + title(s))),
-        rule(209, "an action is in flight",
+        rule(209, "An action is running: wait",
             s -> s.action().isPresent(), s -> Move.say(s, title(s) + " in progress")));
     // spotless:on
 
@@ -47,11 +47,12 @@ final class ActionRules {
     }
 
     private static Move cancelForOrder(Situation s) {
-        return Move.say(s, title(s) + " is cancelled").then(new Effect.CancelAction());
+        return Move.say(s, "cancelling the running action: " + title(s))
+                .then(new Effect.CancelAction());
     }
 
     private static Move fencePromotion(Situation s) {
-        return Move.say(s, "stopping PostgreSQL, which promotes itself in a standby cluster")
+        return Move.say(s, "stopping PostgreSQL because it is being promoted in a standby cluster")
                 .then(new Effect.Fence(StopMode.FAST, SafetyRules.IMMEDIATE_BUDGET));
     }
 

@@ -25,8 +25,8 @@ final class BootstrapRules {
     private BootstrapRules() {}
 
     private static final String TAKEN_OVER =
-            "another member took over the bootstrap meanwhile; to join its cluster, remove this"
-                    + " member's data directory";
+            "another member has taken over the bootstrap; to join its"
+                    + " cluster, remove this member's data directory";
 
     /** Members in these states do not bootstrap. */
     private static final Set<MemberState> IDLE =
@@ -41,17 +41,17 @@ final class BootstrapRules {
 
     // spotless:off
     static final List<Rule> TABLE = List.of(
-        rule(403, "an own bootstrap failed: let others try",
+        rule(403, "This member's bootstrap failed: remove the initialize key and exit",
             s -> s.memory().initializing() == Initializing.FAILED, BootstrapRules::giveUp),
-        rule(404, "the right to bootstrap has passed on: two clusters must not become one",
+        rule(404, "Another member has taken over the bootstrap: abandon the local bootstrap",
             s -> bootstraps(s) && claimIsLost(s), BootstrapRules::yield),
-        rule(405, "the new cluster is up: make it known",
+        rule(405, "The bootstrapped server is running: write its system identifier and configuration to the DCS",
             s -> up(s) && s.cluster().systemId().isEmpty(), BootstrapRules::publishSystemId),
-        rule(406, "the new cluster is known: lead it",
+        rule(406, "The new cluster is registered in the DCS: acquire the lease",
             s -> up(s) && !s.leading(), BootstrapRules::leadNewCluster),
-        rule(407, "the right to bootstrap is ours",
+        rule(407, "This member holds the initialize key: bootstrap the cluster",
             s -> s.memory().initializing() == Initializing.CLAIMED, BootstrapRules::found),
-        rule(408, "whoever bootstraps is gone: let others try",
+        rule(408, "The member that started the bootstrap is gone: take over or remove the initialize key",
             s -> !s.paused() && abandoned(s), BootstrapRules::takeOver));
     // spotless:on
 
@@ -65,7 +65,8 @@ final class BootstrapRules {
     }
 
     private static Move leadNewCluster(Situation s) {
-        return Move.say(s, "initialized a new cluster")
+        return Move.say(s, "trying to acquire the leader lease of the new cluster")
+                .onSuccess("initialized a new cluster")
                 .then(new Effect.Acquire())
                 .lookAgainAfter(Duration.ofMillis(500));
     }
@@ -90,11 +91,11 @@ final class BootstrapRules {
     private static Move takeOver(Situation s) {
         Version version = s.memory().standingClaim().orElseThrow().version();
         return s.primary() && s.local().systemId().isPresent()
-                ? Move.say(s, "taking over a bootstrap that nobody finishes")
+                ? Move.say(s, "taking over an abandoned bootstrap")
                         .then(
                                 new Effect.WriteInitialize(
                                         s.local().systemId().get(), Guard.version(version)))
-                : Move.say(s, "removing the initialize key of a bootstrap that nobody finishes")
+                : Move.say(s, "removing the initialize key of an abandoned bootstrap")
                         .then(new Effect.DropInitialize(version));
     }
 
@@ -153,7 +154,7 @@ final class BootstrapRules {
     }
 
     private static Move yield(Situation s) {
-        Move move = Move.say(s, "stopping: " + TAKEN_OVER);
+        Move move = Move.say(s, "stopping PostgreSQL: " + TAKEN_OVER);
         return s.memory().initializing() == Initializing.CLAIMED
                 ? Move.say(s, "failed to acquire initialize lock")
                         .remembering(s.memory().withInitializing(Initializing.NO))

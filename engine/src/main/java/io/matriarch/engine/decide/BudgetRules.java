@@ -19,7 +19,7 @@ final class BudgetRules {
 
     // spotless:off
     static final List<Rule> TABLE = List.of(
-        maybe(151, "a leader that has taken no writes for longer than the operator allows lets somebody lead who can",
+        maybe(151, "The leader has accepted no writes for longer than primary_start_timeout (or primary_stop_timeout) and another member can take over: give up the lease",
             BudgetRules::overdue, BudgetRules::letGo));
     // spotless:on
 
@@ -43,7 +43,10 @@ final class BudgetRules {
         Race.Verdict verdict = new Candidates(s).anybody(written(s));
         if (verdict instanceof Race.Verdict.Ask ask) {
             Move asking =
-                    Move.say(s, "asking who could take writes in place of this member")
+                    Move.say(
+                                    s,
+                                    "the leader is not accepting writes; checking whether another"
+                                            + " member can take over")
                             .lookAgainAfter(RETRY);
             return Optional.of(
                     ask.members().isEmpty()
@@ -63,7 +66,7 @@ final class BudgetRules {
     }
 
     private static Move release(Situation s) {
-        return Move.say(s, "released leader key because PostgreSQL does not run")
+        return Move.say(s, "releasing the leader key because PostgreSQL is not running")
                 .then(new Effect.Release(Handovers.position(s)))
                 .remembering(s.memory().withStartFailed(true).withHandover(Optional.empty()));
     }
@@ -76,9 +79,7 @@ final class BudgetRules {
                     .filter(a -> !a.cancelled())
                     .map(
                             a ->
-                                    Move.say(
-                                                    s,
-                                                    "cancelling a promotion that does not come to an end")
+                                    Move.say(s, "cancelling the promotion because it has timed out")
                                             .then(new Effect.CancelAction())
                                             .remembering(
                                                     s.memory()
@@ -92,10 +93,10 @@ final class BudgetRules {
         return Optional.of(
                 Move.say(
                                 s,
-                                "stopping PostgreSQL because it has taken no writes for "
+                                "stopping PostgreSQL because it has accepted no writes for "
                                         + (s.now() - s.memory().uselessSince().getAsLong())
                                                 / 1_000_000_000L
-                                        + " seconds and another member can lead")
+                                        + " seconds and another member can take over")
                         .then(new Effect.Fence(StopMode.IMMEDIATE, SafetyRules.IMMEDIATE_BUDGET))
                         .remembering(
                                 s.memory().withStartFailed(true).withHandover(Optional.empty())));

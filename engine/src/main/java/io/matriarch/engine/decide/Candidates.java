@@ -121,7 +121,7 @@ final class Candidates {
                         .filter(member -> limitation(member).isEmpty())
                         .flatMap(member -> status(member).stream())
                         .anyMatch(further);
-        return any ? new Race.Verdict.Yes() : Race.Verdict.No.because("nobody has come further");
+        return any ? new Race.Verdict.Yes() : Race.Verdict.No.because("no member is further ahead");
     }
 
     private boolean isFurther(PeerStatus other) {
@@ -149,7 +149,7 @@ final class Candidates {
                         .flatMap(member -> status(member).stream())
                         .filter(status -> status.timeline() >= s.myTimeline())
                         .anyMatch(status -> Standing.of(s, status).isAheadOf(Standing.mine(s)));
-        return any ? new Race.Verdict.Yes() : Race.Verdict.No.because("nobody has more");
+        return any ? new Race.Verdict.Yes() : Race.Verdict.No.because("no member has more WAL");
     }
 
     /** What has not arrived this long after the end of the server does not arrive any more. */
@@ -166,7 +166,9 @@ final class Candidates {
         }
         if (!s.isForced(member.name()) && !Votes.mayFollow(s, member.name())) {
             List<String> voters = s.cluster().sync().voters();
-            return Optional.of(why.asynchronous("commits did not wait for it", voters));
+            return Optional.of(
+                    why.asynchronous(
+                            "Member " + member.name() + " is not a synchronous standby", voters));
         }
         return member.apiUrl().isEmpty()
                 ? Optional.of(why.unreachable(member.state()))

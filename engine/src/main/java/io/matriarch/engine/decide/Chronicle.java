@@ -41,7 +41,7 @@ public final class Chronicle {
         }
         writers.see(s);
         if (s.leading() && !led) {
-            add(s.wall(), "the store confirmed the lease, epoch " + s.epoch());
+            add(s.wall(), "the DCS confirmed the leader lease, epoch " + s.epoch());
         }
         led = s.leading();
         note(s, decision);

@@ -27,59 +27,59 @@ final class DataRules {
     // spotless:off
     /** What comes before everything else. */
     static final List<Rule> LOST = List.of(
-        rule(400, "a server that lost its data directory must not go on writing",
+        rule(400, "The data directory of a running primary is gone: stop PostgreSQL immediately",
             DataRules::writesWithoutData, DataRules::fenceWithoutData),
-        rule(401, "a leader without its data cannot lead",
+        rule(401, "The leader's data directory is not accessible: release the lease",
             s -> directory(s, DataDirectory.UNREADABLE) && s.named(),
             DataRules::releaseWithoutDirectory),
-        rule(402, "nothing can be done without the data directory",
+        rule(402, "The data directory is not accessible: wait",
             s -> directory(s, DataDirectory.UNREADABLE), DataRules::tellOfDirectory));
 
     static final List<Rule> TABLE = List.of(
-        rule(409, "a leader without data cannot lead",
+        rule(409, "The leader's data directory is empty: release the lease",
             s -> directory(s, DataDirectory.EMPTY) && s.named(), DataRules::releaseWithoutData),
-        rule(411, "maintenance mode starts nothing",
+        rule(411, "The data directory is empty in maintenance mode: do nothing",
             s -> directory(s, DataDirectory.EMPTY) && s.paused(),
             s -> Move.say(s, "running with empty data directory")),
-        maybe(412, "the store knows no cluster, but another member has the data of one, or may",
+        maybe(412, "The DCS has no cluster, but another member has or may have data: do not bootstrap",
             DataRules::mayFound, DataRules::othersHaveData),
-        rule(413, "nobody has initialised this cluster",
+        rule(413, "The cluster has not been initialized: claim the initialize key",
             s -> mayFound(s) && s.me().unkept().isEmpty(), DataRules::claimInitialize),
-        rule(414, "a cluster is not founded by who cannot keep a setting that protects data",
+        rule(414, "This member cannot enforce a setting that protects data: do not bootstrap",
             DataRules::mayFound, DataRules::refuseToFound),
-        maybe(415, "there is a leader to clone from",
+        maybe(415, "The data directory is empty and there is a leader: take a base backup",
             s -> directory(s, DataDirectory.EMPTY) && !s.unlocked() && s.due(),
             DataRules::cloneFromSomebody),
-        rule(416, "nobody leads, but a backup of this cluster needs no leader",
+        rule(416, "The data directory is empty and there is no leader: use a replica creation method that needs none",
             DataRules::canCopyWithoutLeader, DataRules::startCopyWithoutLeader),
-        rule(417, "nobody to clone from yet",
+        rule(417, "The data directory is empty and there is no source to clone from: wait",
             s -> directory(s, DataDirectory.EMPTY), DataRules::awaitLeader),
-        rule(421, "a data directory that cannot tell whose it is must not be used",
+        rule(421, "The data directory has no valid system identifier: do not use it",
             s -> s.local().systemId().isEmpty(), DataRules::tellOfInvalidSystemId),
-        rule(423, "a foreign data directory does not lead, also in maintenance mode",
+        rule(423, "In maintenance mode, the leader's data directory belongs to another cluster: release the lease",
             s -> foreign(s) && s.paused() && s.leading(), DataRules::releaseAsForeign),
-        rule(424, "a foreign data directory is left alone in maintenance mode",
+        rule(424, "In maintenance mode, the data directory belongs to another cluster: leave PostgreSQL alone",
             s -> foreign(s) && s.paused(), DataRules::tellOfChangedSystemId),
-        rule(425, "a foreign data directory never joins, and takes no writes of this cluster's clients",
+        rule(425, "The data directory belongs to another cluster: stop PostgreSQL if it is a primary, and exit",
             DataRules::foreign, DataRules::stayOut),
-        rule(426, "a store that was emptied gets the lease back before anything that lets others race",
+        rule(426, "In failsafe mode, the DCS has lost the cluster's keys: restore the leader key first",
             DataRules::leadsInEmptiedStore, DataRules::proveToEmptiedStore),
-        rule(427, "a running standby of an unknown cluster must not be promoted",
+        rule(427, "A standby is running but the DCS has no initialize key: exit",
             DataRules::isStandbyOfUnknownCluster, DataRules::exitAsUnknownStandby),
-        rule(429, "existing data makes the cluster known",
+        rule(429, "This member has data but the DCS has no initialize key: write the system identifier",
             DataRules::unknownCluster, DataRules::publishExistingData),
-        rule(430, "somebody bootstraps",
+        rule(430, "Another member is bootstrapping the cluster: wait",
             DataRules::somebodyBootstraps, s -> Move.say(s, "waiting for leader to bootstrap")),
-        rule(431, "the leader sees to it that the cluster is known",
+        rule(431, "The leader finds no system identifier in the DCS: write it",
             s -> s.leading() && s.cluster().systemId().isEmpty(), DataRules::publishSystemId),
-        rule(433, "the leader sees to it that the configuration is known",
+        rule(433, "The leader finds no dynamic configuration in the DCS: write it",
             DataRules::leadsWithoutConfigKey, DataRules::publishConfiguration),
-        rule(434, "the record carries my name, but I have agreed that another member leads",
+        rule(434, "The leader key names this member, but it has acknowledged another leader in failsafe mode: wait",
             s -> s.named() && !s.leading() && Failsafe.agreement(s).isPresent(),
             UnlockedRules::keepWord),
-        rule(435, "the record carries my name: prove it",
+        rule(435, "The leader key names this member, but the lease is not confirmed: renew it",
             DataRules::isNamedWithoutProof, DataRules::proveLease),
-        rule(437, "a lease that was given up must not be proven again: the release may still arrive",
+        rule(437, "The DCS has not confirmed the release of the lease: wait",
             s -> s.named() && s.lease().state() == LeaseBelief.State.RELEASING,
             DataRules::awaitRelease));
     // spotless:on
@@ -94,8 +94,8 @@ final class DataRules {
     }
 
     private static Move releaseWithoutDirectory(Situation s) {
-        return Move.say(
-                        s,
+        return Move.say(s, "releasing the leader key because the data directory is not accessible")
+                .onSuccess(
                         "released leader key voluntarily as data dir not accessible and"
                                 + " currently leader")
                 .then(giveUp(s));
@@ -106,10 +106,8 @@ final class DataRules {
     }
 
     private static Move releaseWithoutData(Situation s) {
-        return Move.say(
-                        s,
-                        "released leader key voluntarily as data dir empty and currently"
-                                + " leader")
+        return Move.say(s, "releasing the leader key because the data directory is empty")
+                .onSuccess("released leader key voluntarily as data dir empty and currently leader")
                 .then(giveUp(s));
     }
 
@@ -120,9 +118,9 @@ final class DataRules {
     private static Move refuseToFound(Situation s) {
         return Move.say(
                 s,
-                "not bootstrapping a new cluster, because this member cannot keep "
+                "not bootstrapping a new cluster because this member cannot enforce "
                         + String.join(", ", s.me().unkept())
-                        + ": take it out of the configuration");
+                        + "; make the setting work or remove it from the configuration");
     }
 
     private static boolean canCopyWithoutLeader(Situation s) {
@@ -142,7 +140,8 @@ final class DataRules {
         if (s.leaderMember().filter(leader -> !new Votes(s).allowCopyOf(leader)).isPresent()) {
             return Move.say(
                     s,
-                    "waiting for leader to bootstrap: it has not taken over the sync key, which names me");
+                    "waiting for leader to bootstrap: the /sync key lists this"
+                            + " member, and the new leader has not updated that key yet");
         }
         return Move.say(
                 s,
@@ -161,7 +160,8 @@ final class DataRules {
     }
 
     private static Move releaseAsForeign(Situation s) {
-        return Move.say(s, "released leader key voluntarily due to the system ID mismatch")
+        return Move.say(s, "releasing the leader key because the system ID does not match")
+                .onSuccess("released leader key voluntarily due to the system ID mismatch")
                 .then(new Effect.Release(Optional.empty()));
     }
 
@@ -178,7 +178,7 @@ final class DataRules {
     }
 
     private static Move proveToEmptiedStore(Situation s) {
-        return Move.say(s, "proving the lease to a store that has forgotten the cluster")
+        return Move.say(s, "renewing the leader lease because the DCS has lost the cluster's keys")
                 .then(new Effect.Renew())
                 .lookAgainAfter(SOON);
     }
@@ -241,11 +241,12 @@ final class DataRules {
     }
 
     private static Move proveLease(Situation s) {
-        return Move.say(s, "proving the lease that carries my name").then(new Effect.Renew());
+        return Move.say(s, "renewing the leader lease because the leader key names this member")
+                .then(new Effect.Renew());
     }
 
     private static Move awaitRelease(Situation s) {
-        return Move.say(s, "waiting until the store has released the leader key");
+        return Move.say(s, "waiting for the DCS to confirm the release of the leader key");
     }
 
     /** A record of mine that is not proven is proven first: nothing else prolongs or ends it. */
@@ -303,8 +304,8 @@ final class DataRules {
                 ? Optional.of(
                         Move.say(
                                         s,
-                                        "waiting for leader to bootstrap: another member has the data"
-                                                + " of a cluster that the store does not know")
+                                        "waiting for leader to bootstrap: the DCS has no initialize"
+                                                + " key, but another member has data")
                                 .lookAgainAfter(SOON))
                 : Optional.empty();
     }

@@ -68,6 +68,7 @@ public final class Decider {
         return new Decision(
                 rule.number(),
                 prefix + move.message(),
+                move.result().map(prefix::concat),
                 move.effects(),
                 move.memory(),
                 move.nextWake().orElse(s.settings().loopWait()),

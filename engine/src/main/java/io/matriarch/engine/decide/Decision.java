@@ -4,12 +4,15 @@ import io.matriarch.engine.model.Reason;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * What follows from a situation.
  *
  * @param rule the row that matched
- * @param message what an operator reads
+ * @param message what an operator reads; it is logged before the effects have run
+ * @param result logged once the action, fence, lease operation or write of the sync key among the
+ *     effects has succeeded
  * @param effects in order
  * @param memory for the next decision
  * @param nextWake look again after this at the latest
@@ -18,13 +21,21 @@ import java.util.Objects;
 public record Decision(
         int rule,
         String message,
+        Optional<String> result,
         List<Effect> effects,
         Memory memory,
         Duration nextWake,
         List<Reason> reasons) {
     /** Before anything was decided. */
     public static final Decision NONE =
-            new Decision(0, "starting", List.of(), Memory.START, Duration.ZERO, List.of());
+            new Decision(
+                    0,
+                    "starting",
+                    Optional.empty(),
+                    List.of(),
+                    Memory.START,
+                    Duration.ZERO,
+                    List.of());
 
     public Decision {
         Objects.requireNonNull(message, "message");

@@ -37,16 +37,16 @@ public final class Failsafe {
             return Optional.of("Running as a leader");
         }
         if (s.followsOtherSite()) {
-            return Optional.of("This cluster follows another site and takes no writes");
+            return Optional.of("This is a standby cluster, which accepts no writes");
         }
         Optional<String> known = s.view().flatMap(ClusterView::leader);
         if (known.isPresent()) {
-            return known.filter(name -> !name.equals(leader)).map(name -> name + " leads");
+            return known.filter(name -> !name.equals(leader)).map(name -> name + " is the leader");
         }
         return agreement(s)
                 .map(Agreement::leader)
                 .filter(name -> !name.equals(leader))
-                .map(name -> "Agreed that " + name + " leads");
+                .map(name -> "Already acknowledged " + name + " as the leader");
     }
 
     /** The one that binds this member now. */
@@ -135,7 +135,7 @@ public final class Failsafe {
         }
         String leader = cluster.leader().get();
         if (!cluster.failsafe().containsKey(leader)) {
-            return Optional.of("the failsafe key does not name " + leader + " yet");
+            return Optional.of("the /failsafe key does not list " + leader + " yet");
         }
         return Optional.of(
                 cluster.failsafe().keySet().stream()
@@ -146,7 +146,7 @@ public final class Failsafe {
                                                 .flatMap(PeerAnswer::status)
                                                 .isEmpty())
                         .findFirst()
-                        .map(name -> name + " does not answer")
+                        .map(name -> name + " does not respond")
                         .orElse(""));
     }
 
@@ -213,7 +213,9 @@ public final class Failsafe {
                                                         .flatMap(PeerAnswer::status)
                                                         .filter(status -> hasNotLed(s, status))
                                                         .isPresent());
-        return nobody ? new Race.Verdict.Yes() : Race.Verdict.No.because("somebody may have led");
+        return nobody
+                ? new Race.Verdict.Yes()
+                : Race.Verdict.No.because("another member may have been the leader");
     }
 
     /**
@@ -236,7 +238,9 @@ public final class Failsafe {
         }
         if (s.followsOtherSite()) {
             return new FailsafeReport(
-                    false, true, "this cluster follows another site, also without DCS");
+                    false,
+                    true,
+                    "this is a standby cluster, which keeps replicating without the DCS");
         }
         String me = s.me().name();
         Optional<String> followed =
@@ -246,12 +250,17 @@ public final class Failsafe {
         }
         if (followed.isPresent()) {
             return new FailsafeReport(
-                    true, true, me + " has agreed that " + followed.get() + " leads without DCS");
+                    true,
+                    true,
+                    me
+                            + " has acknowledged "
+                            + followed.get()
+                            + " as the leader during a DCS outage");
         }
         return isUnnamed(s, me)
-                ? new FailsafeReport(false, false, "the failsafe key does not name " + me + " yet")
+                ? new FailsafeReport(false, false, "the /failsafe key does not list " + me + " yet")
                 : new FailsafeReport(
-                        false, true, me + " would agree that the leader goes on without DCS");
+                        false, true, me + " would acknowledge the leader during a DCS outage");
     }
 
     private static FailsafeReport ofLeader(Situation s) {
@@ -260,19 +269,28 @@ public final class Failsafe {
         String objection = s.lease().consent().objection();
         if (!others.remove(me)) {
             return new FailsafeReport(
-                    false, false, "the failsafe key does not name " + me + ", which leads, yet");
+                    false, false, "the /failsafe key does not list the leader " + me + " yet");
         }
         if (!objection.isEmpty()) {
             return new FailsafeReport(
                     s.lease().restsOnMembers(),
                     false,
-                    me + " cannot go on without DCS for long, because " + objection);
+                    me + " cannot stay the leader without the DCS, because " + objection);
         }
         String all = others.isEmpty() ? "there is no other member" : String.join(", ", others);
         return holds(s)
                 ? new FailsafeReport(
-                        true, true, me + " leads without DCS, because all members agree: " + all)
+                        true,
+                        true,
+                        me
+                                + " stays the leader without the DCS, acknowledged by all members: "
+                                + all)
                 : new FailsafeReport(
-                        false, true, me + " would lead on without DCS if all agree: " + all);
+                        false,
+                        true,
+                        me
+                                + " would stay the leader during a DCS outage if all members"
+                                + " acknowledge it: "
+                                + all);
     }
 }

@@ -21,7 +21,8 @@ final class Fitness {
         if (votes.isExcluded()) {
             return Optional.of(
                     why.asynchronous(
-                            "commits did not wait for me, but for " + votes.names(),
+                            "this member is not a synchronous standby; the /sync key lists "
+                                    + Reasons.list(votes.names()),
                             votes.names()));
         }
         // What nobody had confirmed was not acknowledged: a voter may lack any amount of it.

@@ -59,7 +59,7 @@ public final class Foresight {
     private static Explanation unseen(Situation here) {
         String sentence =
                 here.me().name()
-                        + " has not seen the cluster since its daemon began: "
+                        + " has not read the cluster state since its daemon started: "
                         + Reasons.mine(here).silentStore().sentence();
         return new Explanation(
                 here.me().scope(),
@@ -154,7 +154,9 @@ public final class Foresight {
                                 new Reason(
                                         reason.kind(),
                                         reason.words(),
-                                        reason.sentence() + "; it is left out because it " + why,
+                                        reason.sentence()
+                                                + "; it cannot become synchronous because it "
+                                                + why,
                                         reason.remedy()))
                 .orElse(reason);
     }
@@ -210,25 +212,34 @@ public final class Foresight {
         Optional<RoleChange> taken =
                 name.equals(here.me().name()) ? lastPromotion(journal) : Optional.empty();
         if (taken.isPresent()) {
-            int rule = taken.get().rule();
-            String because =
-                    rule != 0
-                            ? Decider.because(rule)
-                            : taken.get().from().equals(RoleChange.UNKNOWN)
-                                    ? "it was the primary when its daemon came to look after it"
-                                    : "its PostgreSQL became the primary without its daemon";
-            return new Leadership(name, Optional.of(taken.get().at()), rule, because);
+            RoleChange change = taken.get();
+            return new Leadership(name, Optional.of(change.at()), change.rule(), cause(change));
         }
         return new Leadership(
                 name,
                 cluster.history().flatMap(lines -> promotedAt(name, lines)),
                 0,
-                "by which rule only "
-                        + name
-                        + " can tell: matriarchctl explain "
-                        + here.me().scope()
-                        + " "
-                        + name);
+                "for the reason, run: matriarchctl explain " + here.me().scope() + " " + name);
+    }
+
+    /** How the member became the primary, by the rule that began the change. */
+    private static String cause(RoleChange change) {
+        return switch (change.rule()) {
+            case 0 ->
+                    change.from().equals(RoleChange.UNKNOWN)
+                            ? "it was already the primary when its daemon started"
+                            : "its PostgreSQL was promoted or started outside Matriarch";
+            case 347 -> "all members acknowledged it in failsafe mode";
+            case 349, 607 -> "it was restarted as the primary after a crash";
+            case 407 -> "it bootstrapped the cluster";
+            case 713 ->
+                    "it won the leader election"
+                            + change.before()
+                                    .map(name -> " after the lease of " + name + " ended")
+                                    .orElse("");
+            case 803 -> "it held the leader lease and was promoted";
+            default -> Decider.because(change.rule());
+        };
     }
 
     /** A restart of the server or of its daemon begins no new leadership. */

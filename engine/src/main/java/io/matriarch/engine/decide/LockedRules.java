@@ -25,45 +25,45 @@ final class LockedRules {
 
     // spotless:off
     static final List<Rule> TABLE = List.of(
-        maybe(800, "a lease that was found, not won, does not say that whoever writes without one has stopped",
+        maybe(800, "This standby holds the lease without a recent election, and another member may still accept writes: release the lease",
             s -> s.leading() && standby(s) && s.lease().found(), LockedRules::letGoBesideWriter),
-        rule(801, "an own promotion came to nothing: let another member lead",
+        rule(801, "This member's promotion failed: release the lease",
             LockedRules::holdsAfterFailedPromotion, LockedRules::giveUp),
-        rule(802, "in maintenance mode only the candidate of a failover is promoted",
+        rule(802, "In maintenance mode, a standby that is not the requested candidate holds the lease: release it",
             s -> s.leading() && standby(s) && s.paused() && !namedCandidate(s),
             LockedRules::letGoInPause),
-        rule(803, "this standby holds the lease",
+        rule(803, "This standby holds the lease: promote it",
             s -> s.leading() && standby(s), LockedRules::promote),
         SynchronousRules.MANAGE,
-        maybe(805, "the operator asked for a switchover or failover",
+        maybe(805, "A switchover or failover was requested: check it and carry it out",
             s -> s.leading() && s.primary() && s.cluster().failover().isPresent(),
             s -> new SwitchoverRule(s).move()),
-        rule(817, "the standbys have fallen silent: does the store still answer?",
+        rule(817, "The standbys have stopped confirming WAL: renew the lease to check that the DCS is reachable",
             s -> s.leading() && s.primary() && !s.paused() && CutOff.isPossible(s),
             LockedRules::askWhetherLeading),
-        rule(819, "the leader leads",
+        rule(819, "This member is the leader and runs the primary: no action",
             s -> s.leading() && s.primary(), LockedRules::leads),
-        rule(821, "the lease carries my name but is not proven",
+        rule(821, "The leader key names this member, but the last renewal was rejected: renew again",
             Situation::named, LockedRules::proveLease),
-        rule(831, "maintenance mode leaves a primary alone",
+        rule(831, "In maintenance mode, a primary runs without the lease: leave it running",
             s -> s.primary() && s.paused(),
             s -> Move.say(s, "continue to run as primary without lock")),
-        rule(833, "a standby that does not stream may have left the leader's timeline",
+        rule(833, "The standby is not streaming and may have diverged from the leader: compare their timelines",
             s -> !s.paused() && suspicious(s) && s.due() && uncertain(s),
             LockedRules::checkDivergence),
-        rule(834, "the standby has left the leader's timeline, and nothing that would mend it is allowed",
+        rule(834, "The standby has diverged, and neither a rewind nor an automatic reinitialization is enabled: report it",
             LockedRules::cannotBeMended,
-            s -> settled(s, "this standby receives nothing: " + wayOut(s))),
-        rule(835, "a diverged standby is stopped, to be rewound",
+            s -> settled(s, "this standby is not streaming: " + wayOut(s))),
+        rule(835, "The standby has diverged and use_pg_rewind is on: stop it for pg_rewind",
             LockedRules::isDueForRewind, LockedRules::stopToRewind),
-        rule(836, "a diverged standby is copied again, as the operator allows",
+        rule(836, "The standby has diverged and remove_data_directory_on_diverged_timelines is on: reinitialize it",
             LockedRules::isDueForNewCopy, LockedRules::copyAnew),
-        rule(837, "the standby streams from somebody else than it should",
+        rule(837, "The standby follows the wrong upstream: change it",
             s -> strays(s) && !Retries.waits(s, follow(s)),
             s -> secondary(s).then(new Effect.Start(follow(s)))),
-        rule(838, "the standby streams from somebody else than it should, which could not be changed",
+        rule(838, "The standby's upstream could not be changed: wait before the next attempt",
             LockedRules::strays, s -> settled(s, Retries.story(s)).lookAgainAfter(SOON)),
-        rule(839, "the standby follows",
+        rule(839, "The standby follows the leader: no action",
             s -> true, LockedRules::secondary));
     // spotless:on
 
@@ -75,20 +75,32 @@ final class LockedRules {
     private static Optional<Move> letGoBesideWriter(Situation s) {
         if (UnlockedRules.wouldNotBeAsked(s)) {
             return Optional.of(
-                    letGo(s, "released leader key because the failsafe key does not name me"));
+                    letGo(
+                            s,
+                            "releasing the leader key because the /failsafe key does not"
+                                    + " list this member"));
         }
         return UnlockedRules.pausedLeaderMayWrite(s)
                 ? UnlockedRules.awaitPausedLeaders(
-                        s, why -> letGo(s, "released leader key because " + why.message()))
+                        s, why -> letGo(s, "releasing the leader key because " + why.message()))
                 : Optional.empty();
     }
 
     private static Move letGoInPause(Situation s) {
-        return letGo(s, "removed leader lock because postgres is not running as primary");
+        return letGo(
+                s,
+                Move.say(
+                                s,
+                                "releasing the leader key because PostgreSQL is not running as a primary")
+                        .onSuccess(
+                                "removed leader lock because postgres is not running as primary"));
     }
 
     private static Move askWhetherLeading(Situation s) {
-        return Move.say(s, "no standby confirms what is written: asking DCS whether I still lead")
+        return Move.say(
+                        s,
+                        "no standby is confirming WAL; renewing the leader lease to"
+                                + " check that the DCS is reachable")
                 .then(new Effect.Renew());
     }
 
@@ -131,7 +143,7 @@ final class LockedRules {
     }
 
     static Move stopToRewind(Situation s) {
-        return Move.say(s, "stopping to rewind")
+        return Move.say(s, "stopping PostgreSQL to run pg_rewind")
                 .then(
                         new Effect.Start(
                                 new PostgresAction.Stop(
@@ -143,17 +155,26 @@ final class LockedRules {
 
     private static Move giveUp(Situation s) {
         boolean refused = UnlockedRules.failedPromotion(s).orElseThrow().refusedByScript();
+        if (!refused) {
+            return letGo(s, "releasing the leader key because the promotion failed");
+        }
         return letGo(
                 s,
-                refused
-                        ? "Promotion cancelled because the pre-promote script failed"
-                        : "released leader key because the promotion failed");
+                Move.say(
+                                s,
+                                "Releasing the leader key voluntarily because the pre-promote"
+                                        + " script failed")
+                        .onSuccess("Promotion cancelled because the pre-promote script failed"));
     }
 
     /** By a standby, which may have written into the sync key that nobody else may lead. */
     private static Move letGo(Situation s, String message) {
+        return letGo(s, Move.say(s, message));
+    }
+
+    private static Move letGo(Situation s, Move releasing) {
         return SynchronousRules.beforeRelease(s)
-                .orElseGet(() -> Move.say(s, message).then(new Effect.Release(Optional.empty())));
+                .orElseGet(() -> releasing.then(new Effect.Release(Optional.empty())));
     }
 
     private static Move leads(Situation s) {
@@ -173,12 +194,12 @@ final class LockedRules {
 
     /** For a member whose data has rows that the leader never had. */
     static String wayOut(Situation s) {
-        return "the local data has left the leader's timeline and cannot follow it; to copy this"
-                + " member anew run: "
+        return "the local data has diverged from the leader's timeline; to"
+                + " reinitialize this member, run: "
                 + reinit(s)
                 + (s.me().usePgRewind()
-                        ? " (pg_rewind needs data checksums or wal_log_hints, and has neither)"
-                        : " (with use_pg_rewind: true it would be rewound by itself)");
+                        ? " (pg_rewind needs data checksums or wal_log_hints, and both are off)"
+                        : " (with use_pg_rewind: true it would be rewound automatically)");
     }
 
     static String reinit(Situation s) {
@@ -215,7 +236,7 @@ final class LockedRules {
         if (verdict instanceof Race.Verdict.No no) {
             return letGo(
                     s,
-                    "released leader key because i am not the healthiest node ("
+                    "releasing the leader key because this member is not the best candidate ("
                             + no.words()
                             + ")");
         }
@@ -225,7 +246,11 @@ final class LockedRules {
     /** An operator's word was still needed to keep a lease that was found, and is used up here. */
     private static Move beginPromotion(Situation s) {
         Move promoting =
-                Move.say(s, "promoted self to leader by acquiring session lock")
+                Move.say(s, "promoting PostgreSQL because this member holds the leader lease")
+                        .onSuccess(
+                                s.leadingStill()
+                                        ? "promoted self to leader because I had the session lock"
+                                        : "promoted self to leader by acquiring session lock")
                         .then(new Effect.Start(new PostgresAction.Promote()));
         return s.cluster()
                 .failoverVersion()

@@ -15,38 +15,38 @@ final class OrderRules {
 
     // spotless:off
     static final List<Rule> REINITIALIZE = List.of(
-        rule(381, "there is nobody to copy from",
+        rule(381, "A reinitialization was requested but there is no leader to clone from: refuse it",
             OrderRules::copyLacksSource,
             OrderRules::refuseWithoutSource),
-        rule(383, "the leader's data is the cluster's data",
+        rule(383, "A reinitialization of the leader was requested: refuse it",
             s -> s.ordered(Order.Reinitialize.class) && s.named(),
             s -> refuse(s, "I am the leader, can not reinitialize")),
-        rule(385, "the operator wants this member copied again",
+        rule(385, "A reinitialization was requested: delete the data directory and take a new base backup",
             s -> s.ordered(Order.Reinitialize.class), OrderRules::reinitialize));
 
     static final List<Rule> RESTART = List.of(
-        maybe(500, "the same before a restart",
+        maybe(500, "A restart of a synchronous standby was requested: first ask the primary to stop waiting for it",
             s -> s.ordered(Order.Restart.class), SynchronousRules::leave),
-        rule(501, "the operator wants PostgreSQL restarted",
+        rule(501, "A restart was requested: restart PostgreSQL",
             s -> s.ordered(Order.Restart.class) && mayRestart(s), OrderRules::begin),
-        rule(503, "a restart must not bring up a primary without a lease",
+        rule(503, "A requested restart would start a primary without the lease: refuse it",
             s -> s.ordered(Order.Restart.class), OrderRules::refuseWithoutLease));
 
     /** A restart that should not happen after all. */
     static final List<Rule> NO_RESTART = List.of(
-        rule(331, "PostgreSQL was restarted since this restart was planned",
+        rule(331, "PostgreSQL was restarted after this restart was scheduled: cancel the scheduled restart",
             OrderRules::restartHasHappened, OrderRules::dropDoneRestart),
-        rule(333, "a restart whose time has long passed is not made up for",
+        rule(333, "The time of a scheduled restart has long passed: cancel it",
             s -> restart(s).filter(o -> Restarts.isStale(o, s)).isPresent(),
             OrderRules::dropStaleRestart),
-        rule(335, "the operator wants a restart only under conditions, and they do not hold",
+        rule(335, "The conditions of a requested restart are not met: refuse it",
             OrderRules::restartIsUnwanted, s -> refuse(s, "restart conditions are not satisfied")));
 
     /** What needs no store does not wait for it; what needs one is refused, not forgotten. */
     static final List<Rule> WITHOUT_STORE = List.of(
-        rule(341, "an operator's restart does not wait for the store",
+        rule(341, "A restart was requested while the DCS is unreachable, and it is safe: restart PostgreSQL",
             OrderRules::mayRestartWithoutStore, OrderRules::begin),
-        rule(343, "an operator's order that needs the store is refused while it is silent",
+        rule(343, "A requested restart or reinitialization needs the DCS, which is unreachable: refuse it",
             OrderRules::orderNeedsSilentStore, s -> refuse(s, "DCS is not accessible")));
     // spotless:on
 
@@ -59,11 +59,14 @@ final class OrderRules {
                 s,
                 s.leaderMember().flatMap(Member::connUrl).isEmpty()
                         ? "Cluster has no leader, can not reinitialize"
-                        : "The leader has not taken over the sync key yet, can not reinitialize");
+                        : "The new leader has not updated the /sync key yet, can not reinitialize");
     }
 
     private static Move refuseWithoutLease(Situation s) {
-        return refuse(s, "postgres would start as primary without the leader lock");
+        return refuse(
+                s,
+                "cannot restart: PostgreSQL would start as a primary without"
+                        + " the leader lease");
     }
 
     private static boolean restartHasHappened(Situation s) {

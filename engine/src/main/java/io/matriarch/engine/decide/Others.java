@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 /** Who else there is, and what has to be known of them before a lease is thought of. */
 final class Others {
     /** The threat that is certain. */
-    static final String WRITES = "runs as a primary";
+    static final String WRITES = "is running as a primary";
 
     private final Situation s;
     private final Answers answers;
@@ -69,7 +69,7 @@ final class Others {
         }
         Optional<PeerStatus> status = answers.fresh(s.member(name)).flatMap(PeerAnswer::status);
         if (status.isEmpty()) {
-            return Optional.of("does not answer");
+            return Optional.of("does not respond");
         }
         return Optional.of(status.get().runningAsPrimary() ? WRITES : "");
     }

@@ -33,7 +33,10 @@ final class Outlook {
         String next =
                 names.isEmpty() || others.isEmpty()
                         ? either(names)
-                        : either(names) + " (or " + either(others) + ", if it has more by then)";
+                        : either(names)
+                                + " (or "
+                                + either(others)
+                                + ", if it has more WAL by then)";
         return new Succession(names, risk, ttl, sentence(next, others.isEmpty(), risk, ttl));
     }
 
@@ -47,27 +50,29 @@ final class Outlook {
      * @param nobody not even later
      */
     private String sentence(String next, boolean nobody, OptionalLong risk, Duration ttl) {
-        String late = nobody ? "" : " at once";
+        String late = nobody ? "" : " immediately";
         if (cluster.leader().isEmpty()) {
             return next.isEmpty()
-                    ? "Nobody leads, and nobody takes over" + late + ": see why below"
-                    : "Nobody leads; " + next + " takes over now";
+                    ? "There is no leader, and no member can take over"
+                            + late
+                            + "; see the reasons below"
+                    : "There is no leader; " + next + " is about to take over";
         }
         String leader = cluster.leader().get();
         if (next.isEmpty()) {
-            return "If the machine of "
+            return "If the host of "
                     + leader
-                    + " were lost now, nobody would take over"
+                    + " failed now, no member would take over"
                     + late
-                    + ": see why below";
+                    + "; see the reasons below";
         }
-        return "If the machine of "
+        return "If the host of "
                 + leader
-                + " were lost now, "
+                + " failed now, "
                 + next
-                + " would take over as soon as the lease has run out, after "
+                + " would take over when the leader lease expires, within "
                 + ttl.toSeconds()
-                + " s at most (ttl); "
+                + " s (ttl). "
                 + loss(risk);
     }
 
@@ -77,49 +82,49 @@ final class Outlook {
 
     private String loss(OptionalLong risk) {
         if (here.followsOtherSite()) {
-            return "nothing would be lost, because the other site has it all";
+            return "No data would be lost, because the primary cluster has all WAL";
         }
         if (here.settings().synchronousMode() != SynchronousMode.OFF && !cluster.sync().isEmpty()) {
-            return "no commit that was confirmed to a client would be lost";
+            return "No acknowledged commit would be lost";
         }
         return risk.isEmpty()
-                ? "how much would be lost is not known"
-                : risk.getAsLong() + " bytes of WAL would be lost at this moment";
+                ? "The amount of data loss is unknown"
+                : "At the current lag, " + risk.getAsLong() + " bytes of WAL would be lost";
     }
 
     /** What the leader does without the store, by the terms of its lease. */
     String withoutStore() {
         if (cluster.leader().isEmpty()) {
-            return "While the store does not answer nobody can take the lease";
+            return "No member can acquire the leader lease during a DCS outage";
         }
         String leader = cluster.leader().get();
         if (here.followsOtherSite()) {
-            return "The store may be silent: " + leader + " goes on following the other site";
+            return "During a DCS outage, " + leader + " keeps replicating from the primary cluster";
         }
         boolean silent = here.view().isEmpty();
         Optional<String> objection = Failsafe.objectionIfSilent(here, cluster);
         if (objection.filter(String::isEmpty).isPresent()) {
-            return (silent ? "The store is silent: " : "If the store fell silent now, ")
+            return (silent ? "The DCS is unreachable: " : "If the DCS became unreachable now, ")
                     + leader
-                    + (silent ? " goes" : " would go")
-                    + " on taking writes as long as all members answer it (failsafe_mode)";
+                    + (silent ? " keeps" : " would keep")
+                    + " accepting writes as long as it reaches all members (failsafe_mode)";
         }
         if (here.settings().pause()) {
-            return "The store may be silent: in maintenance mode "
+            return "During a DCS outage, "
                     + leader
-                    + " goes on taking writes";
+                    + " keeps accepting writes because maintenance mode is on";
         }
-        return (silent ? "The store is silent: " : "If the store fell silent now, ")
+        return (silent ? "The DCS is unreachable: " : "If the DCS became unreachable now, ")
                 + leader
-                + (silent ? " takes" : " would take")
-                + " writes for "
+                + (silent ? " accepts" : " would accept")
+                + " writes for at most "
                 + writing(silent).toSeconds()
-                + " s more at most ("
+                + " s more ("
                 + here.settings().retryTimeout().toSeconds()
-                + " s if no standby streams either), then "
-                + (silent ? "serves" : "serve")
-                + " reads only; nobody takes over until the store answers"
-                + objection.map(why -> "; failsafe_mode does not help, because " + why).orElse("");
+                + " s if no standby is streaming), then "
+                + (silent ? "becomes" : "become")
+                + " read-only. No member can take over until the DCS is back"
+                + objection.map(why -> ". Failsafe mode does not apply because " + why).orElse("");
     }
 
     private Duration writing(boolean silent) {

@@ -170,8 +170,7 @@ final class Race {
         if (member == null || !possible) {
             return Optional.empty();
         }
-        Verdict deferring =
-                Verdict.No.because("the failover is to " + candidate + ", i am " + s.me().name());
+        Verdict deferring = Verdict.No.because("the requested candidate is " + candidate);
         if (s.now() - ledAt() < HEAD_START.toNanos()) {
             return Optional.of(deferring);
         }
@@ -216,7 +215,7 @@ final class Race {
             return new Verdict.Yes();
         }
         return request.leader().equals(me)
-                ? Verdict.No.because("the switchover is from me")
+                ? Verdict.No.because("the switchover is away from this member")
                 : request.candidate()
                         .flatMap(other -> deferToCandidate(request))
                         .orElseGet(Verdict.Yes::new);
@@ -385,8 +384,8 @@ final class Race {
                                 Reasons.mine(s)
                                         .behindRecord(
                                                 name
-                                                        + " does not answer, and has published that"
-                                                        + " it is ahead of me",
+                                                        + " does not respond, but its member key shows more WAL than this"
+                                                        + " member has",
                                                 name));
     }
 

@@ -27,6 +27,11 @@ final class Reasons {
         return new Reasons(situation, situation.me().name());
     }
 
+    /** Member names for a message. */
+    static String list(List<String> names) {
+        return names.isEmpty() ? "no standby" : String.join(", ", names);
+    }
+
     private String command(String verb, String rest) {
         return "matriarchctl " + verb + " " + s.me().scope() + rest;
     }
@@ -40,39 +45,41 @@ final class Reasons {
         return new Reason(
                 Kind.STORE,
                 "DCS is not accessible",
-                "the store has not answered for "
+                "the DCS has not responded for "
                         + Duration.ofNanos(silent).toSeconds()
-                        + " s, and without it nobody can take the lease",
-                "see that the store runs and that "
-                        + member
-                        + " reaches it; everything else goes on by itself");
+                        + " s, so no member can acquire the leader lease",
+                "check that the DCS is running and that " + member + " can reach it");
     }
 
     Reason paused() {
         return new Reason(
                 Kind.PAUSE,
                 "maintenance mode is on",
-                "maintenance mode is on: no member takes over by itself",
-                command("resume", "") + ", or name who is to lead: " + failover());
+                "maintenance mode is on, so there is no automatic failover",
+                command("resume", "") + ", or fail over manually: " + failover());
     }
 
     Reason nofailover() {
         return new Reason(
                 Kind.NOFAILOVER,
                 "Member " + member + " is not allowed to promote",
-                member + " has the tag nofailover (or failover_priority: 0): it never leads",
-                "take the tag out of the configuration file of "
+                member
+                        + " has the nofailover tag (or failover_priority: 0), so it is"
+                        + " never promoted",
+                "remove the tag from the configuration file of "
                         + member
-                        + ", then: "
+                        + ", then run: "
                         + command("reload", " " + member));
     }
 
     Reason unkept(List<String> settings) {
         return new Reason(
                 Kind.PROTECTION,
-                "cannot keep " + String.join(", ", settings),
-                member + " cannot keep what protects data here: " + String.join(", ", settings),
-                "make it possible, or turn it off: " + command("edit-config", ""));
+                "cannot enforce " + String.join(", ", settings),
+                member
+                        + " cannot enforce a setting that protects data: "
+                        + String.join(", ", settings),
+                "make the setting work, or turn it off: " + command("edit-config", ""));
     }
 
     Reason lag(String words, Lsn end, Lsn position) {
@@ -81,11 +88,11 @@ final class Reasons {
                 Kind.LAG,
                 words,
                 member
-                        + " lacks "
+                        + " is "
                         + missing
-                        + " bytes of what the leader wrote, and maximum_lag_on_failover allows "
+                        + " bytes behind the leader, and maximum_lag_on_failover is "
                         + s.settings().maximumLagOnFailover(),
-                "wait until it has caught up, or accept the loss: "
+                "wait until it has caught up, or accept the data loss: "
                         + command("edit-config", " -s maximum_lag_on_failover=" + missing));
     }
 
@@ -95,9 +102,9 @@ final class Reasons {
                 Kind.LAG,
                 words,
                 member
-                        + " lacks the last "
+                        + " has not received the last "
                         + end.minus(position)
-                        + " bytes, and a planned step loses nothing",
+                        + " bytes of WAL, and a planned change of leader must lose no data",
                 "wait until it has caught up");
     }
 
@@ -105,8 +112,8 @@ final class Reasons {
         return new Reason(
                 Kind.TIMELINE,
                 words,
-                member + " cannot tell on which timeline its data are, and check_timeline is on",
-                "see what the log of " + member + " says about its PostgreSQL");
+                member + " cannot determine its timeline, and check_timeline is on",
+                "check the log of " + member + " for PostgreSQL errors");
     }
 
     Reason timeline(String words, int timeline, int clusters) {
@@ -116,9 +123,9 @@ final class Reasons {
                 member
                         + " is on timeline "
                         + timeline
-                        + ", and the cluster has gone on to timeline "
+                        + ", but the cluster is on timeline "
                         + clusters,
-                "if it does not come to stream by itself, copy it again: "
+                "if it does not start streaming, reinitialize it: "
                         + command("reinit", " " + member));
     }
 
@@ -126,16 +133,14 @@ final class Reasons {
         return new Reason(
                 Kind.SYNCHRONOUS,
                 words,
-                "commits did not wait for "
-                        + member
-                        + (voters.isEmpty()
-                                ? " or any other standby"
-                                : ", but for " + String.join(", ", voters))
-                        + ": it may lack rows that clients were told are safe",
-                "let them wait for more standbys: "
+                member
+                        + " is not a synchronous standby (the /sync key lists "
+                        + list(voters)
+                        + "), so it may lack acknowledged commits",
+                "use more synchronous standbys: "
                         + command(
                                 "edit-config", " -s synchronous_node_count=" + (voters.size() + 1))
-                        + ", or accept the loss: "
+                        + ", or accept the data loss: "
                         + failover());
     }
 
@@ -143,16 +148,16 @@ final class Reasons {
         return new Reason(
                 Kind.SYNCHRONOUS,
                 words,
-                "of the standbys that commits waited for ("
-                        + String.join(", ", voters)
-                        + ") "
-                        + given
-                        + " others say that they have no more than "
-                        + member
-                        + ", and "
+                member
+                        + " needs "
                         + needed
-                        + " would have to",
-                "bring the others back, or accept the loss: " + failover());
+                        + " of the other synchronous standbys to confirm that they have"
+                        + " no more WAL than it has, but "
+                        + given
+                        + " did (the /sync key lists "
+                        + list(voters)
+                        + ")",
+                "bring the other standbys back, or accept the data loss: " + failover());
     }
 
     /**
@@ -164,19 +169,19 @@ final class Reasons {
                 Kind.UNREACHABLE,
                 "Member " + member + " is not reachable",
                 busy
-                        ? member + " does not tell what it has; by its record it is: " + state
-                        : member + " does not answer: nobody knows what it has",
-                (busy ? "wait until that has ended, or " : "")
-                        + "see that its daemon runs and that others reach its"
-                        + " restapi.connect_address");
+                        ? member + " does not report a WAL position; its state is \"" + state + "\""
+                        : member + " does not respond, so its WAL position is unknown",
+                (busy ? "wait until it is running, or " : "")
+                        + "check that its daemon is running and that other members can"
+                        + " reach its restapi.connect_address");
     }
 
     Reason stopped() {
         return new Reason(
                 Kind.STOPPED,
                 "Member " + member + " is not running",
-                "PostgreSQL of " + member + " does not run",
-                "the log of " + member + " says why, and what is tried");
+                "PostgreSQL is not running on " + member,
+                "check the log of " + member + " for the cause");
     }
 
     Reason watchdog() {
@@ -184,103 +189,108 @@ final class Reasons {
                 Kind.PROTECTION,
                 "Member " + member + " is not watchdog capable",
                 member
-                        + " cannot keep a setting that protects data, such as watchdog.mode: required",
-                "the log of " + member + " names it; make it possible or turn it off");
+                        + " cannot enforce a setting that protects data, such as"
+                        + " watchdog.mode: required",
+                "find the setting in the log of " + member + ", then make it work or turn it off");
     }
 
     Reason backoff(FailedPromotion failed) {
         return new Reason(
                 Kind.BACKOFF,
-                failed.refusedByScript() ? "pre_promote refused" : "a promotion failed",
+                failed.refusedByScript() ? "the pre_promote script failed" : "a promotion failed",
                 (failed.refusedByScript()
-                                ? "the script pre_promote refused the last promotion of "
+                                ? "the pre_promote script rejected the last promotion of "
                                 : "the last promotion of ")
                         + member
                         + (failed.refusedByScript() ? "" : " failed")
-                        + ": others get the time of a lease to do better",
-                "the log of " + member + " says what went wrong");
+                        + ", so it stays out of the leader election for one ttl",
+                "check the log of " + member + " for the cause");
     }
 
     /** Whoever does not stream misses the last rows. */
     Reason unstreamed(Duration patience) {
         return new Reason(
                 Kind.LAG,
-                "no candidate streams",
-                "no candidate streams from "
+                "no candidate is streaming",
+                "no candidate is streaming from "
                         + member
-                        + " now: a switchover waits "
+                        + "; a switchover waits "
                         + patience.toSeconds()
-                        + " s for that, then it is given up",
-                "the log of the candidate says why it does not stream");
+                        + " s for one and is then cancelled",
+                "check the candidate's log to see why it is not streaming");
     }
 
     Reason alive(String words, String primary) {
         return new Reason(
                 Kind.PRIMARY,
                 words,
-                primary + " runs as a primary and may take writes",
-                "wait until it takes its lease again, or stop its PostgreSQL");
+                primary + " is running as a primary and may accept writes",
+                "wait until it acquires the leader lease again, or stop its PostgreSQL");
     }
 
     Reason mayWrite(String leader, String why) {
         return new Reason(
                 Kind.PRIMARY,
-                leader + " led in maintenance mode and " + why,
-                leader + " led in maintenance mode and " + why + ": it may still take writes",
-                "when its PostgreSQL is stopped for certain: " + failover());
+                leader + " was the leader in maintenance mode and " + why,
+                leader
+                        + " was the leader in maintenance mode and "
+                        + why
+                        + ", so it may still accept writes",
+                "make sure that its PostgreSQL is stopped, then run: " + failover());
     }
 
     /** By whoever led last, without a lease. */
     Reason stillWritten() {
         return new Reason(
                 Kind.PRIMARY,
-                "the last leader still writes",
+                "the former leader is still writing WAL",
                 member
-                        + " still receives what the last leader writes, and primary_race_backoff says"
-                        + " to wait for that",
-                "it ends by itself; to choose this one at once: " + failover());
+                        + " still receives WAL from the former leader, so"
+                        + " primary_race_backoff delays the election",
+                "wait for the delay to end, or promote it now: " + failover());
     }
 
     Reason agreed(String leader) {
         return new Reason(
                 Kind.PRIMARY,
                 "following " + leader,
-                leader + " leads without the store, and " + member + " has agreed to that",
-                "it ends by itself when the store answers " + leader + " again");
+                member + " has acknowledged " + leader + " as the leader in failsafe mode",
+                "this ends automatically when " + leader + " reaches the DCS again");
     }
 
     Reason unnamed() {
         return new Reason(
                 Kind.PROTECTION,
-                "the failsafe key does not name " + member,
-                "the failsafe key does not name "
+                "the /failsafe key does not list " + member,
+                "the /failsafe key does not list "
                         + member
-                        + ": whoever led last may go on without the store, and would not ask it",
-                "wait until a member leads that the key names, or, if none of them takes writes for"
-                        + " certain: "
+                        + ", so the last leader may still accept writes without its acknowledgement",
+                "wait until a listed member becomes the leader, or make sure"
+                        + " that none of them accepts writes and run: "
                         + failover());
     }
 
     Reason behind(String words, String other, Lsn theirs, Lsn own) {
-        return second(words, other + " has " + theirs.minus(own) + " bytes more than " + member);
+        return second(
+                words, other + " has " + theirs.minus(own) + " bytes more WAL than " + member);
     }
 
     Reason behindRecord(String words, String other) {
         return second(
                 words,
                 other
-                        + " has published more than "
+                        + " does not respond, but its member key shows more WAL than "
                         + member
-                        + " has, and does not answer; it gets the time of two leases");
+                        + " has (the wait for it ends after twice the ttl)");
     }
 
     Reason priority(String words, PeerStatus other, String name) {
         return second(
                 words,
                 name
-                        + " has as much and the higher failover_priority ("
+                        + " has the same WAL position and a higher failover_priority ("
                         + other.tags().failoverPriority()
-                        + " against "
+                        + " versus "
                         + s.me().tags().failoverPriority()
                         + ")");
     }
@@ -289,7 +299,10 @@ final class Reasons {
         return new Reason(
                 Kind.SECOND,
                 words,
-                sentence + ", and goes first",
-                "to choose this one: " + command("switchover", " --candidate " + member));
+                sentence + ", so it is preferred",
+                "to make "
+                        + member
+                        + " the leader: "
+                        + command("switchover", " --candidate " + member));
     }
 }

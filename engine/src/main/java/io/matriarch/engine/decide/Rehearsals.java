@@ -37,7 +37,7 @@ public final class Rehearsals {
         if (here.view().isEmpty()) {
             throw new IllegalStateException(
                     here.me().name()
-                            + " does not see the cluster, because the store does not answer it");
+                            + " cannot read the cluster state because the DCS is unreachable");
         }
         Rehearsals rehearsals = new Rehearsals(here, request);
         return rehearsals.cluster.leader().isPresent()
@@ -70,11 +70,11 @@ public final class Rehearsals {
         String done =
                 leader
                         + (here.followsOtherSite()
-                                ? " would hand the lease over; "
-                                : " would take a checkpoint, stop PostgreSQL and hand the lease over; ")
+                                ? " would release the leader lease; "
+                                : " would run a checkpoint, stop PostgreSQL and release the leader lease; ")
                         + Outlook.either(next)
                         + (here.followsOtherSite()
-                                ? " would follow the other site, and "
+                                ? " would become the standby leader, and "
                                 : " would be promoted, and ")
                         + leader
                         + " would follow it";
@@ -83,13 +83,13 @@ public final class Rehearsals {
                         true,
                         done,
                         OptionalLong.of(0),
-                        "nothing: the lease passes on when the next leader has all that was written",
+                        "nothing: the lease is released only when the candidate has all WAL",
                         prospects)
                 : new Rehearsal(
                         true,
                         done,
                         missing(prospects),
-                        loss(prospects) + "; a switchover would wait until nothing is missing",
+                        loss(prospects) + "; a switchover would wait until it has all WAL",
                         prospects);
     }
 
@@ -107,16 +107,22 @@ public final class Rehearsals {
         return possible
                 ? new Rehearsal(
                         true,
-                        "nobody leads: " + candidate + " would take the lease and be promoted",
+                        "there is no leader; "
+                                + candidate
+                                + " would acquire the leader lease and be promoted",
                         missing(prospects),
                         loss(prospects),
                         prospects)
-                : refused(candidate + " would not take the lease", prospects);
+                : refused(candidate + " would not acquire the leader lease", prospects);
     }
 
     private static Rehearsal refused(String why, List<Prospect> prospects) {
         return new Rehearsal(
-                false, why, OptionalLong.of(0), "nothing, because nothing is done", prospects);
+                false,
+                why,
+                OptionalLong.of(0),
+                "nothing, because the request would be refused",
+                prospects);
     }
 
     private static String why(Move move) {
@@ -136,9 +142,9 @@ public final class Rehearsals {
     private static String loss(List<Prospect> prospects) {
         OptionalLong missing = missing(prospects);
         return missing.isEmpty()
-                ? "what the next leader lacks, and how much that is is not known"
-                : "what the next leader lacks, "
+                ? "the WAL that the candidate has not received (amount unknown)"
+                : "the WAL that the candidate has not received, currently "
                         + missing.getAsLong()
-                        + " bytes of WAL at this moment";
+                        + " bytes";
     }
 }

@@ -95,7 +95,7 @@ final class Retries {
     static String story(Situation s) {
         return s.memory()
                 .failing()
-                .map(f -> f.title() + " is tried again in a while: " + f.reason())
+                .map(f -> f.title() + " will be retried: " + f.reason())
                 .orElse("");
     }
 }

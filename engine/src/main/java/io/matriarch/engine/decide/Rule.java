@@ -39,33 +39,40 @@ record Rule(
      *
      * @param reasons why this member does not lead, for people who ask; none if that is not what
      *     the row is about
+     * @param result see {@link Decision#result}
      */
     record Move(
             String message,
+            Optional<String> result,
             List<Effect> effects,
             Memory memory,
             Optional<Duration> nextWake,
             List<Reason> reasons) {
         static Move say(Situation s, String message) {
-            return new Move(message, List.of(), s.memory(), Optional.empty(), List.of());
+            return new Move(
+                    message, Optional.empty(), List.of(), s.memory(), Optional.empty(), List.of());
         }
 
         Move then(Effect effect) {
             List<Effect> all = new ArrayList<>(effects);
             all.add(effect);
-            return new Move(message, all, memory, nextWake, reasons);
+            return new Move(message, result, all, memory, nextWake, reasons);
+        }
+
+        Move onSuccess(String text) {
+            return new Move(message, Optional.of(text), effects, memory, nextWake, reasons);
         }
 
         Move remembering(Memory next) {
-            return new Move(message, effects, next, nextWake, reasons);
+            return new Move(message, result, effects, next, nextWake, reasons);
         }
 
         Move lookAgainAfter(Duration nap) {
-            return new Move(message, effects, memory, Optional.of(nap), reasons);
+            return new Move(message, result, effects, memory, Optional.of(nap), reasons);
         }
 
         Move because(List<Reason> why) {
-            return new Move(message, effects, memory, nextWake, why);
+            return new Move(message, result, effects, memory, nextWake, why);
         }
 
         Move because(Reason why) {

@@ -22,26 +22,26 @@ final class SafetyRules {
 
     // spotless:off
     static final List<Rule> TABLE = List.of(
-        rule(101, "the last proof of the lease is about to run out",
+        rule(101, "The leader lease is about to expire and has not been renewed: stop PostgreSQL",
             SafetyRules::proofRunsOut, SafetyRules::fenceInTime),
-        rule(102, "PostgreSQL is being fenced",
+        rule(102, "PostgreSQL is being fenced: wait until it has stopped",
             Situation::fencing, SafetyRules::awaitFence),
-        rule(103, "the store says that the lease is not ours",
+        rule(103, "The DCS rejected the lease renewal: stop PostgreSQL immediately",
             s -> !s.paused() && s.mayTakeWrites() && refused(s),
-            s -> Move.say(s, refusedMessage(s)).then(immediate())),
-        rule(104, "the lease was lost, but maintenance mode leaves PostgreSQL alone",
+            s -> leaseLost(s).then(immediate())),
+        rule(104, "The lease was lost in maintenance mode: leave the primary running",
             s -> s.paused() && s.primary() && refused(s) && s.view().isEmpty(),
             SafetyRules::goOnInPause),
-        rule(105, "another member leads",
+        rule(105, "Another member holds the lease: stop the local primary immediately",
             s -> !s.paused() && s.mayTakeWrites() && anotherLeads(s), SafetyRules::yieldToLeader),
-        rule(106, "the store names another leader: is the lease still ours?",
+        rule(106, "The leader key names another member: check the lease by renewing it",
             s -> !(s.paused() && s.mayTakeWrites()) && s.leading() && anotherNamed(s),
             SafetyRules::proveLease),
-        rule(107, "a primary without any lease, or a server on its way to be one, could not prove one in time",
+        rule(107, "A primary has run without a lease for longer than retry_timeout: stop it",
             SafetyRules::isUnprovenTooLong, SafetyRules::fenceUnproven),
-        rule(108, "nobody will ever see what is written: neither the store nor a standby answers",
+        rule(108, "The primary reaches neither the DCS nor any standby: stop it early to limit data loss",
             s -> isCutOff(s) && !Failsafe.mayAsk(s), SafetyRules::fenceCutOff),
-        rule(109, "neither the store nor a standby answers: do all members agree that it goes on?",
+        rule(109, "In failsafe mode, the primary reaches neither the DCS nor any standby: request acknowledgements from all members",
             SafetyRules::isCutOff, SafetyRules::askMembers));
     // spotless:on
 
@@ -54,12 +54,12 @@ final class SafetyRules {
     }
 
     private static Move fenceInTime(Situation s) {
-        return Move.say(s, "demoted self because DCS is not accessible and I was a leader")
+        return demoting(s, "DCS is not accessible and I was a leader")
                 .then(fence(s, StopMode.FAST));
     }
 
     private static Move awaitFence(Situation s) {
-        return Move.say(s, "stopping PostgreSQL because the leader lease can not be proven");
+        return Move.say(s, "waiting for PostgreSQL to stop (fencing in progress)");
     }
 
     private static Move goOnInPause(Situation s) {
@@ -73,7 +73,10 @@ final class SafetyRules {
     }
 
     private static Move proveLease(Situation s) {
-        return Move.say(s, "proving the lease because the store names another leader")
+        return Move.say(
+                        s,
+                        "renewing the leader lease to check it, because the leader key"
+                                + " names another member")
                 .lookAgainAfter(DOUBTED)
                 .then(new Effect.Renew());
     }
@@ -85,20 +88,23 @@ final class SafetyRules {
     }
 
     private static Move fenceUnproven(Situation s) {
-        return Move.say(s, "demoted self because DCS is not accessible and I was a leader")
+        return demoting(s, "DCS is not accessible and I was a leader")
                 .then(new Effect.Fence(StopMode.FAST, s.lease().stopBudget()));
     }
 
     private static Move fenceCutOff(Situation s) {
-        return Move.say(
+        return demoting(
                         s,
-                        "demoted self because DCS is not accessible and I was a leader,"
-                                + " and no standby receives what is written")
+                        "DCS is not accessible and I was a leader, and no standby is"
+                                + " receiving WAL")
                 .then(new Effect.Fence(StopMode.FAST, s.lease().stopBudget()));
     }
 
     private static Move askMembers(Situation s) {
-        return Move.say(s, "asking all members whether I may lead without DCS")
+        return Move.say(
+                        s,
+                        "DCS is not accessible; requesting failsafe acknowledgements"
+                                + " from all members")
                 .lookAgainAfter(DOUBTED)
                 .then(new Effect.AskMembers(false));
     }
@@ -111,11 +117,17 @@ final class SafetyRules {
         return s.lease().state() == LeaseBelief.State.REFUSED;
     }
 
-    private static String refusedMessage(Situation s) {
+    /** Patroni's two texts: one when the demotion begins, one when writes have stopped. */
+    private static Move demoting(Situation s, String reason) {
+        return Move.say(s, "demoting self because " + reason)
+                .onSuccess("demoted self because " + reason);
+    }
+
+    private static Move leaseLost(Situation s) {
         return s.action()
                 .filter(a -> !(a.action() instanceof PostgresAction.Stop))
-                .map(a -> "lost leader lock during " + a.action().title())
-                .orElse("demoted self because failed to update leader lock in DCS");
+                .map(a -> Move.say(s, "lost leader lock during " + a.action().title()))
+                .orElseGet(() -> demoting(s, "failed to update leader lock in DCS"));
     }
 
     private static boolean anotherLeads(Situation s) {

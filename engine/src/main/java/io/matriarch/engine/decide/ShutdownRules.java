@@ -28,19 +28,19 @@ final class ShutdownRules {
 
     // spotless:off
     static final List<Rule> TABLE = List.of(
-        rule(301, "maintenance mode leaves PostgreSQL alone",
+        rule(301, "The daemon is shutting down in maintenance mode: exit and leave PostgreSQL running",
             s -> s.ordered(Order.Shutdown.class) && s.paused(), ShutdownRules::exitInPause),
-        maybe(302, "a standby that commits wait for says that it leaves before it stops",
+        maybe(302, "The daemon of a synchronous standby is shutting down: first ask the primary to stop waiting for it",
             s -> s.ordered(Order.Shutdown.class), SynchronousRules::leave),
-        rule(303, "the daemon ends, and PostgreSQL with it",
+        rule(303, "The daemon is shutting down: stop PostgreSQL",
             s -> s.ordered(Order.Shutdown.class) && s.local().postmasterAlive(),
             ShutdownRules::stopServer),
-        rule(305, "PostgreSQL is stopped: hand the lease over to somebody who has everything",
+        rule(305, "The leader's daemon is shutting down and PostgreSQL has stopped: release the lease unless that risks data loss",
             s -> s.ordered(Order.Shutdown.class) && s.leading() && !released(s),
             ShutdownRules::handOver),
-        rule(307, "nothing is left to do",
+        rule(307, "The shutdown is complete: exit",
             s -> s.ordered(Order.Shutdown.class),
-            s -> Move.say(s, "the daemon ends").then(new Effect.Exit(0, ""))));
+            s -> Move.say(s, "the daemon is shutting down").then(new Effect.Exit(0, ""))));
     // spotless:on
 
     private static Move exitInPause(Situation s) {
@@ -52,7 +52,7 @@ final class ShutdownRules {
     }
 
     private static Move stopServer(Situation s) {
-        return Move.say(s, "stopping PostgreSQL because the daemon ends")
+        return Move.say(s, "stopping PostgreSQL because the daemon is shutting down")
                 .then(
                         new Effect.Start(
                                 new PostgresAction.Stop(
@@ -77,7 +77,8 @@ final class ShutdownRules {
         boolean arriving = s.now() - s.local().stateSince() < ARRIVING.toNanos();
         if (verdict instanceof Race.Verdict.Ask || verdict instanceof Race.Verdict.No && arriving) {
             Move waiting =
-                    Move.say(s, "waiting until another member has everything").lookAgainAfter(SOON);
+                    Move.say(s, "waiting until another member has received all WAL")
+                            .lookAgainAfter(SOON);
             return verdict instanceof Race.Verdict.Ask ask && !ask.members().isEmpty()
                     ? waiting.then(new Effect.Probe(ask.members()))
                     : waiting;
@@ -86,14 +87,14 @@ final class ShutdownRules {
         if (verdict instanceof Race.Verdict.No no) {
             return Move.say(
                             s,
-                            "the leader key is left to run out because no other member has"
-                                    + " everything ("
+                            "leaving the leader key to expire because no other member is"
+                                    + " known to have all WAL ("
                                     + no.words()
-                                    + "); start this member again to lose nothing")
+                                    + "); start this member again to avoid data loss")
                     .remembering(done)
                     .lookAgainAfter(Duration.ZERO);
         }
-        return Move.say(s, "released leader key because the daemon ends")
+        return Move.say(s, "releasing the leader key because the daemon is shutting down")
                 .then(new Effect.Release(Handovers.position(s)))
                 .remembering(done);
     }

@@ -33,29 +33,29 @@ final class SiteRules {
     // spotless:off
     /** Of a server that is stopped; what went wrong with its last start is left to other rules. */
     static final Rule START =
-        maybe(604, "a stopped server of a standby cluster comes up as a standby, whatever it was",
+        maybe(604, "PostgreSQL is stopped in a standby cluster: start it as a standby, after a rewind if it needs one",
             SiteRules::mayComeUp, s -> Optional.of(comeUp(s)));
 
     static final List<Rule> TABLE = List.of(
-        rule(681, "a cluster that follows another site takes no writes",
+        rule(681, "A primary is running in a standby cluster: stop it",
             SiteRules::mustStop, SiteRules::stop),
-        maybe(683, "nobody's commits wait in a standby cluster",
+        maybe(683, "The standby leader finds a /sync key: remove it",
             SiteRules::leads, SynchronousRules::disable),
-        rule(685, "the standby leader streams from somebody else than the other site",
+        rule(685, "The lease holder of a standby cluster does not follow the primary cluster: change its upstream",
             s -> leads(s) && strays(s) && !Retries.waits(s, follow(s)), SiteRules::turnToOtherSite),
-        rule(687, "a standby leader that does not stream may have left the other site's timeline",
+        rule(687, "The standby leader is not streaming and may have diverged from the primary cluster: compare their timelines",
             SiteRules::isDueForComparison, SiteRules::checkDivergence),
-        rule(688, "a standby leader that has left the other site's timeline is stopped, to be rewound",
+        rule(688, "The standby leader has diverged from the primary cluster: stop it for pg_rewind",
             SiteRules::isDueForRewind, LockedRules::stopToRewind),
-        maybe(689, "the operator asked for a switchover or failover within a standby cluster",
+        maybe(689, "A switchover or failover was requested in a standby cluster: check it and carry it out",
             s -> leads(s) && s.cluster().failover().isPresent(), s -> new SwitchoverRule(s).move()),
-        rule(690, "the standby leader streams from somebody else, which could not be changed",
+        rule(690, "The standby leader's upstream could not be changed: wait before the next attempt",
             s -> leads(s) && strays(s), s -> Move.say(s, Retries.story(s)).lookAgainAfter(SOON)),
-        rule(691, "the standby leader follows the other site",
+        rule(691, "The standby leader follows the primary cluster: no action",
             SiteRules::leads, SiteRules::leading),
-        rule(695, "a cluster that stops following another site first fetches what that has more",
+        rule(695, "The standby cluster is being promoted: first fetch the remaining WAL from the primary cluster",
             s -> s.leavesOtherSite() && holds(s) && !s.paused(), SiteRules::catchUp),
-        maybe(697, "a cluster that stops following another site promotes the member that has most of it",
+        maybe(697, "The standby cluster is being promoted and another member has more WAL: release the lease",
             SiteRules::hasFetchedAll, SiteRules::letBetterOneLead));
     // spotless:on
 
@@ -67,8 +67,16 @@ final class SiteRules {
     }
 
     private static Move turnToOtherSite(Situation s) {
-        return Move.say(s, "promoted self to a standby leader because i had" + " the session lock")
-                .then(new Effect.Start(follow(s)));
+        Move move =
+                Move.say(s, "changing the upstream to the primary cluster")
+                        .then(new Effect.Start(follow(s)));
+        if (s.local().role() == Role.STANDBY_LEADER) {
+            return move;
+        }
+        return move.onSuccess(
+                s.leadingStill()
+                        ? "promoted self to a standby leader because i had the session lock"
+                        : "promoted self to a standby leader by acquiring session lock");
     }
 
     private static boolean isDueForComparison(Situation s) {
@@ -152,7 +160,7 @@ final class SiteRules {
     private static Move leading(Situation s) {
         String lost =
                 LockedRules.receivesNothing(s) && LockedRules.diverged(s) && !s.me().usePgRewind()
-                        ? "; it receives nothing: " + LockedRules.wayOut(s)
+                        ? "; it is not streaming: " + LockedRules.wayOut(s)
                         : "";
         return Move.say(
                         s,
@@ -167,7 +175,7 @@ final class SiteRules {
         PostgresAction fetch =
                 new PostgresAction.CatchUp(s.memory().followed().orElseThrow().site());
         if (!Retries.waits(s, fetch)) {
-            return Move.say(s, "asking the other site whether it has more")
+            return Move.say(s, "checking whether the primary cluster has more WAL")
                     .then(new Effect.Start(fetch));
         }
         Move waiting = Move.say(s, "not promoting yet: " + Retries.story(s)).lookAgainAfter(SOON);
@@ -209,7 +217,7 @@ final class SiteRules {
                 new HistoryLine(
                         timeline,
                         at,
-                        "skipped by the other site",
+                        "skipped by the primary cluster",
                         Optional.empty(),
                         Optional.empty()));
         return lines;
@@ -229,8 +237,8 @@ final class SiteRules {
                 ? Optional.of(
                         Move.say(
                                         s,
-                                        "released leader key because another member has followed"
-                                                + " the other site further")
+                                        "releasing the leader key because another member has followed"
+                                                + " the primary cluster further")
                                 // The lag of the next one is measured against that.
                                 .then(new Effect.Release(Optional.of(Standing.mine(s).common())))
                                 .remembering(standingBack))
@@ -260,7 +268,8 @@ final class SiteRules {
                 ? Optional.of(
                         Move.say(
                                         s,
-                                        "released leader key because another member has more of the other site")
+                                        "releasing the leader key because another member has more WAL"
+                                                + " from the primary cluster")
                                 .then(new Effect.Release(Optional.empty())))
                 : Optional.empty();
     }
@@ -312,8 +321,8 @@ final class SiteRules {
         if (s.leading()) {
             return Move.say(
                             s,
-                            "released leader key because the local data has left the other site's"
-                                    + " timeline")
+                            "releasing the leader key because the local data has diverged"
+                                    + " from the primary cluster's timeline")
                     .then(new Effect.Release(Optional.empty()));
         }
         boolean copies =

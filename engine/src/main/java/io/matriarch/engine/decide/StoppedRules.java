@@ -32,58 +32,58 @@ final class StoppedRules {
 
     // spotless:off
     static final List<Rule> TABLE = List.of(
-        rule(600, "the server was stopped to hand the lease over to somebody who has everything",
+        rule(600, "The primary was stopped for a switchover or failover: release the lease, or start again if a switchover would lose WAL",
             StoppedRules::isStoppedToHandOver, StoppedRules::handOver),
-        rule(601, "maintenance mode does not start PostgreSQL, and a stopped one does not lead",
+        rule(601, "In maintenance mode, the leader's PostgreSQL is stopped: release the lease",
             s -> stopped(s) && s.paused() && s.leading(), StoppedRules::releaseInPause),
-        rule(603, "maintenance mode does not start PostgreSQL, but for one that was stopped to hand over",
+        rule(603, "In maintenance mode, PostgreSQL is stopped (not for a switchover): leave it stopped",
             s -> stopped(s) && s.paused() && !stoppedToHandOver(s),
             s -> Move.say(s, "postgres is not running")),
         SiteRules.START,
-        maybe(605, "a crashed primary hands over if somebody else can lead at once",
+        maybe(605, "The primary crashed and primary_start_timeout is 0: release the lease if another member can take over",
             StoppedRules::failsOverAtOnce, StoppedRules::failOverAfterCrash),
-        rule(607, "a crashed primary comes back where it was",
+        rule(607, "The primary crashed and still holds the lease: restart it as the primary",
             StoppedRules::mayComeBack, StoppedRules::comeBack),
-        rule(609, "a primary that does not start cannot lead",
+        rule(609, "The leader's PostgreSQL failed to start: release the lease",
             s -> stopped(s) && s.leading() && s.memory().startFailed(),
             StoppedRules::releaseAfterFailedStart),
-        rule(610, "an own promotion came to nothing and ended the server: let another member lead",
+        rule(610, "The promotion failed and PostgreSQL has stopped: release the lease",
             StoppedRules::diedInPromotion, StoppedRules::releaseAfterFailedPromotion),
-        rule(611, "the lease was handed over: wait for who takes it",
+        rule(611, "This member has released the lease for a switchover or failover: wait for the new leader",
             s -> stopped(s) && s.unlocked() && handingOver(s),
             s -> Move.say(s, "waiting for the new leader").lookAgainAfter(RETRY)),
-        rule(612, "the last start failed a moment ago",
+        rule(612, "The last start of PostgreSQL failed: wait before the next attempt",
             s -> stopped(s) && s.memory().startFailed() && !s.due(),
             s -> Move.say(s, startFailed(s)).lookAgainAfter(RETRY)),
-        rule(613, "a crashed primary has to end its recovery alone before it can lead or be rewound",
+        rule(613, "A former primary was not shut down cleanly: run crash recovery in single-user mode before an election or a rewind",
             s -> stopped(s) && !s.leading() && needsCrashRecovery(s), StoppedRules::recoverAlone),
-        rule(614, "the new leader has not finished its promotion",
+        rule(614, "The new leader has not finished its promotion: wait",
             StoppedRules::leaderIsBeingPromoted, StoppedRules::awaitPromotion),
-        rule(615, "a former primary may have left the leader's timeline",
+        rule(615, "A former primary may have diverged from the leader: compare their timelines",
             StoppedRules::isDueForComparison, StoppedRules::checkDivergence),
-        rule(617, "the local WAL has left the leader's timeline",
+        rule(617, "The stopped server has diverged from the leader: run pg_rewind",
             StoppedRules::isDueForRewind, StoppedRules::rewind),
-        rule(619, "a rewind is not to be had, and the operator allows a new copy",
+        rule(619, "The server has diverged, cannot be rewound, and its data directory may be removed: reinitialize it",
             s -> stopped(s) && followsSomebody(s) && mayWipe(s) && s.due(), StoppedRules::copyAnew),
-        rule(620, "a check or a rewind is tried again later; until then a server that may have diverged is not started",
+        rule(620, "A timeline check or a rewind is waiting to be retried: leave PostgreSQL stopped",
             s -> stopped(s) && followsSomebody(s) && mayHaveLeft(s) && waits(s),
             s -> Move.say(s, waiting(s)).lookAgainAfter(RETRY)),
-        rule(621, "the lease is ours: come up, then be promoted",
+        rule(621, "This member holds the lease and PostgreSQL is stopped: start it read-only, to be promoted",
             s -> stopped(s) && s.leading(), StoppedRules::startToBePromoted),
-        rule(622, "the local WAL has left the leader's timeline, and nothing that would mend it is allowed",
+        rule(622, "The server has diverged, and can be neither rewound nor reinitialized automatically: leave it stopped",
             StoppedRules::cannotBeMended,
             s -> Move.say(s, "PostgreSQL stays stopped: " + LockedRules.wayOut(s))),
-        rule(625, "a stopped server starts as a standby",
+        rule(625, "PostgreSQL is stopped: start it as a standby",
             StoppedRules::stopped,
             s -> start(s, LockedRules.upstream(s), "starting as a secondary")),
-        maybe(651, "the start takes longer than the operator allows",
+        maybe(651, "The leader's start has exceeded primary_start_timeout: stop PostgreSQL if another member can take over",
             s -> isStartingLeader(s) && !s.paused() && startLeft(s) <= 0,
             s -> Optional.of(giveUpStarting(s))),
-        rule(653, "the leader is starting",
+        rule(653, "The leader's PostgreSQL is starting: wait",
             StoppedRules::isStartingLeader, StoppedRules::awaitStart),
-        rule(654, "a leader that does not answer one question is no dead leader",
+        rule(654, "The leader's PostgreSQL does not respond: keep the lease and try again",
             s -> silent(s) && s.leading(), StoppedRules::askServerAgain),
-        rule(655, "the server does not answer yet",
+        rule(655, "PostgreSQL does not respond yet: wait",
             StoppedRules::silent, StoppedRules::awaitStandby));
     // spotless:on
 
@@ -95,7 +95,8 @@ final class StoppedRules {
     }
 
     private static Move releaseInPause(Situation s) {
-        return Move.say(s, "removed leader lock because postgres is not running")
+        return Move.say(s, "releasing the leader key because PostgreSQL is not running")
+                .onSuccess("removed leader lock because postgres is not running")
                 .then(new Effect.Release(Optional.empty()));
     }
 
@@ -106,7 +107,8 @@ final class StoppedRules {
     }
 
     private static Move releaseAfterFailedStart(Situation s) {
-        return Move.say(s, "removed leader key after trying and failing to start postgres")
+        return Move.say(s, "releasing the leader key because PostgreSQL failed to start")
+                .onSuccess("removed leader key after trying and failing to start postgres")
                 .then(new Effect.Release(Optional.empty()));
     }
 
@@ -115,7 +117,7 @@ final class StoppedRules {
     }
 
     private static Move releaseAfterFailedPromotion(Situation s) {
-        return Move.say(s, "released leader key because the promotion failed")
+        return Move.say(s, "releasing the leader key because the promotion failed")
                 .then(new Effect.Release(Optional.empty()));
     }
 
@@ -228,7 +230,7 @@ final class StoppedRules {
     private static Move handOver(Situation s) {
         Race.Verdict verdict = Handovers.everythingIsElsewhere(s);
         Move waiting =
-                Move.say(s, "waiting until a candidate has everything")
+                Move.say(s, "waiting until a candidate has received all WAL")
                         .lookAgainAfter(Duration.ofMillis(50));
         if (verdict instanceof Race.Verdict.Ask ask) {
             return ask.members().isEmpty()
@@ -236,7 +238,9 @@ final class StoppedRules {
                     : waiting.then(new Effect.Probe(ask.members()));
         }
         if (verdict instanceof Race.Verdict.Yes) {
-            return Move.say(s, "released leader key after stopping for a switchover")
+            return Move.say(
+                            s,
+                            "releasing the leader key after stopping PostgreSQL for a switchover")
                     .then(new Effect.Release(Handovers.position(s)))
                     .remembering(s.memory().withHandover(handover(s).map(Handover::done)));
         }
@@ -244,7 +248,10 @@ final class StoppedRules {
             return waiting;
         }
         Move again =
-                Move.say(s, "nobody has everything that was acknowledged: leading again")
+                Move.say(
+                                s,
+                                "no candidate is known to have all WAL; cancelling the"
+                                        + " switchover and starting as the primary again")
                         .then(new Effect.Start(new PostgresAction.StartPrimary(s.startTimeout())))
                         .remembering(s.memory().withHandover(Optional.empty()));
         return s.view()
@@ -295,7 +302,9 @@ final class StoppedRules {
         Race.Verdict verdict = new Candidates(s).anybody(Optional.empty());
         if (verdict instanceof Race.Verdict.Ask ask) {
             Move waiting =
-                    Move.say(s, "Primary crashed. Failing over.")
+                    Move.say(
+                                    s,
+                                    "the primary has crashed; checking whether another member can take over")
                             .lookAgainAfter(Duration.ofMillis(100));
             return Optional.of(
                     ask.members().isEmpty()
@@ -304,7 +313,8 @@ final class StoppedRules {
         }
         return verdict instanceof Race.Verdict.Yes
                 ? Optional.of(
-                        Move.say(s, "stopped PostgreSQL to fail over after a crash")
+                        Move.say(s, "Primary crashed. Failing over.")
+                                .onSuccess("stopped PostgreSQL to fail over after a crash")
                                 .then(new Effect.Release(Optional.empty()))
                                 .remembering(
                                         s.memory()
@@ -331,7 +341,8 @@ final class StoppedRules {
     private static Move giveUpStarting(Situation s) {
         Race.Verdict verdict = new Candidates(s).anybody(Optional.empty());
         if (verdict instanceof Race.Verdict.Yes) {
-            return Move.say(s, "stopped PostgreSQL because of startup timeout")
+            return Move.say(s, "Demoting self because primary startup is taking too long")
+                    .onSuccess("stopped PostgreSQL because of startup timeout")
                     .then(new Effect.Fence(StopMode.IMMEDIATE, SafetyRules.IMMEDIATE_BUDGET))
                     .remembering(s.memory().withStartFailed(true));
         }
@@ -397,7 +408,7 @@ final class StoppedRules {
     static String waiting(Situation s) {
         String what = Retries.story(s).isEmpty() ? "waiting for the leader" : Retries.story(s);
         return diverged(s, Divergence.REWIND_FAILED)
-                ? what + "; to copy this member anew run: " + LockedRules.reinit(s)
+                ? what + "; to reinitialize this member, run: " + LockedRules.reinit(s)
                 : what;
     }
 

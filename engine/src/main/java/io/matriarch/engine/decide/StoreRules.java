@@ -23,28 +23,34 @@ final class StoreRules {
 
     // spotless:off
     static final List<Rule> TABLE = List.of(
-        rule(344, "a cluster that follows another site takes no writes, also while the store is silent",
+        rule(344, "A primary is running in a standby cluster while the DCS is unreachable: stop it",
             s -> s.view().isEmpty() && SiteRules.mustStop(s), SiteRules::stop),
-        maybe(345, "writes ended because a member was silent: do all let the former leader lead again?",
+        maybe(345, "In failsafe mode, the former leader is read-only and the DCS is still unreachable: request acknowledgements to become the leader again",
             Failsafe::mayReturn, StoreRules::returnByAll),
-        rule(347, "all members have agreed that the former leader leads again",
+        rule(347, "In failsafe mode, all members have acknowledged the former leader: promote it again",
             Failsafe::leadsAgain, StoreRules::promoteByConsent),
-        rule(349, "a crashed primary comes back where it was while all members agree that it leads",
+        rule(349, "In failsafe mode, the primary crashed while all members acknowledge it: restart it as the primary",
             s -> Failsafe.holds(s) && !s.paused() && StoppedRules.mayComeBack(s) && s.due(),
             StoppedRules::comeBack),
-        rule(350, "all members agree that the leader goes on without the store",
+        rule(350, "In failsafe mode, the DCS is unreachable and all members acknowledge the leader: keep accepting writes",
             s -> Failsafe.holds(s) && s.primary() && !s.paused(), StoreRules::goOnByConsent),
-        rule(351, "the store does not answer, but the lease holds",
+        rule(351, "The DCS is unreachable but the lease is still valid: keep accepting writes",
             s -> s.view().isEmpty() && s.primary() && s.leading() && !s.paused(),
             StoreRules::goOnUnderLease),
-        rule(352, "reads go on while the store is silent",
+        rule(352, "The DCS is unreachable and PostgreSQL is stopped: start it read-only",
             StoreRules::mayRead, StoreRules::startForReads),
-        rule(353, "the store does not answer",
+        rule(353, "The DCS is unreachable: wait",
             s -> s.view().isEmpty(), StoreRules::awaitStore));
     // spotless:on
 
     private static Move promoteByConsent(Situation s) {
-        return Move.say(s, "promoted self to leader because all members agree")
+        return Move.say(
+                        s,
+                        "promoting PostgreSQL because all members acknowledged this"
+                                + " member in failsafe mode")
+                .onSuccess(
+                        "promoted self to leader because all members acknowledged it in"
+                                + " failsafe mode")
                 .then(new Effect.Start(new PostgresAction.Promote()));
     }
 
@@ -59,7 +65,7 @@ final class StoreRules {
     private static Move goOnUnderLease(Situation s) {
         return Move.say(
                         s,
-                        "DCS is not accessible; writes are taken for "
+                        "DCS is not accessible; accepting writes for at most "
                                 + (s.lease().stopAt() - s.now()) / 1_000_000_000L
                                 + " more seconds"
                                 + objection(s))
@@ -86,7 +92,10 @@ final class StoreRules {
     private static Optional<Move> returnByAll(Situation s) {
         Race.Verdict verdict = Failsafe.nobodyLedSince(s);
         Move asking =
-                Move.say(s, "asking all members whether I may lead again without DCS")
+                Move.say(
+                                s,
+                                "DCS is not accessible; requesting failsafe acknowledgements"
+                                        + " from all members to become the leader again")
                         .lookAgainAfter(LEADING);
         if (verdict instanceof Race.Verdict.Ask ask) {
             return Optional.of(

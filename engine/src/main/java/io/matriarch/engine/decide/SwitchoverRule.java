@@ -119,7 +119,7 @@ final class SwitchoverRule {
     private Move demote() {
         Race.Verdict verdict = new Candidates(s).asRequested(Optional.empty());
         if (verdict instanceof Race.Verdict.Ask ask) {
-            Move asking = Move.say(s, action + ": asking the candidates").lookAgainAfter(ASKING);
+            Move asking = Move.say(s, action + ": checking the candidates").lookAgainAfter(ASKING);
             return ask.members().isEmpty() ? asking : asking.then(new Effect.Probe(ask.members()));
         }
         if (verdict instanceof Race.Verdict.No no) {
@@ -137,8 +137,8 @@ final class SwitchoverRule {
             return Move.say(
                             s,
                             action
-                                    + ": waiting, because the members agreed a moment ago that I lead"
-                                    + " without DCS, and take no lease until that has run out")
+                                    + ": waiting until the members' failsafe acknowledgements expire,"
+                                    + " because no member can acquire the lease before then")
                     .lookAgainAfter(soon(bound));
         }
         if (s.followsOtherSite()) {
@@ -184,9 +184,13 @@ final class SwitchoverRule {
     private Move awaitStream() {
         long since = s.memory().streamAwaitedSince().orElse(s.now());
         if (s.now() - since > STREAM_PATIENCE.toNanos()) {
-            return clear(action + ": no candidate streams from me, " + action + " is not possible");
+            return clear(
+                    action
+                            + ": no candidate is streaming from this member, "
+                            + action
+                            + " is not possible");
         }
-        return Move.say(s, action + ": waiting until the candidate streams")
+        return Move.say(s, action + ": waiting until the candidate is streaming")
                 .because(Reasons.mine(s).unstreamed(STREAM_PATIENCE))
                 .remembering(s.memory().withStreamAwaitedSince(OptionalLong.of(since)))
                 .lookAgainAfter(ASKING);

@@ -61,7 +61,7 @@ final class SyncCandidates {
                 .filter(standby -> standby.name().equalsIgnoreCase(name))
                 .findFirst()
                 .map(standby -> obstacle(standby, member(standby.name())))
-                .orElse(Optional.of("does not stream from " + s.me().name()));
+                .orElse(Optional.of("is not streaming from " + s.me().name()));
     }
 
     private Optional<Member> member(String name) {
@@ -72,28 +72,28 @@ final class SyncCandidates {
 
     private Optional<String> obstacle(Standby standby, Optional<Member> known) {
         if (known.isEmpty() || known.get().name().equals(s.me().name())) {
-            return Optional.of("is no member");
+            return Optional.of("is not a cluster member");
         }
         Member member = known.get();
         if (!member.isRunning()) {
-            return Optional.of("is " + member.state());
+            return Optional.of("is in the state \"" + member.state() + "\"");
         }
         if (member.tags().nosync()) {
-            return Optional.of("has the tag nosync");
+            return Optional.of("has the nosync tag");
         }
         if (standby.reached().isZero()) {
-            return Optional.of("has not told its position");
+            return Optional.of("has not reported its WAL position");
         }
         Optional<String> upstream = cascadesFrom(member);
         if (upstream.isPresent()) {
-            return Optional.of("is to stream from " + upstream.get());
+            return Optional.of("is configured to replicate from " + upstream.get());
         }
         long behind = furthest().minus(standby.reached());
         if (settings.maximumLag() > 0 && behind > settings.maximumLag()) {
             return Optional.of("is " + behind + " bytes behind");
         }
         return s.memory().synchrony().isSilent(standby.name(), settings.patience(), s.localAt())
-                ? Optional.of("confirms nothing")
+                ? Optional.of("has stopped confirming WAL")
                 : Optional.empty();
     }
 

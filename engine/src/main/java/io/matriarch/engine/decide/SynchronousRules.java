@@ -28,7 +28,7 @@ final class SynchronousRules {
 
     // spotless:off
     static final Rule MANAGE =
-        maybe(804, "commits wait for other standbys than they should, or the sync key does not say who has them",
+        maybe(804, "The synchronous standbys or the /sync key need to change: update them one step at a time",
             s -> s.leading() && s.primary(), SynchronousRules::manage);
     // spotless:on
 
@@ -69,7 +69,9 @@ final class SynchronousRules {
                 SyncStep.next(
                         s.me().name(), published, inForce, wanted, confirmed(s, status, wanted));
         if (step instanceof SyncStep.Publish publish) {
-            return Optional.of(publish(s, publish.state(), announced(published, publish.state())));
+            return Optional.of(
+                    publish(s, publish.state(), "updating the /sync key")
+                            .onSuccess(announced(published, publish.state())));
         }
         return step instanceof SyncStep.Await await
                 ? await(s, await.names(), candidates.unfit())
@@ -81,7 +83,8 @@ final class SynchronousRules {
         return s.memory().synchrony().key().writing() || s.cluster().sync().isEmpty()
                 ? Optional.empty()
                 : Optional.of(
-                        writing(s, "Disabled synchronous replication")
+                        writing(s, "removing the /sync key")
+                                .onSuccess("Disabled synchronous replication")
                                 .then(new Effect.DropSync(s.cluster().syncVersion())));
     }
 
@@ -121,19 +124,22 @@ final class SynchronousRules {
         if (s.memory().synchrony().toldLately(names, s.now())) {
             return Optional.empty();
         }
-        String who = names.isNobody() ? "no standby, and none is there" : names.text();
         return Optional.of(
-                tell(
-                        s,
-                        names,
-                        (names.equals(StandbyNames.OFF)
-                                        ? "commits wait for nobody"
-                                        : "commits wait for " + who)
-                                + (unfit.isEmpty() ? "" : " (" + unfit + ")")));
+                tell(s, names, settingNames(names) + (unfit.isEmpty() ? "" : " (" + unfit + ")")));
+    }
+
+    private static String settingNames(StandbyNames names) {
+        if (names.isNobody()) {
+            return "blocking commits until a synchronous standby is available";
+        }
+        return names.equals(StandbyNames.OFF)
+                ? "clearing synchronous_standby_names, so commits wait for no standby"
+                : "setting synchronous_standby_names to '" + names.text() + "'";
     }
 
     private static Move awaitNewNames(Situation s) {
-        return Move.say(s, "waiting for PostgreSQL to await standbys").lookAgainAfter(SOON);
+        return Move.say(s, "waiting for PostgreSQL to apply synchronous_standby_names")
+                .lookAgainAfter(SOON);
     }
 
     private static Move tell(Situation s, StandbyNames names, String message) {
@@ -169,7 +175,7 @@ final class SynchronousRules {
         SyncState other =
                 published.equals(nobody) ? new SyncState(nobody.leader(), List.of(), 1) : nobody;
         return publish(
-                s, other, "writing the sync key again, because the last write got no answer");
+                s, other, "writing the /sync key again because the last write got no response");
     }
 
     /**
@@ -181,8 +187,13 @@ final class SynchronousRules {
                 .map(
                         before ->
                                 s.memory().synchrony().key().writing()
-                                        ? Move.say(s, "waiting for DCS to take the sync key")
-                                        : publish(s, before, "writing back who else may lead"));
+                                        ? Move.say(
+                                                s,
+                                                "waiting for the DCS to confirm the write of the /sync key")
+                                        : publish(
+                                                s,
+                                                before,
+                                                "restoring the previous /sync key so that other members can be promoted"));
     }
 
     /** What the key is to say again if this member lets the lease go. */
@@ -224,7 +235,8 @@ final class SynchronousRules {
             return Optional.empty();
         }
         if (s.memory().synchrony().key().writing()) {
-            return Optional.of(Move.say(s, "waiting for DCS to take the sync key"));
+            return Optional.of(
+                    Move.say(s, "waiting for the DCS to confirm the write of the /sync key"));
         }
         SyncState nobody = SyncStep.onlyMe(s.me().name());
         if (!s.cluster().sync().equals(nobody)) {
@@ -233,7 +245,7 @@ final class SynchronousRules {
                     publish(
                             s.withMemory(s.memory().withSynchrony(replacing)),
                             nobody,
-                            "taking over the synchronous replication"));
+                            "writing this member to the /sync key before the promotion"));
         }
         Synchronous settings = s.settings().synchronous();
         StandbyNames first =
@@ -250,6 +262,9 @@ final class SynchronousRules {
                 : Optional.of(
                         s.memory().synchrony().toldLately(first, s.now())
                                 ? awaitNewNames(s)
-                                : tell(s, first, "PostgreSQL is to await standbys"));
+                                : tell(
+                                        s,
+                                        first,
+                                        "resetting synchronous_standby_names before the promotion"));
     }
 }

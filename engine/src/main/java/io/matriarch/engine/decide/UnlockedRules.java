@@ -26,41 +26,42 @@ final class UnlockedRules {
 
     // spotless:off
     static final List<Rule> TABLE = List.of(
-        rule(700, "another member has led since this primary proved its lease",
+        rule(700, "Another member has been the leader since this primary last renewed its lease: stop PostgreSQL immediately",
             s -> s.leading() && s.primary() && !s.paused() && wasReplaced(s),
             UnlockedRules::fenceStalePrimary),
-        rule(701, "the record vanished under a proven lease: renewing puts it back",
+        rule(701, "The leader key has disappeared while the lease is valid: renew the lease to restore the key",
             s -> s.unlocked() && s.leading(), UnlockedRules::restoreRecord),
-        rule(703, "a primary on an old timeline must not lead again",
+        rule(703, "A primary without the lease has been superseded by a later leader: stop it immediately",
             s -> s.unlocked() && s.primary() && !s.paused() && stale(s),
             UnlockedRules::fenceStalePrimary),
-        rule(704, "the last leader still writes, and the operator wants it waited for",
+        rule(704, "WAL still arrives from the former leader and primary_race_backoff is set: delay the election",
             UnlockedRules::isLastLeaderAwaited, UnlockedRules::awaitLastLeader),
-        rule(705, "a running primary takes its lease",
+        rule(705, "A primary is running and no member holds the lease: try to acquire it",
             s -> s.unlocked() && s.primary() && !stale(s), UnlockedRules::acquireAsPrimary),
-        rule(706, "whoever led last may go on without the store, and would not ask this member",
+        rule(706, "In failsafe mode, the /failsafe key does not list this member: stay out of the election",
             s -> s.unlocked() && wouldNotBeAsked(s),
             s -> declining(s, standBackUnnamed(s))),
-        rule(707, "an own promotion came to nothing a moment ago",
+        rule(707, "This member's promotion failed less than ttl ago: stay out of the election",
             s -> s.unlocked() && failedPromotion(s).isPresent(),
             UnlockedRules::standBackAfterFailure),
-        rule(708, "a cluster is not taken over by who cannot keep a setting that protects data",
+        rule(708, "This member cannot enforce a setting that protects data: stay out of the election",
             UnlockedRules::cannotKeepSettings, s -> declining(s, standBackForSettings(s))),
-        rule(709, "maintenance mode: nobody races but the candidate of a failover",
+        rule(709, "Maintenance mode is on and this member is not the requested candidate: stay out of the election",
             s -> s.unlocked() && s.paused() && !LockedRules.namedCandidate(s),
             UnlockedRules::standBackInPause),
-        maybe(710, "who led in maintenance mode may not have heard of its end",
+        maybe(710, "A member that was the leader in maintenance mode may still accept writes: stay out of the election",
             s -> s.unlocked() && pausedLeaderMayWrite(s), UnlockedRules::awaitPausedLeaders),
-        rule(711, "the operator keeps this member out of the race",
+        rule(711, "This member has the nofailover tag: stay out of the election",
             s -> s.unlocked() && s.me().tags().nofailover(), UnlockedRules::standBackByTag),
-        rule(712, "a leader that lost the store was told that it may go on",
+        rule(712, "This member has acknowledged a leader in failsafe mode: stay out of the election",
             s -> s.unlocked() && Failsafe.agreement(s).isPresent(), UnlockedRules::keepWord),
-        rule(713, "the lease is free",
+        rule(713, "No member holds the lease: compare WAL positions, and try to acquire the lease if this member is the best candidate",
             Situation::unlocked, UnlockedRules::race));
     // spotless:on
 
     private static Move restoreRecord(Situation s) {
-        return Move.say(s, "proving the lease after its record vanished").then(new Effect.Renew());
+        return Move.say(s, "renewing the leader lease because the leader key has disappeared")
+                .then(new Effect.Renew());
     }
 
     private static Move fenceStalePrimary(Situation s) {
@@ -79,11 +80,15 @@ final class UnlockedRules {
     }
 
     private static Move acquireAsPrimary(Situation s) {
-        return Move.say(s, "acquired session lock as a leader").then(new Effect.Acquire());
+        return Move.say(s, "trying to acquire the leader lease for the running primary")
+                .onSuccess("acquired session lock as a leader")
+                .then(new Effect.Acquire());
     }
 
     private static Move standBackUnnamed(Situation s) {
-        return Move.say(s, "not taking over, because the failsafe key does not name me yet")
+        return Move.say(
+                        s,
+                        "not taking over because the /failsafe key does not list this member yet")
                 .because(Reasons.mine(s).unnamed())
                 .lookAgainAfter(LEADERLESS);
     }
@@ -104,9 +109,9 @@ final class UnlockedRules {
     private static Move standBackForSettings(Situation s) {
         return Move.say(
                         s,
-                        "not taking over, because this member cannot keep "
+                        "not taking over because this member cannot enforce "
                                 + String.join(", ", s.me().unkept())
-                                + ": turn it off to let it lead")
+                                + "; make the setting work or turn it off")
                 .because(Reasons.mine(s).unkept(s.me().unkept()));
     }
 
@@ -166,7 +171,7 @@ final class UnlockedRules {
         return failed.refusedByScript()
                 ? "backoff: skip leader race after pre_promote script failure and releasing the lock"
                         + " voluntarily"
-                : "backoff: skip leader race after a promotion that failed";
+                : "backoff: skip leader race after a failed promotion";
     }
 
     /** Others have the time of a lease to do better. */
@@ -238,10 +243,10 @@ final class UnlockedRules {
         return Move.say(
                         s,
                         leader
-                                + " led in maintenance mode and "
+                                + " was the leader in maintenance mode and "
                                 + threat
-                                + ": it may still take writes. When its PostgreSQL is stopped for certain, run:"
-                                + " matriarchctl failover "
+                                + ", so it may still accept writes. Make sure that its PostgreSQL"
+                                + " is stopped, then run: matriarchctl failover "
                                 + s.me().scope()
                                 + " --candidate "
                                 + s.me().name())
@@ -252,20 +257,20 @@ final class UnlockedRules {
     /** Takes no lease while a leader relies on that. */
     static Move keepWord(Situation s) {
         String leader = Failsafe.agreement(s).map(Agreement::leader).orElseThrow();
-        return Move.say(s, "following " + leader + ", which leads without the store")
+        return Move.say(s, "following " + leader + ", which is the leader in failsafe mode")
                 .because(Reasons.mine(s).agreed(leader))
                 .lookAgainAfter(LEADERLESS);
     }
 
     static Move ask(Situation s, Race.Verdict.Ask ask) {
         Move asking =
-                Move.say(s, "asking the other members about their position")
+                Move.say(s, "requesting the WAL positions of the other members")
                         .lookAgainAfter(LEADERLESS);
         return ask.members().isEmpty() ? asking : asking.then(new Effect.Probe(ask.members()));
     }
 
     static Move awaitAbsent(Situation s) {
-        return Move.say(s, "waiting a moment for other members to show themselves")
+        return Move.say(s, "waiting for other members to register in the DCS")
                 .lookAgainAfter(LEADERLESS);
     }
 
@@ -275,11 +280,7 @@ final class UnlockedRules {
         }
         Race.Verdict verdict = new Race(s).healthiest();
         if (verdict instanceof Race.Verdict.Yes) {
-            return Move.say(
-                            s,
-                            "promoted self to "
-                                    + (s.followsOtherSite() ? "a standby leader" : "leader")
-                                    + " by acquiring session lock")
+            return Move.say(s, "trying to acquire the leader lease")
                     .then(new Effect.Acquire())
                     .remembering(
                             s.memory()

@@ -178,7 +178,7 @@ final class Viewpoint {
                 false,
                 isHere(name)
                         ? me.unkept()
-                        : unkept ? List.of("a setting that its log names") : List.of());
+                        : unkept ? List.of("see its log for the name") : List.of());
     }
 
     /** Who led in maintenance mode is known to all. */

@@ -86,16 +86,17 @@ final class Votes {
             return new Race.Verdict.Yes();
         }
         String words =
-                "of "
-                        + names()
-                        + " only "
-                        + given
-                        + " others answer that they have no more than me, "
+                "no quorum: "
                         + needed()
-                        + " would have to";
+                        + " of the other synchronous standbys must confirm that they have"
+                        + " no more WAL than this member, but "
+                        + given
+                        + " did; the /sync key lists "
+                        + Reasons.list(names());
         String doubt =
                 answers.stream().anyMatch(answer -> mayBeOnAnotherTimeline(answer, mine))
-                        ? "; those that are named go first, as I may be on another timeline"
+                        ? "; listed members are preferred because this member may be on"
+                                + " another timeline"
                         : "";
         return Race.Verdict.No.because(
                 Reasons.mine(s).votes(words + doubt, given, needed(), names()));

@@ -48,8 +48,8 @@ public record HeldWal(SortedMap<String, Long> slots) {
         return String.format(
                 Locale.ROOT,
                 bytes < GIGABYTE
-                        ? "Replication slot %s holds back %.0f MB of WAL"
-                        : "Replication slot %s holds back %.1f GB of WAL",
+                        ? "Replication slot %s retains %.0f MB of WAL"
+                        : "Replication slot %s retains %.1f GB of WAL",
                 slot,
                 bytes / (bytes < GIGABYTE ? MEGABYTE : GIGABYTE));
     }

@@ -81,8 +81,7 @@ public record SlotSettings(
                             }
                             problems.add(
                                     (section + "." + name + " " + problem.get())
-                                            + "; correct it: until then no such slot is made or"
-                                            + " dropped");
+                                            + "; this slot is neither created nor dropped until you correct the entry");
                             ignored.add(Map.of("name", name));
                         });
                 break;
@@ -115,7 +114,8 @@ public record SlotSettings(
     private static Optional<String> problem(String name, Object value) {
         if (!NAME.matcher(name).matches()) {
             return Optional.of(
-                    "must have a name of lower-case letters, digits and underscores, 63 at most");
+                    "must have a name of lower-case letters, digits and"
+                            + " underscores, at most 63 characters long");
         }
         if (!(value instanceof Map<?, ?> slot)) {
             return Optional.empty();

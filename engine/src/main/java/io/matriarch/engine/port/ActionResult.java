@@ -38,6 +38,29 @@ public sealed interface ActionResult {
         }
     }
 
+    /** For a log line, after the title of the action. */
+    default String describe() {
+        if (this instanceof Failed failed) {
+            return "failed: " + failed.reason();
+        }
+        if (this instanceof PrePromoteFailed failed) {
+            return "cancelled: " + failed.reason();
+        }
+        if (this instanceof NotYet notYet) {
+            return "postponed: " + notYet.reason();
+        }
+        if (this instanceof Behind behind) {
+            return "not finished: " + behind.reason();
+        }
+        if (this instanceof Divergence check) {
+            return check.rewindNeeded() ? "the timelines have diverged" : "no rewind is needed";
+        }
+        if (this instanceof StillStarting) {
+            return "PostgreSQL is still starting";
+        }
+        return this instanceof Cancelled ? "cancelled" : "completed";
+    }
+
     default boolean succeeded() {
         return this instanceof Succeeded;
     }

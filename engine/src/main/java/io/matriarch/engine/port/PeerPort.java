@@ -36,7 +36,7 @@ public interface PeerPort {
      */
     record Word(boolean agreed, String objection, Optional<Lsn> position) {
         /** Silence is no agreement. */
-        public static final Word NONE = new Word(false, "does not answer", Optional.empty());
+        public static final Word NONE = new Word(false, "does not respond", Optional.empty());
 
         public static Word refusal(String objection) {
             return new Word(false, objection, Optional.empty());

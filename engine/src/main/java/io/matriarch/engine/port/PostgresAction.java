@@ -58,7 +58,7 @@ public sealed interface PostgresAction {
     record CatchUp(Upstream site) implements PostgresAction {
         @Override
         public String title() {
-            return "fetching the last of the other site";
+            return "fetching the remaining WAL from the primary cluster";
         }
     }
 

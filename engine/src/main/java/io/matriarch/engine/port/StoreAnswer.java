@@ -1,5 +1,6 @@
 package io.matriarch.engine.port;
 
+import io.matriarch.spi.Outcome;
 import java.util.Optional;
 
 /** What came of a store call. */
@@ -15,6 +16,30 @@ public sealed interface StoreAnswer<T> {
         NOT_APPLIED,
         OUTCOME_UNKNOWN,
         MISCONFIGURED
+    }
+
+    /** For a log line: why the request failed or was refused. */
+    default String describe() {
+        if (this instanceof Failed<T> failed) {
+            return failed.message();
+        }
+        return answer().orElseThrow() instanceof Outcome.Refused<?> refused
+                ? describe(refused)
+                : "completed";
+    }
+
+    /**
+     * The backend's detail names the lease holder. Of a conflicting write it has only a version.
+     */
+    private static String describe(Outcome.Refused<?> refused) {
+        String detail = refused.detail();
+        return switch (refused.reason()) {
+            case HELD_BY_OTHER -> detail.isBlank() ? "it is held by another member" : detail;
+            case NOT_MINE -> detail.isBlank() ? "it does not belong to this member" : detail;
+            case MISSING -> detail.isBlank() ? "the key does not exist" : detail;
+            case EXISTS -> "the key already exists";
+            case VERSION_CHANGED -> "the key was changed concurrently";
+        };
     }
 
     default Optional<T> answer() {

@@ -15,7 +15,7 @@ import java.util.Optional;
  */
 public record Upstream(String member, String connUrl) {
     /** In the place of a member's name. */
-    private static final String OTHER_SITE = "the other site";
+    private static final String OTHER_SITE = "the primary cluster";
 
     public Upstream {
         Objects.requireNonNull(member, "member");

@@ -34,7 +34,7 @@ final class ActionSlot {
         return running;
     }
 
-    void start(PostgresAction action, long epoch) {
+    void start(PostgresAction action, long epoch, Runnable onSuccess) {
         if (running.isPresent()) {
             throw new IllegalStateException(
                     "Failed to run "
@@ -47,7 +47,7 @@ final class ActionSlot {
                 Optional.of(
                         new RunningAction(
                                 action, scheduler.nanos(), epoch, Optional.empty(), false));
-        handle = postgres.start(action, new One(action));
+        handle = postgres.start(action, new One(action, onSuccess));
     }
 
     void cancel() {
@@ -61,9 +61,11 @@ final class ActionSlot {
 
     private final class One implements PostgresPort.ActionListener {
         private final PostgresAction action;
+        private final Runnable onSuccess;
 
-        One(PostgresAction action) {
+        One(PostgresAction action, Runnable onSuccess) {
             this.action = action;
+            this.onSuccess = onSuccess;
         }
 
         @Override
@@ -84,6 +86,9 @@ final class ActionSlot {
         public void finished(ActionResult result) {
             running = Optional.empty();
             listener.finished(action, result);
+            if (result.succeeded()) {
+                onSuccess.run();
+            }
         }
     }
 }

@@ -67,7 +67,8 @@ final class Configuration {
             options = source.options(remembered);
         } catch (ConfigException e) {
             LOG.warn(
-                    "the configuration kept in the data directory is not used: {}", e.getMessage());
+                    "ignoring the dynamic configuration saved in the data directory: {}",
+                    e.getMessage());
         }
     }
 
@@ -103,7 +104,7 @@ final class Configuration {
             options = next;
         } catch (ConfigException e) {
             LOG.error(
-                    "Exception when setting dynamic_configuration: {}; the last good one stays in force",
+                    "Exception when setting dynamic_configuration: {}; the last valid configuration stays in effect",
                     e.getMessage());
         }
     }
@@ -132,8 +133,9 @@ final class Configuration {
                     timing = answer.answer().isPresent() ? Timing.TAKEN : Timing.NOT_TAKEN;
                     if (timing == Timing.NOT_TAKEN) {
                         LOG.warn(
-                                "the store did not take the new timing, it is told again: {}",
-                                answer);
+                                "could not apply the new ttl, loop_wait and retry_timeout to"
+                                        + " the DCS: {}; retrying",
+                                answer.describe());
                     }
                 });
     }

@@ -340,8 +340,9 @@ final class DecisionLoop implements Parts.Loop {
                 && scheduler.nanos() - belief.stopAt() >= 0) {
             parts.effects.fenceBy(belief.writesEndAt());
             LOG.error(
-                    "the leader lease can not be proven while {} is under way: fencing",
-                    s.action().map(a -> a.action().title()).orElse("a look at PostgreSQL"));
+                    "stopping PostgreSQL because the leader lease was not renewed"
+                            + " in time (in progress: {})",
+                    s.action().map(a -> a.action().title()).orElse("status check of PostgreSQL"));
             return;
         }
         Decision decision = Decider.decide(s);
@@ -400,10 +401,10 @@ final class DecisionLoop implements Parts.Loop {
         public Optional<String> obstacle() {
             Duration patience = loopWait().plus(retryTimeout());
             if (scheduler.nanos() - decidedAt >= Math.max(patience.toNanos(), HUNG.toNanos())) {
-                return Optional.of("no decision was made for too long");
+                return Optional.of("the HA loop has stalled");
             }
             return fencing && scheduler.nanos() - fencingSince >= KILLED.toNanos()
-                    ? Optional.of("processes of PostgreSQL do not end although killed")
+                    ? Optional.of("PostgreSQL processes are still running after SIGKILL")
                     : Optional.empty();
         }
 
@@ -472,9 +473,9 @@ final class DecisionLoop implements Parts.Loop {
         @Override
         public void finished(PostgresAction action, ActionResult result) {
             if (result.succeeded() || result instanceof ActionResult.Divergence) {
-                LOG.info("{}: {}", action.title(), result);
+                LOG.info("{}: {}", action.title(), result.describe());
             } else {
-                LOG.warn("{}: {}", action.title(), result);
+                LOG.warn("{}: {}", action.title(), result.describe());
             }
             parts.locals
                     .current()
@@ -487,7 +488,7 @@ final class DecisionLoop implements Parts.Loop {
     /** What the executor does to this member. */
     private final class Hands implements Executor.Member {
         @Override
-        public void fence(StopMode mode, Duration budget) {
+        public void fence(StopMode mode, Duration budget, Runnable onStopped) {
             if (!fencing) {
                 fencingSince = scheduler.nanos();
             }
@@ -498,6 +499,7 @@ final class DecisionLoop implements Parts.Loop {
                     budget,
                     () -> {
                         fencing = false;
+                        onStopped.run();
                         if (!parts.leases.belief().proven(scheduler.nanos())) {
                             parts.leases.forget();
                         }

@@ -32,12 +32,15 @@ import org.slf4j.LoggerFactory;
 final class Executor {
     private static final Logger LOG = LoggerFactory.getLogger(Executor.class);
 
+    /** Results are logged under the same name as the decisions that led to them. */
+    private static final Logger RESULTS = LoggerFactory.getLogger(HaMember.class);
+
     /** After a store write without an answer, facts are looked at again after this. */
     private static final Duration RETRY = Duration.ofMillis(500);
 
     /** What the executor does to the member around it. */
     interface Member {
-        void fence(StopMode mode, Duration budget);
+        void fence(StopMode mode, Duration budget, Runnable onStopped);
 
         void remember(Memory next);
 
@@ -93,33 +96,41 @@ final class Executor {
     }
 
     void carryOut(Decision decision, Situation situation) {
+        Runnable onSuccess = () -> logResult(decision);
         for (Effect effect : decision.effects()) {
-            carryOut(effect, situation);
+            carryOut(effect, situation, onSuccess);
         }
+    }
+
+    private static void logResult(Decision decision) {
+        decision.result().ifPresent(text -> RESULTS.info("{} [rule {}]", text, decision.rule()));
     }
 
     /** Stops every writer by the given instant, with what time is left. */
     void fenceBy(long nanos) {
         Duration left = Duration.ofNanos(Math.max(0, nanos - leases.now()));
-        member.fence(left.compareTo(RETRY) < 0 ? StopMode.KILL : StopMode.FAST, left);
+        member.fence(left.compareTo(RETRY) < 0 ? StopMode.KILL : StopMode.FAST, left, () -> {});
     }
 
-    private void carryOut(Effect effect, Situation s) {
+    private void carryOut(Effect effect, Situation s, Runnable onSuccess) {
         if (effect instanceof Effect.Fence fence) {
-            member.fence(fence.mode(), fence.budget());
+            member.fence(fence.mode(), fence.budget(), onSuccess);
         } else if (effect instanceof Effect.Start start) {
             orders.started(start.action());
-            actions.start(start.action(), leases.belief().lease().map(Lease::epoch).orElse(0L));
+            actions.start(
+                    start.action(),
+                    leases.belief().lease().map(Lease::epoch).orElse(0L),
+                    onSuccess);
         } else if (effect instanceof Effect.CancelAction) {
             actions.cancel();
         } else if (effect instanceof Effect.Acquire) {
-            acquire(s);
+            acquire(s, onSuccess);
         } else if (effect instanceof Effect.Renew) {
             leases.renewPaced();
         } else if (effect instanceof Effect.AskMembers ask) {
             member.askMembers(ask.again());
         } else if (effect instanceof Effect.Release release) {
-            release(release.position(), s);
+            release(release.position(), s, onSuccess);
         } else if (effect instanceof Effect.Probe probe) {
             probe(probe, s);
         } else if (effect instanceof Effect.AwaitStandbys await) {
@@ -130,6 +141,10 @@ final class Executor {
             orders.answer(refusal.status(), refusal.body());
         } else if (effect instanceof Effect.Exit exit) {
             member.end(new Ended(exit.code(), exit.message()));
+        } else if (effect instanceof Effect.PublishSync publish) {
+            putSync(Optional.of(ClusterCodec.sync(publish.state())), publish.version(), onSuccess);
+        } else if (effect instanceof Effect.DropSync drop) {
+            putSync(Optional.empty(), drop.version(), onSuccess);
         } else {
             write(effect);
         }
@@ -169,10 +184,6 @@ final class Executor {
                     EntryKind.FAILOVER,
                     Optional.of(ClusterCodec.failover(rewrite.request())),
                     Guard.version(rewrite.version()));
-        } else if (effect instanceof Effect.PublishSync publish) {
-            putSync(Optional.of(ClusterCodec.sync(publish.state())), publish.version());
-        } else if (effect instanceof Effect.DropSync drop) {
-            putSync(Optional.empty(), drop.version());
         } else {
             throw new IllegalStateException("no way to carry out " + effect);
         }
@@ -183,7 +194,7 @@ final class Executor {
     }
 
     /** What the key says is relied on: a write that may still take effect is not forgotten. */
-    private void putSync(Optional<Value> value, Optional<Version> version) {
+    private void putSync(Optional<Value> value, Optional<Version> version, Runnable onSuccess) {
         submit(
                 EntryKind.SYNC,
                 value,
@@ -191,6 +202,9 @@ final class Executor {
                 answer -> {
                     Synchrony known = member.memory().synchrony();
                     member.remember(member.memory().withSynchrony(learned(known, answer)));
+                    if (answer.answer().filter(Outcome::isApplied).isPresent()) {
+                        onSuccess.run();
+                    }
                     afterWrite(EntryKind.SYNC, value, answer);
                 });
     }
@@ -220,7 +234,7 @@ final class Executor {
             EntryKind kind, Optional<Value> value, StoreAnswer<Outcome<Version>> answer) {
         Optional<Version> written = answer.answer().flatMap(outcome -> outcome.applied());
         if (answer.answer().isEmpty()) {
-            LOG.warn("could not write {}: {}", kind, answer);
+            LOG.warn("could not write the /{} key: {}", kind.key(), answer.describe());
             member.lookAgain(RETRY);
         } else if (written.isPresent()) {
             pace.succeeded(kind);
@@ -252,19 +266,22 @@ final class Executor {
                     if (mine.isPresent()) {
                         member.remember(member.memory().withClaim(mine.get()));
                     } else {
-                        LOG.info("failed to acquire initialize lock: {}", answer);
+                        LOG.info("failed to acquire initialize lock: {}", answer.describe());
                     }
                     afterWrite(EntryKind.INITIALIZE, claim, answer);
                 });
     }
 
-    private void acquire(Situation s) {
+    private void acquire(Situation s, Runnable onSuccess) {
         ClusterView judged = s.view().orElseThrow();
-        leases.acquire(judged.snapshot(), answer -> acquired(judged, s.me().name(), answer));
+        leases.acquire(
+                judged.snapshot(), answer -> acquired(judged, s.me().name(), answer, onSuccess));
     }
 
-    private void acquired(ClusterView judged, String me, StoreAnswer<Outcome<Lease>> answer) {
+    private void acquired(
+            ClusterView judged, String me, StoreAnswer<Outcome<Lease>> answer, Runnable onSuccess) {
         if (answer.answer().flatMap(outcome -> outcome.applied()).isPresent()) {
+            onSuccess.run();
             pace.succeeded(EntryKind.LEADER);
             views.tookLease(me);
             member.decide();
@@ -272,7 +289,7 @@ final class Executor {
             member.afterwards(() -> answerFailover(judged, me));
             return;
         }
-        LOG.info("Could not take out TTL lock: {}", answer);
+        LOG.info("Could not take out TTL lock: {}", answer.describe());
         if (answer.answer().isPresent()) {
             refused(EntryKind.LEADER);
         } else {
@@ -306,7 +323,7 @@ final class Executor {
         }
     }
 
-    private void release(Optional<Lsn> position, Situation s) {
+    private void release(Optional<Lsn> position, Situation s, Runnable onSuccess) {
         Optional<Value> status =
                 position.map(
                         lsn ->
@@ -320,8 +337,13 @@ final class Executor {
                 answer -> {
                     if (answer.answer().isEmpty()) {
                         LOG.warn(
-                                "could not release the leader key yet, it is tried again: {}",
-                                answer);
+                                "could not release the leader key: {}; retrying",
+                                answer.describe());
+                    } else if (answer.answer().get().isApplied()) {
+                        LOG.info("Leader key released");
+                        onSuccess.run();
+                    } else {
+                        LOG.info("did not release the leader key: {}", answer.describe());
                     }
                     views.invalidate();
                 });

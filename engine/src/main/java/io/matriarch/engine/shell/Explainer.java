@@ -72,7 +72,7 @@ final class Explainer implements Insight {
             chronicle.after(s, decision).ifPresent(journal::add);
         } catch (RuntimeException | LinkageError e) {
             // A defect in what is written for people must not cost the lease.
-            LOG.error("a change of role could not be noted, please report it as a BUG", e);
+            LOG.error("could not add a role change to the journal, please report it as a BUG", e);
         }
     }
 
@@ -160,8 +160,7 @@ final class Explainer implements Insight {
                                 .orElseThrow(
                                         () ->
                                                 new IllegalStateException(
-                                                        "this member has not looked at its"
-                                                                + " PostgreSQL yet"));
+                                                        "this member has not checked the state of PostgreSQL yet"));
                 Map<String, PeerAnswer> fresh = new HashMap<>();
                 answers.forEach(
                         (name, status) ->

@@ -71,7 +71,8 @@ final class FailsafeAnswers {
                         to.accept(
                                 noted
                                         ? new Reply(200, "Accepted")
-                                        : new Reply(REFUSED, "The agreement could not be noted")));
+                                        : new Reply(
+                                                REFUSED, "Could not save the acknowledgement")));
     }
 
     /** While a lease is asked for the answer is no: it might come true after a yes. */
@@ -82,6 +83,6 @@ final class FailsafeAnswers {
         Optional<Situation> seen = situation.get();
         return seen.isPresent()
                 ? Failsafe.objection(seen.get(), leader)
-                : Optional.of("PostgreSQL was not looked at yet");
+                : Optional.of("The state of PostgreSQL has not been checked yet");
     }
 }

@@ -208,11 +208,12 @@ final class FailsafeQuestions {
         if (!objection.equals(told)) {
             told = objection;
             if (objection.isEmpty()) {
-                LOG.info("all members agree again that this one leads without DCS");
+                LOG.info("all members acknowledge this leader again in failsafe mode");
             } else {
                 LeaseBelief belief = leases.belief();
                 LOG.warn(
-                        "DCS is not accessible, and {}: writes end in {} s unless all members agree",
+                        "DCS is not accessible, and {}; writes will stop in {} s unless"
+                                + " all members acknowledge this leader",
                         objection,
                         Math.max(0, belief.stopAt() - scheduler.nanos()) / 1_000_000_000L);
             }

@@ -110,7 +110,7 @@ public final class HaMember implements MemberControl, DcsListener, PostgresPort.
     public void changed(String why) {
         scheduler.execute(
                 () -> {
-                    LOG.debug("looking at PostgreSQL again: {}", why);
+                    LOG.debug("checking the state of PostgreSQL again: {}", why);
                     parts.locals.refresh();
                 });
     }

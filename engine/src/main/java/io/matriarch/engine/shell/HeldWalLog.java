@@ -19,8 +19,8 @@ final class HeldWalLog {
                             if (bytes / 2 >= told.getOrDefault(slot, 0L)) {
                                 told.put(slot, bytes);
                                 LOG.warn(
-                                        "{} on this member; bring its consumer back, or drop it if"
-                                                + " nobody needs it",
+                                        "{} on this member; reconnect its consumer, or drop the slot if"
+                                                + " it is not needed",
                                         HeldWal.sentence(slot, bytes));
                             }
                         });
@@ -29,7 +29,9 @@ final class HeldWalLog {
                         slot -> {
                             boolean over = !held.slots().containsKey(slot);
                             if (over) {
-                                LOG.info("Replication slot {} holds back little WAL again", slot);
+                                LOG.info(
+                                        "Replication slot {} no longer retains more WAL than maximum_lag_on_slot",
+                                        slot);
                             }
                             return over;
                         });

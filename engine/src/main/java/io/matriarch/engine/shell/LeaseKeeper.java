@@ -252,7 +252,7 @@ final class LeaseKeeper {
             believe(LeaseBelief.State.REFUSED, Optional.empty(), false);
             deadman.cancel();
             around.beliefChanged();
-            LOG.warn("failed to update leader lock: {}", answer);
+            LOG.warn("failed to update leader lock: {}", answer.describe());
         }
     }
 
@@ -429,7 +429,7 @@ final class LeaseKeeper {
             renew();
         } else {
             LOG.error(
-                    "the leader lease is not renewed because {}; it is left to run out",
+                    "not renewing the leader lease because {}; leaving it to expire",
                     obstacle.get());
             schedule(retry());
         }

@@ -99,7 +99,7 @@ final class Publisher {
         if (answer.answer().filter(Outcome::isApplied).isPresent()) {
             applied.accept(me);
         } else {
-            LOG.warn("could not publish the member record: {}", answer);
+            LOG.warn("could not update the member key: {}", answer.describe());
             published = Optional.empty();
         }
         next.ifPresent(wish -> send(wish.me(), wish.proxyUrl()));

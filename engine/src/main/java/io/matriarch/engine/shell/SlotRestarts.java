@@ -34,8 +34,10 @@ final class SlotRestarts {
     void look(Set<String> waiting, Supplier<Situation> situation) {
         mine = mine.filter(order -> orders.current().filter(o -> o == order).isPresent());
         if (mine.isPresent() && !SlotRestart.mayGoOn(situation.get())) {
-            LOG.info("the restart for logical slots is put off: this standby is needed");
-            orders.answer(503, "put off");
+            LOG.info(
+                    "postponing the restart for logical replication slots because"
+                            + " it is not safe to restart this standby now");
+            orders.answer(503, "postponed");
             mine = Optional.empty();
         }
         if (waiting.isEmpty()) {
@@ -48,7 +50,9 @@ final class SlotRestarts {
         Situation s = situation.get();
         since = OptionalLong.of(since.orElse(s.now()));
         if (SlotRestart.mayBegin(s, Duration.ofNanos(s.now() - since.getAsLong()))) {
-            LOG.info("PostgreSQL is restarted to take over the logical slots {}", waiting);
+            LOG.info(
+                    "restarting PostgreSQL to load copied logical replication slots: {}",
+                    String.join(", ", waiting));
             Order restart = new Order.Restart(Optional.empty());
             mine = Optional.of(restart);
             orders.place(restart, new CompletableFuture<>());

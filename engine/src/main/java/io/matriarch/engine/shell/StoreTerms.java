@@ -60,11 +60,11 @@ final class StoreTerms {
     }
 
     private String difference(DcsTraits traits) {
-        return "leases last "
+        return "the lease duration is "
                 + seconds(traits.effectiveTtl())
-                + " s, and not the "
+                + " s although ttl is "
                 + seconds(ttl.get())
-                + " s of ttl"
+                + " s"
                 + (traits.note().isEmpty() ? "" : ": " + traits.note());
     }
 
@@ -74,11 +74,11 @@ final class StoreTerms {
 
     private void tell(String terms, boolean asConfigured) {
         if (!asConfigured) {
-            LOG.warn("the store: {}", terms);
+            LOG.warn("DCS: {}", terms);
         } else if (!terms.isEmpty()) {
-            LOG.info("the store: {}", terms);
+            LOG.info("DCS: {}", terms);
         } else if (told.isPresent()) {
-            LOG.info("the store: leases last as long as ttl says");
+            LOG.info("DCS: the lease duration equals ttl again");
         }
     }
 }

@@ -91,7 +91,11 @@ final class TimelineHistory {
                 known,
                 Guard.absent(),
                 answer -> {
-                    LOG.info("the store has lost the history; putting it back: {}", answer);
+                    if (answer.answer().filter(Outcome::isApplied).isPresent()) {
+                        LOG.info("restored the /history key, which the DCS had lost");
+                    } else {
+                        LOG.info("could not restore the lost /history key: {}", answer.describe());
+                    }
                     pause(RETRY);
                 });
     }
@@ -205,7 +209,7 @@ final class TimelineHistory {
             written = Optional.of(new Written(timeline, lines, scheduler.nanos()));
             busy = false;
         } else {
-            LOG.warn("could not write the history: {}", answer);
+            LOG.warn("could not write the /history key: {}", answer.describe());
             pause(RETRY);
         }
     }

@@ -157,7 +157,7 @@ final class Views {
 
     private void see(ClusterView view) {
         if (!lastFailure.isEmpty()) {
-            LOG.info("the store answers again");
+            LOG.info("DCS is accessible again");
             lastFailure = "";
         }
         readable +=

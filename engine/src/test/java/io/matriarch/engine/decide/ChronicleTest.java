@@ -55,9 +55,10 @@ class ChronicleTest {
         assertThat(change.steps())
                 .extracting(Step::what)
                 .containsExactly(
-                        "promoted self to leader by acquiring session lock [rule 713]",
-                        "the store confirmed the lease, epoch 7",
-                        "promoted self to leader by acquiring session lock [rule 803]");
+                        "trying to acquire the leader lease [rule 713]",
+                        "the DCS confirmed the leader lease, epoch 7",
+                        "promoting PostgreSQL because this member holds the leader"
+                                + " lease [rule 803]");
         assertThat(change.before()).contains("b");
         assertThat(change.lost()).isEqualTo(OptionalLong.of(100));
         assertThat(change.outage()).contains(new Outage(Duration.ZERO, Duration.ofSeconds(30)));

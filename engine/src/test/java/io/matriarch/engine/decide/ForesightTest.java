@@ -56,21 +56,22 @@ class ForesightTest {
                 Arguments.of(
                         Kind.LAG,
                         leading().peer("c", false, END - 73_400_320, Map.of()),
-                        "c lacks 73400320 bytes of what the leader wrote, and"
-                                + " maximum_lag_on_failover allows 1048576",
-                        "wait until it has caught up, or accept the loss: matriarchctl edit-config"
+                        "c is 73400320 bytes behind the leader, and"
+                                + " maximum_lag_on_failover is 1048576",
+                        "wait until it has caught up, or accept the data loss: matriarchctl edit-config"
                                 + " demo -s maximum_lag_on_failover=73400320"),
                 Arguments.of(
                         Kind.NOFAILOVER,
                         leading().peer("c", false, END, Map.of("nofailover", true)),
-                        "c has the tag nofailover (or failover_priority: 0): it never leads",
-                        "take the tag out of the configuration file of c, then: matriarchctl reload"
-                                + " demo c"),
+                        "c has the nofailover tag (or failover_priority: 0), so it is"
+                                + " never promoted",
+                        "remove the tag from the configuration file of c, then run:"
+                                + " matriarchctl reload demo c"),
                 Arguments.of(
                         Kind.TIMELINE,
                         leading().configured("check_timeline", true).clusterTimeline(2),
-                        "c is on timeline 1, and the cluster has gone on to timeline 2",
-                        "if it does not come to stream by itself, copy it again: matriarchctl"
+                        "c is on timeline 1, but the cluster is on timeline 2",
+                        "if it does not start streaming, reinitialize it: matriarchctl"
                                 + " reinit demo c"),
                 Arguments.of(
                         Kind.SYNCHRONOUS,
@@ -78,41 +79,40 @@ class ForesightTest {
                                 .configured("synchronous_mode", true)
                                 .published("a", 0, "b")
                                 .awaiting(StandbyNames.all(List.of("b")), "b", END, "c", END),
-                        "commits did not wait for c, but for b: it may lack rows that clients"
-                                + " were told are safe",
-                        "let them wait for more standbys: matriarchctl edit-config demo -s"
-                                + " synchronous_node_count=2, or accept the loss: matriarchctl"
+                        "c is not a synchronous standby (the /sync key lists b), so it"
+                                + " may lack acknowledged commits",
+                        "use more synchronous standbys: matriarchctl edit-config demo -s"
+                                + " synchronous_node_count=2, or accept the data loss: matriarchctl"
                                 + " failover demo --candidate c"),
                 Arguments.of(
                         Kind.PAUSE,
                         leading().paused(),
-                        "maintenance mode is on: no member takes over by itself",
-                        "matriarchctl resume demo, or name who is to lead: matriarchctl failover"
+                        "maintenance mode is on, so there is no automatic failover",
+                        "matriarchctl resume demo, or fail over manually: matriarchctl failover"
                                 + " demo --candidate c"),
                 Arguments.of(
                         Kind.STORE,
                         leading().storeSilentFor(Duration.ofSeconds(12)),
-                        "the store has not answered for 12 s, and without it nobody can take the"
-                                + " lease",
-                        "see that the store runs and that c reaches it; everything else goes on by"
-                                + " itself"),
+                        "the DCS has not responded for 12 s, so no member can acquire"
+                                + " the leader lease",
+                        "check that the DCS is running and that c can reach it"),
                 Arguments.of(
                         Kind.UNREACHABLE,
                         leading().silentPeer("c"),
-                        "c does not answer: nobody knows what it has",
-                        "see that its daemon runs and that others reach its"
-                                + " restapi.connect_address"),
+                        "c does not respond, so its WAL position is unknown",
+                        "check that its daemon is running and that other members can"
+                                + " reach its restapi.connect_address"),
                 Arguments.of(
                         Kind.UNREACHABLE,
                         leading().others("creating replica").silentPeer("c"),
-                        "c does not tell what it has; by its record it is: creating replica",
-                        "wait until that has ended, or see that its daemon runs and that others"
-                                + " reach its restapi.connect_address"),
+                        "c does not report a WAL position; its state is \"creating replica\"",
+                        "wait until it is running, or check that its daemon is running"
+                                + " and that other members can reach its restapi.connect_address"),
                 Arguments.of(
                         Kind.STOPPED,
                         leading().stoppedPeer("c"),
-                        "PostgreSQL of c does not run",
-                        "the log of c says why, and what is tried"));
+                        "PostgreSQL is not running on c",
+                        "check the log of c for the cause"));
     }
 
     @ParameterizedTest(name = "{0}")
@@ -153,17 +153,18 @@ class ForesightTest {
         assertThat(told.ifLeaderDies().atRisk()).isEqualTo(OptionalLong.of(0));
         assertThat(told.ifLeaderDies().sentence())
                 .isEqualTo(
-                        "If the machine of a were lost now, b (or c, if it has more by then) would"
-                                + " take over as soon as the lease has run out, after 30 s at most (ttl); 0 bytes of WAL would be"
-                                + " lost at this moment");
+                        "If the host of a failed now, b (or c, if it has more WAL by"
+                                + " then) would take over when the leader lease expires, within"
+                                + " 30 s (ttl). At the current lag, 0 bytes of WAL would be lost");
         assertThat(told.ifStoreIsSilent())
                 .isEqualTo(
-                        "If the store fell silent now, a would take writes for 23 s more at most"
-                                + " (10 s if no standby streams either), then serve reads only;"
-                                + " nobody takes over until the store answers");
+                        "If the DCS became unreachable now, a would accept writes for"
+                                + " at most 23 s more (10 s if no standby is streaming), then"
+                                + " become read-only. No member can take over until the DCS is"
+                                + " back");
         assertThat(prospect(told, "c").eligible()).isTrue();
         assertThat(prospect(told, "c").reasons().get(0).sentence())
-                .isEqualTo("b has 500 bytes more than c, and goes first");
+                .isEqualTo("b has 500 bytes more WAL than c, so it is preferred");
     }
 
     @Test
@@ -172,7 +173,7 @@ class ForesightTest {
 
         assertThat(c.eligible()).isTrue();
         assertThat(c.warning().orElseThrow().sentence())
-                .isEqualTo("c is on timeline 1, and the cluster has gone on to timeline 2");
+                .isEqualTo("c is on timeline 1, but the cluster is on timeline 2");
     }
 
     @Test
@@ -226,7 +227,7 @@ class ForesightTest {
         assertThat(told.leader().orElseThrow())
                 .isEqualTo(
                         new Explanation.Leadership(
-                                "a", Optional.of(promoted), 713, "the lease is free"));
+                                "a", Optional.of(promoted), 713, "it won the leader election"));
     }
 
     private static RoleChange became(Instant at, String from, String to, int rule) {
@@ -259,22 +260,21 @@ class ForesightTest {
         assertThat(good.possible()).isTrue();
         assertThat(good.sentence())
                 .isEqualTo(
-                        "a would take a checkpoint, stop PostgreSQL and hand the lease over; b would"
-                                + " be promoted, and a would follow it");
+                        "a would run a checkpoint, stop PostgreSQL and release the"
+                                + " leader lease; b would be promoted, and a would follow it");
         assertThat(good.loss()).startsWith("nothing: ");
 
         Rehearsal unstreamed = rehearse(leading(), "a", "c");
         assertThat(unstreamed.possible()).isFalse();
         assertThat(unstreamed.sentence())
                 .isEqualTo(
-                        "no candidate streams from a now: a switchover waits 12 s for that, then it"
-                                + " is given up");
+                        "no candidate is streaming from a; a switchover waits 12 s for"
+                                + " one and is then cancelled");
 
         Rehearsal lagging =
                 rehearse(leading().peer("b", false, END - 73_400_320, Map.of()), "a", "b");
         assertThat(lagging.possible()).isFalse();
-        assertThat(lagging.sentence())
-                .startsWith("b lacks 73400320 bytes of what the leader wrote");
+        assertThat(lagging.sentence()).startsWith("b is 73400320 bytes behind the leader");
     }
 
     @Test
@@ -282,7 +282,8 @@ class ForesightTest {
         Rehearsal led = rehearse(leading().peer("c", false, END - 500, Map.of()), null, "c");
         assertThat(led.possible()).isTrue();
         assertThat(led.atRisk()).isEqualTo(OptionalLong.of(500));
-        assertThat(led.loss()).startsWith("what the next leader lacks, 500 bytes of WAL");
+        assertThat(led.loss())
+                .startsWith("the WAL that the candidate has not received, currently 500 bytes");
 
         Situations leaderless =
                 Situations.member()

@@ -503,7 +503,7 @@ class LossRulesTest {
                         .decide();
 
         assertThat(decision.rule()).isEqualTo(305);
-        assertThat(decision.message()).contains("no other member has everything");
+        assertThat(decision.message()).contains("no other member is known to have all WAL");
         assertThat(decision.effects()).isEmpty();
         assertThat(decision.memory().handover()).isPresent();
     }

@@ -296,7 +296,7 @@ class RaceTest {
         Situations back = Situations.member().standby(1000).slotOf("d");
 
         assertThat(back.remembering(unheard).decide().message())
-                .isEqualTo("waiting a moment for other members to show themselves");
+                .isEqualTo("waiting for other members to register in the DCS");
         assertThat(Notices.look(back.remembering(led).now()).vacancy().strangeSince())
                 .as("the store answered from the start")
                 .isEmpty();

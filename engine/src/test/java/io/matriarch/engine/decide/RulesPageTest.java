@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -13,6 +14,40 @@ import org.junit.jupiter.api.Test;
  */
 class RulesPageTest {
     private static final Path PAGE = Path.of("..", "docs", "rules.md");
+
+    private static final String INTRODUCTION =
+            """
+            # HA loop rules
+
+            <!-- Generated from the rules in engine/decide. Do not edit: run RulesPageTest with RULES_WRITE=1. -->
+
+            Each decision of the HA loop is logged with the number of the rule that made it. Look the number up here to see why a member acted as it did:
+
+            ```
+            trying to acquire the leader lease [rule 713]
+            promoting PostgreSQL because this member holds the leader lease [rule 803]
+            promoted self to leader by acquiring session lock [rule 803]
+            no action. I am (node2), the leader with the lock [rule 819]
+            ```
+
+            A member checks the rules in the order below, and the first rule that applies decides. A rule therefore applies only if no earlier rule did. The conditions are summaries.
+
+            A rule logs what it is about to do. A result, such as `promoted self` or `demoted self`, is logged only after the action has succeeded. In maintenance mode, the messages start with `PAUSE:`.
+
+            See also [how failover works](failover.md), [`matriarchctl explain`](explain.md) and the [glossary](glossary.md).
+            """;
+
+    /** The heading of each hundred. */
+    private static final List<String> SERIES =
+            List.of(
+                    "Fencing and timeouts",
+                    "An action on PostgreSQL is running",
+                    "Shutdown, operator requests and DCS outages",
+                    "Data directory and bootstrap",
+                    "Restart",
+                    "PostgreSQL is not running, and standby clusters",
+                    "No member holds the leader lease",
+                    "A member holds the leader lease");
 
     @Test
     void thePageSaysWhatTheTableSays() throws IOException {
@@ -24,36 +59,25 @@ class RulesPageTest {
     }
 
     private static String page() {
-        StringBuilder page =
-                new StringBuilder(
-                        """
-                        # The rules
-
-                        What a member does next, in order: the first row whose condition holds decides. The number stands in the log
-                        after the message (`[rule 819]`). This page is written from the table in `engine/decide` and checked by a test.
-
-                        | series | about |
-                        |---|---|
-                        | 1xx | safety: whoever cannot prove its lease takes no writes |
-                        | 2xx | an action on PostgreSQL is in flight |
-                        | 30x, 35x | the daemon ends; the store does not answer |
-                        | 33x, 34x, 38x, 5xx | what the operator asked of this member |
-                        | 4xx | the data directory and whose it is |
-                        | 6xx | PostgreSQL is stopped, silent, or promotes itself |
-                        | 68x, 69x | the cluster follows another site, or did until now |
-                        | 7xx | nobody holds the lease |
-                        | 8xx | somebody holds the lease |
-
-                        | rule | because |
-                        |---|---|
-                        """);
+        StringBuilder page = new StringBuilder(INTRODUCTION);
+        int series = 0;
         for (Rule rule : Decider.TABLE) {
-            page.append("| ")
-                    .append(rule.number())
-                    .append(" | ")
-                    .append(rule.because())
-                    .append(" |\n");
+            if (rule.number() / 100 != series) {
+                series = rule.number() / 100;
+                page.append("\n## %s (%dxx)\n\n".formatted(SERIES.get(series - 1), series))
+                        .append("| Rule | Condition | Action |\n|---|---|---|\n");
+            }
+            String[] parts = rule.because().split(": ");
+            assertThat(parts).as("rule %d reads 'condition: action'", rule.number()).hasSize(2);
+            String action = Character.toUpperCase(parts[1].charAt(0)) + parts[1].substring(1);
+            page.append(
+                    "| %d | %s. | %s. |\n".formatted(rule.number(), code(parts[0]), code(action)));
         }
         return page.toString();
+    }
+
+    /** Marks settings, programs and keys as code. */
+    private static String code(String text) {
+        return text.replaceAll("[a-z]+(_[a-z]+)+|/sync|/failsafe|\\b(ttl|nofailover)\\b", "`$0`");
     }
 }

@@ -126,7 +126,7 @@ class SiteRulesTest {
                 Decider.learn(claimed.now(), copy, new ActionResult.Failed("it does not answer"));
         Decision waiting = claimed.remembering(failed).decide();
         assertThat(waiting.effects()).isEmpty();
-        assertThat(waiting.message()).contains("is tried again in a while: it does not answer");
+        assertThat(waiting.message()).contains("will be retried: it does not answer");
     }
 
     @Test

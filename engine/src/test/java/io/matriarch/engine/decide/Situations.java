@@ -1,5 +1,7 @@
 package io.matriarch.engine.decide;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.matriarch.engine.config.dynamic.DynamicConfig;
 import io.matriarch.engine.model.ClusterStatus;
 import io.matriarch.engine.model.ClusterView;
@@ -847,6 +849,11 @@ final class Situations {
     }
 
     Decision decide() {
-        return Decider.decide(now());
+        Decision decision = Decider.decide(now());
+        // Every test of a rule also checks the wording of its message.
+        assertThat(decision.message())
+                .doesNotContainPattern(MessagePatterns.JAVA_TO_STRING)
+                .doesNotContainPattern(MessagePatterns.RESULT);
+        return decision;
     }
 }

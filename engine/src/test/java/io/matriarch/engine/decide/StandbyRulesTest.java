@@ -115,7 +115,7 @@ class StandbyRulesTest {
         assertThat(pauses).startsWith(1L, 1L, 1L, 2L, 4L, 8L).endsWith(60L);
         Decision waiting = s.decide();
         assertThat(waiting.effects()).isEmpty();
-        assertThat(waiting.message()).contains("tried again", "no space left");
+        assertThat(waiting.message()).contains("will be retried", "no space left");
     }
 
     @Test

@@ -51,7 +51,7 @@ class SynchronousRulesTest {
     void aLeaderPublishesItselfBeforeItWaitsForAnybody() {
         Decision decision = leader(true).awaiting(StandbyNames.OFF, "b", 1000).decide();
 
-        assertThat(decision.message()).isEqualTo("Enabled synchronous replication");
+        assertThat(decision.result()).contains("Enabled synchronous replication");
         assertThat(decision.effects())
                 .containsExactly(new Effect.PublishSync(sync(0), Optional.empty()));
         assertThat(
@@ -137,7 +137,9 @@ class SynchronousRulesTest {
         assertThat(near.effects())
                 .containsExactly(new Effect.AwaitStandbys(StandbyNames.all(List.of("c"))));
         assertThat(near.message())
-                .isEqualTo("commits wait for c (b is 100 bytes behind, x is no member)");
+                .isEqualTo(
+                        "setting synchronous_standby_names to 'c' (b is 100 bytes"
+                                + " behind, x is not a cluster member)");
     }
 
     @Test
@@ -202,7 +204,8 @@ class SynchronousRulesTest {
     void onlyAMemberOfTheSetTakesOver() {
         Situations outside = heir(true).published("c", 0, "b").peer("b", false, 900, Map.of());
 
-        assertThat(outside.decide().message()).contains("commits did not wait for me, but for [b]");
+        assertThat(outside.decide().message())
+                .contains("not a synchronous standby; the /sync key lists b)");
         assertThat(outside.published("c", 0, "a").decide().effects())
                 .as("although the former leader had written more")
                 .containsExactly(new Effect.Acquire());
@@ -218,7 +221,7 @@ class SynchronousRulesTest {
 
         assertThat(asked.decide().effects()).containsExactly(new Effect.Acquire());
         assertThat(asked.published("c", 0, "a", "b").decide().message())
-                .contains("the failover is to b, i am a");
+                .contains("the requested candidate is b");
     }
 
     @Test
@@ -226,7 +229,9 @@ class SynchronousRulesTest {
         Situations one = heir("quorum").published("c", 1, "a", "b");
 
         assertThat(one.silentPeer("b").decide().message())
-                .contains("only 0 others answer that they have no more than me, 1 would have to");
+                .contains(
+                        "1 of the other synchronous standbys must confirm that they"
+                                + " have no more WAL than this member, but 0 did");
         assertThat(one.peer("b", false, 1000, Map.of()).decide().effects())
                 .containsExactly(new Effect.Acquire());
         assertThat(one.peer("b", false, 1001, Map.of()).decide().effects()).isEmpty();

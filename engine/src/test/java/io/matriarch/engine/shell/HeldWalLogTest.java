@@ -40,9 +40,9 @@ class HeldWalLogTest {
         assertThat(told.list)
                 .extracting(event -> event.getFormattedMessage().replaceAll(" on this.*", ""))
                 .containsExactly(
-                        "Replication slot gone holds back 101 MB of WAL",
-                        "Replication slot gone holds back 202 MB of WAL",
-                        "Replication slot gone holds back 4.9 GB of WAL",
-                        "Replication slot gone holds back little WAL again");
+                        "Replication slot gone retains 101 MB of WAL",
+                        "Replication slot gone retains 202 MB of WAL",
+                        "Replication slot gone retains 4.9 GB of WAL",
+                        "Replication slot gone no longer retains more WAL than maximum_lag_on_slot");
     }
 }

@@ -66,10 +66,9 @@ class StoreTermsTest {
     @Test
     void aNoteIsToldOnce() {
         declared = declared(30_000, "it may end a lease early");
-        assertThat(said(3)).containsExactly("INFO the store: it may end a lease early");
+        assertThat(said(3)).containsExactly("INFO DCS: it may end a lease early");
         declared = declared(30_000, "it may end a lease early, and reads lag");
-        assertThat(said(3))
-                .containsExactly("INFO the store: it may end a lease early, and reads lag");
+        assertThat(said(3)).containsExactly("INFO DCS: it may end a lease early, and reads lag");
     }
 
     @Test
@@ -77,13 +76,13 @@ class StoreTermsTest {
         declared = declared(12_500, "no session is longer");
         assertThat(said(3))
                 .containsExactly(
-                        "WARN the store: leases last 12.5 s, and not the 30 s of ttl: no session is"
+                        "WARN DCS: the lease duration is 12.5 s although ttl is 30 s: no session is"
                                 + " longer");
         declared = declared(40_000, "");
         assertThat(said(3))
-                .containsExactly("WARN the store: leases last 40 s, and not the 30 s of ttl");
+                .containsExactly("WARN DCS: the lease duration is 40 s although ttl is 30 s");
         declared = declared(30_000, "");
-        assertThat(said(3)).containsExactly("INFO the store: leases last as long as ttl says");
+        assertThat(said(3)).containsExactly("INFO DCS: the lease duration equals ttl again");
     }
 
     /** The store was opened before the cluster's own ttl was known. */
@@ -92,7 +91,7 @@ class StoreTermsTest {
         ttl = Duration.ofSeconds(60);
         assertThat(said(1)).isEmpty();
         declared = declared(60_000, "a note");
-        assertThat(said(3)).containsExactly("INFO the store: a note");
+        assertThat(said(3)).containsExactly("INFO DCS: a note");
     }
 
     @Test

@@ -93,6 +93,7 @@ final class DaemonLane implements Scheduler {
             held.add(task);
             return;
         }
+        world.runningDaemon(name);
         try {
             task.run();
             afterEach.run();

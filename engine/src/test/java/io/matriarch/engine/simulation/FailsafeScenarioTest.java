@@ -48,7 +48,7 @@ class FailsafeScenarioTest {
                                 true,
                                 true,
                                 leader.name()
-                                        + " leads without DCS, because all members agree: "
+                                        + " stays the leader without the DCS, acknowledged by all members: "
                                         + others.get(0).name()
                                         + ", "
                                         + others.get(1).name()));
@@ -138,13 +138,13 @@ class FailsafeScenarioTest {
         assertWritesFor(30);
         stage.cluster().network().cutBoth(leader.name(), others.get(0).name());
         assertWritesFor(silentSeconds);
-        assertThat(told(leader).sentence()).contains("does not answer");
+        assertThat(told(leader).sentence()).contains("does not respond");
         stage.cluster().network().mendAll();
 
         stage.await(
                 Duration.ofMillis(2_500),
                 "its word",
-                () -> !told(leader).sentence().contains("does not answer"));
+                () -> !told(leader).sentence().contains("does not respond"));
     }
 
     @Test
@@ -314,6 +314,6 @@ class FailsafeScenarioTest {
         stage.cluster().network().cutBoth(leader.name(), joining.name());
         assertWritesFor(120);
         assertThat(stage.cluster().store().text(EntryKind.LEADER)).isEmpty();
-        assertThat(told(joining).sentence()).isEqualTo("the failsafe key does not name d yet");
+        assertThat(told(joining).sentence()).isEqualTo("the /failsafe key does not list d yet");
     }
 }

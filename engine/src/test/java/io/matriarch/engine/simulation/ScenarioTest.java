@@ -336,8 +336,7 @@ class ScenarioTest {
         }
         assertThat(lines.list)
                 .extracting(ILoggingEvent::getFormattedMessage)
-                .containsExactlyElementsOf(
-                        Collections.nCopies(3, "the store: leases may end early"));
+                .containsExactlyElementsOf(Collections.nCopies(3, "DCS: leases may end early"));
     }
 
     @Test

@@ -121,6 +121,10 @@ final class Simulation {
         return new Simulation(seed, traceLines, RealMember.FACTORY, Cluster.Wrapping.NONE).run();
     }
 
+    Cluster cluster() {
+        return cluster;
+    }
+
     Result run() {
         populate();
         for (Node node : cluster.nodes()) {

@@ -21,6 +21,7 @@ final class World implements Ticker {
     private long now;
     private long sequence;
     private long events;
+    private String runningDaemon = "";
     private Optional<Violation> violation = Optional.empty();
 
     World(long seed, int traceLines) {
@@ -117,6 +118,15 @@ final class World implements Ticker {
             runUntil(queue.peek().time);
         }
         return true;
+    }
+
+    /** The member whose daemon runs a task now, or ran the last one. */
+    String runningDaemon() {
+        return runningDaemon;
+    }
+
+    void runningDaemon(String member) {
+        runningDaemon = member;
     }
 
     long events() {
