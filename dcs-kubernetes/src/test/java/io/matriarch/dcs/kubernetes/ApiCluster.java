@@ -95,7 +95,7 @@ final class ApiCluster implements AutoCloseable {
         assumeTrue(
                 found.isPresent(),
                 "no kube-apiserver, so the Kubernetes backend was not tested: set KUBEBUILDER_ASSETS"
-                        + " or run dev/kube-apiserver, which builds one with Go 1.24");
+                        + " or run dev/kube-apiserver");
         return found.orElseThrow();
     }
 
