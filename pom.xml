@@ -23,7 +23,6 @@
     <module>dcs-zookeeper</module>
     <module>conformance-tests/containers</module>
     <module>engine</module>
-    <module>late-tests</module>
     <module>postgres</module>
     <module>daemon</module>
     <module>cli</module>
@@ -64,11 +63,6 @@
     <tests.module.seconds>3000</tests.module.seconds>
     <!-- Test classes that run at a time, each in a process of its own. Modules whose tests mostly wait for servers have two. -->
     <tests.forks>1</tests.forks>
-    <!-- late-tests: whether it does nothing, and the simulator's seeds: the first, how many at most, and begun in how many seconds. -->
-    <tests.late.skip>true</tests.late.skip>
-    <tests.simulation.first>1</tests.simulation.first>
-    <tests.simulation.seeds>1000000</tests.simulation.seeds>
-    <tests.simulation.seconds>120</tests.simulation.seconds>
   </properties>
 
   <dependencyManagement>
@@ -240,6 +234,28 @@
   </build>
 
   <profiles>
+    <!-- Logs when the tests of a module have ended. ./test reads these lines; Maven prints no such line in a parallel build. -->
+    <profile>
+      <id>progress</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>progress</id>
+                <phase>test</phase>
+                <goals><goal>run</goal></goals>
+                <configuration>
+                  <target><echo level="info" message="module finished: ${project.artifactId}"/></target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- A module that offers a DCS backend also makes target/plugin: its jar and all that it needs, without what the
          loader's parent shows already. The distribution takes it from there. -->
     <profile>

@@ -31,7 +31,7 @@
       </resource>
     </resources>
     <plugins>
-      <!-- All other modules wait for these tests, so those that take minutes are left to the module late-tests. -->
+      <!-- All other modules wait for these tests, so ./test runs the slow ones in a separate Maven process. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>

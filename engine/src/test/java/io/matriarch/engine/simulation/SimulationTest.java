@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
  * -Dsimulation.seconds=T} those that can begin within this time.
  */
 class SimulationTest {
-    /** Some seconds' worth: other modules wait for them, and {@code late-tests} plays many. */
+    /** Some seconds' worth: other modules wait for them, and {@code ./test} then runs many. */
     private static final long FEW = 30;
 
     @Test
