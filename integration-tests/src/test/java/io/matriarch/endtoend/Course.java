@@ -29,7 +29,6 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
@@ -111,7 +110,7 @@ public final class Course
         try {
             Binaries.find();
         } catch (LabException e) {
-            Assumptions.abort(e.getMessage());
+            throw SetupFailure.of(e);
         }
     }
 

@@ -21,7 +21,6 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -62,7 +61,7 @@ class DemoTest {
                 lab.binaries().etcdCommand(lab.directory(), "", "");
             }
         } catch (LabException e) {
-            Assumptions.abort(e.getMessage());
+            throw SetupFailure.of(e, store);
         }
     }
 

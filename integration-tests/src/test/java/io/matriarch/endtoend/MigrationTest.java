@@ -79,8 +79,7 @@ class MigrationTest {
         try {
             return Lab.prepare(plan, Course.home());
         } catch (LabException e) {
-            Assumptions.abort(e.getMessage());
-            throw e;
+            throw SetupFailure.of(e, plan.store());
         }
     }
 

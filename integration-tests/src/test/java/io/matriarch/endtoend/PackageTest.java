@@ -108,7 +108,7 @@ class PackageTest {
     static void installPostgres() throws Exception {
         Assumptions.assumeTrue("root".equals(System.getProperty("user.name")), "needs root");
         Said made = BareMachines.run(List.of("../dev/debian-root", root.toString()));
-        Assumptions.assumeTrue(made.code() == 0, made.text());
+        good(made);
         putPackages(root.resolve("root").toString());
         Files.copy(
                 Path.of("/etc/resolv.conf").toRealPath(),

@@ -1,5 +1,6 @@
 package io.matriarch.faults;
 
+import io.matriarch.endtoend.SetupFailure;
 import io.matriarch.lab.Account;
 import io.matriarch.lab.Binaries;
 import io.matriarch.lab.ClusterPicture;
@@ -113,7 +114,7 @@ final class NetworkCluster implements AutoCloseable {
                     network,
                     store);
         } catch (LabException e) {
-            throw new TestAbortedException(e.getMessage(), e);
+            throw SetupFailure.of(e, plan.store());
         }
     }
 
@@ -136,7 +137,7 @@ final class NetworkCluster implements AutoCloseable {
                     Network.of(hosts),
                     Network.HUB);
         } catch (LabException e) {
-            throw new TestAbortedException(e.getMessage(), e);
+            throw SetupFailure.of(e, plan.store());
         }
     }
 

@@ -2,12 +2,12 @@ package io.matriarch.faults;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.matriarch.endtoend.SetupFailure;
 import io.matriarch.lab.Lab;
 import io.matriarch.lab.LabException;
 import io.matriarch.lab.LabPlan;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.opentest4j.TestAbortedException;
 
 /** The built distribution that is under test. */
 final class Product {
@@ -32,7 +32,7 @@ final class Product {
         try {
             return Lab.prepare(plan, home);
         } catch (LabException e) {
-            throw new TestAbortedException(e.getMessage(), e);
+            throw SetupFailure.of(e, plan.store());
         }
     }
 }

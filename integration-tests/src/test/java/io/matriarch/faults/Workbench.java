@@ -1,5 +1,6 @@
 package io.matriarch.faults;
 
+import io.matriarch.endtoend.SetupFailure;
 import io.matriarch.lab.Account;
 import io.matriarch.lab.Binaries;
 import io.matriarch.lab.Children;
@@ -22,7 +23,6 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.opentest4j.TestAbortedException;
 
 /** One member's configuration file, the real daemon on it, and a store if it is wanted. */
 final class Workbench implements AutoCloseable {
@@ -57,7 +57,7 @@ final class Workbench implements AutoCloseable {
         try {
             return new Workbench(Account.choose(), Binaries.find(), home);
         } catch (LabException e) {
-            throw new TestAbortedException(e.getMessage(), e);
+            throw SetupFailure.of(e);
         }
     }
 
