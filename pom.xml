@@ -53,7 +53,9 @@
     <awaitility.version>4.3.0</awaitility.version>
     <archunit.version>1.5.0</archunit.version>
     <testcontainers.version>2.0.2</testcontainers.version>
-    <!-- Tags of JUnit tests: quick = no tag; "slow" takes a minute; "real" needs servers; "long" is unbounded. -->
+    <!-- Checkstyle 13 needs Java 21. -->
+    <checkstyle.version>12.3.1</checkstyle.version>
+    <!-- Tags of JUnit tests: quick = no tag; "slow" takes a minute; "real" needs servers; "long" belongs to a suite of ./test long. -->
     <tests.groups/>
     <tests.excluded>slow,real,long</tests.excluded>
     <!-- A test that hangs fails by its name long before the run is ended from outside. -->
@@ -151,6 +153,22 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-antrun-plugin</artifactId>
           <version>3.2.0</version>
+        </plugin>
+        <!-- Run by dev/lint, which copies the files to be checked into target/lint/sources. -->
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-checkstyle-plugin</artifactId>
+          <version>3.6.0</version>
+          <configuration>
+            <configLocation>dev/linters/checkstyle.xml</configLocation>
+            <sourceDirectories><sourceDirectory>${project.build.directory}/lint/sources</sourceDirectory></sourceDirectories>
+            <cacheFile>${project.build.directory}/lint/cache</cacheFile>
+            <consoleOutput>true</consoleOutput>
+            <logViolationsToConsole>false</logViolationsToConsole>
+          </configuration>
+          <dependencies>
+            <dependency><groupId>com.puppycrawl.tools</groupId><artifactId>checkstyle</artifactId><version>${checkstyle.version}</version></dependency>
+          </dependencies>
         </plugin>
         <!-- These two for modules that others build on; the distribution takes what they make into repo/. -->
         <plugin>
