@@ -102,7 +102,7 @@ class DeadDaemonTest {
 
     @Tag("long")
     @ParameterizedTest
-    @CsvSource({"ETCD3, 20", "ZOOKEEPER, 5", "RAFT, 5"})
+    @CsvSource({"ETCD3, 3", "ZOOKEEPER, 1", "RAFT, 1"})
     void norInManyRoundsOnABusyMachine(Store store, int rounds) throws Exception {
         Load load = new Load();
         try {

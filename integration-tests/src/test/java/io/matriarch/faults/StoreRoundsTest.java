@@ -54,7 +54,7 @@ class StoreRoundsTest {
     @EnumSource(LabPlan.Store.class)
     @Tag("long")
     void threeRoundsOfEachEvent(LabPlan.Store store) throws Exception {
-        run(store, 3, List.of(StoreEvent.values()));
+        run(store, Integer.getInteger("stores.rounds", 3), List.of(StoreEvent.values()));
     }
 
     private static void run(LabPlan.Store store, int rounds, List<StoreEvent> events)

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** See {@link FaultRounds}: with synchronous replication no acknowledged row is lost. */
 @Tag("real")
@@ -77,16 +77,23 @@ class SynchronousRoundsTest {
 
     @Tag("long")
     @ParameterizedTest
-    @CsvSource({
-        "2, on, false",
-        "3, on, false",
-        "2, on, true",
-        "3, on, true",
-        "2, quorum, false",
-        "3, quorum, false"
-    })
-    void manyRounds(int standbys, String mode, boolean strict) throws Exception {
-        assertThat(lost(USUAL, standbys, mode, strict, ROUNDS)).isZero();
+    @ValueSource(ints = {2, 3})
+    void manyRounds(int standbys) throws Exception {
+        assertThat(lost(USUAL, standbys, "on", false, ROUNDS)).isZero();
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void manyRoundsInStrictMode(int standbys) throws Exception {
+        assertThat(lost(USUAL, standbys, "on", true, ROUNDS)).isZero();
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void manyRoundsInQuorumMode(int standbys) throws Exception {
+        assertThat(lost(USUAL, standbys, "quorum", false, ROUNDS)).isZero();
     }
 
     /** Else the rounds above prove nothing. */
