@@ -23,7 +23,6 @@
     <module>dcs-zookeeper</module>
     <module>conformance-tests/containers</module>
     <module>engine</module>
-    <module>late-tests</module>
     <module>postgres</module>
     <module>daemon</module>
     <module>cli</module>
@@ -54,7 +53,9 @@
     <awaitility.version>4.3.0</awaitility.version>
     <archunit.version>1.5.0</archunit.version>
     <testcontainers.version>2.0.2</testcontainers.version>
-    <!-- Tags of JUnit tests: quick = no tag; "slow" takes a minute; "real" needs servers; "long" is unbounded. -->
+    <!-- Checkstyle 13 needs Java 21. -->
+    <checkstyle.version>12.3.1</checkstyle.version>
+    <!-- Tags of JUnit tests: quick = no tag; "slow" takes a minute; "real" needs servers; "long" belongs to a suite of ./test long. -->
     <tests.groups/>
     <tests.excluded>slow,real,long</tests.excluded>
     <!-- A test that hangs fails by its name long before the run is ended from outside. -->
@@ -64,11 +65,6 @@
     <tests.module.seconds>3000</tests.module.seconds>
     <!-- Test classes that run at a time, each in a process of its own. Modules whose tests mostly wait for servers have two. -->
     <tests.forks>1</tests.forks>
-    <!-- late-tests: whether it does nothing, and the simulator's seeds: the first, how many at most, and begun in how many seconds. -->
-    <tests.late.skip>true</tests.late.skip>
-    <tests.simulation.first>1</tests.simulation.first>
-    <tests.simulation.seeds>1000000</tests.simulation.seeds>
-    <tests.simulation.seconds>120</tests.simulation.seconds>
   </properties>
 
   <dependencyManagement>
@@ -158,6 +154,22 @@
           <artifactId>maven-antrun-plugin</artifactId>
           <version>3.2.0</version>
         </plugin>
+        <!-- Run by dev/lint, which copies the files to be checked into target/lint/sources. -->
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-checkstyle-plugin</artifactId>
+          <version>3.6.0</version>
+          <configuration>
+            <configLocation>dev/linters/checkstyle.xml</configLocation>
+            <sourceDirectories><sourceDirectory>${project.build.directory}/lint/sources</sourceDirectory></sourceDirectories>
+            <cacheFile>${project.build.directory}/lint/cache</cacheFile>
+            <consoleOutput>true</consoleOutput>
+            <logViolationsToConsole>false</logViolationsToConsole>
+          </configuration>
+          <dependencies>
+            <dependency><groupId>com.puppycrawl.tools</groupId><artifactId>checkstyle</artifactId><version>${checkstyle.version}</version></dependency>
+          </dependencies>
+        </plugin>
         <!-- These two for modules that others build on; the distribution takes what they make into repo/. -->
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -240,6 +252,28 @@
   </build>
 
   <profiles>
+    <!-- Logs when the tests of a module have ended. ./test reads these lines; Maven prints no such line in a parallel build. -->
+    <profile>
+      <id>progress</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>progress</id>
+                <phase>test</phase>
+                <goals><goal>run</goal></goals>
+                <configuration>
+                  <target><echo level="info" message="module finished: ${project.artifactId}"/></target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- A module that offers a DCS backend also makes target/plugin: its jar and all that it needs, without what the
          loader's parent shows already. The distribution takes it from there. -->
     <profile>
