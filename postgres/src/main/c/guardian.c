@@ -229,12 +229,12 @@ static void end_server(void) {
     char text[256];
     if (killed > 0) {
         snprintf(text, sizeof text,
-                 "matriarch-guardian: the leader lease was not proven in time: killed PostgreSQL, the last of %d processes %" PRId64
-                 " ms %s its end\n",
+                 "matriarch-guardian: the leader lease was not renewed in time: killed PostgreSQL; the last of %d processes exited %" PRId64
+                 " ms %s the fencing deadline\n",
                  killed, left < 0 ? -left : left, left < 0 ? "AFTER" : "before");
         tell(STDERR_FILENO, text);
     } else if (asked) {
-        tell(STDERR_FILENO, "matriarch-guardian: the leader lease was not proven in time: stopped PostgreSQL before its end\n");
+        tell(STDERR_FILENO, "matriarch-guardian: the leader lease was not renewed in time: stopped PostgreSQL before the fencing deadline\n");
     }
 }
 
@@ -341,7 +341,7 @@ static void stand_apart(void) {
     for (size_t i = 0; i < sizeof ignored / sizeof *ignored; i++) signal(ignored[i], SIG_IGN);
     signal(SIGUSR1, retire);
     setsid();
-    if (chdir("/") != 0) tell(STDERR_FILENO, "matriarch-guardian: cannot leave its directory\n");
+    if (chdir("/") != 0) tell(STDERR_FILENO, "matriarch-guardian: could not change directory to /\n");
 }
 
 /* As far as the system allows: without these it is later on a machine that is short of memory or time. */
@@ -357,7 +357,7 @@ static bool claim_resources(void) {
 
 int main(int count, char **words) {
     if (count < 2 || count > 3 || words[1][0] != '/') {
-        fputs("usage: matriarch-guardian DATA_DIRECTORY [PROGRAM]\nThe daemon starts it; there is nothing to do by hand.\n", stderr);
+        fputs("usage: matriarch-guardian DATA_DIRECTORY [PROGRAM]\nThe matriarch daemon starts this program. Do not run it manually.\n", stderr);
         return 2;
     }
     directory = words[1];
@@ -365,7 +365,7 @@ int main(int count, char **words) {
     stand_apart();
     int timer = timerfd_create(CLOCK_BOOTTIME, TFD_CLOEXEC);
     if (timer < 0) {
-        perror("matriarch-guardian: no timer");
+        perror("matriarch-guardian: could not create timer");
         return 1;
     }
     char ready[64];

@@ -15,7 +15,7 @@ int main(void) {
     const char *name = getenv("NOTIFY_SOCKET");
     size_t length = name ? strlen(name) : 0;
     if (length < 2 || length >= sizeof manager.sun_path || (name[0] != '/' && name[0] != '@')) {
-        fputs("matriarch-notify: NOTIFY_SOCKET names no socket. The daemon starts this program; there is nothing to do by hand.\n", stderr);
+        fputs("matriarch-notify: NOTIFY_SOCKET is not a socket address. The matriarch daemon starts this program. Do not run it manually.\n", stderr);
         return 2;
     }
     memcpy(manager.sun_path, name, length);
@@ -24,13 +24,13 @@ int main(void) {
     socklen_t size = (socklen_t)(offsetof(struct sockaddr_un, sun_path) + length);
     int to = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
     if (to < 0) {
-        perror("matriarch-notify: no socket");
+        perror("matriarch-notify: could not create socket");
         return 1;
     }
     char line[256];
     while (fgets(line, sizeof line, stdin)) {
         /* Nobody waits for a manager that does not read: one that is lost is followed by the next. */
-        if (sendto(to, line, strcspn(line, "\n"), MSG_NOSIGNAL | MSG_DONTWAIT, (struct sockaddr *)&manager, size) < 0) perror("matriarch-notify");
+        if (sendto(to, line, strcspn(line, "\n"), MSG_NOSIGNAL | MSG_DONTWAIT, (struct sockaddr *)&manager, size) < 0) perror("matriarch-notify: could not notify the service manager");
     }
     return 0;
 }

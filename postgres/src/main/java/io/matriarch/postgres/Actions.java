@@ -19,6 +19,7 @@ import io.matriarch.postgres.lifecycle.Guardian;
 import io.matriarch.postgres.lifecycle.Starter;
 import io.matriarch.postgres.lifecycle.Stopper;
 import io.matriarch.postgres.os.Cancellation;
+import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.replication.Follower;
 import io.matriarch.postgres.replication.Promoter;
 import io.matriarch.postgres.replication.SiteCatchUp;
@@ -113,7 +114,9 @@ final class Actions {
             return runs ? Optional.of(new ActionResult.Succeeded()) : Optional.empty();
         } catch (IOException e) {
             return Optional.of(
-                    starter.failed("The server that is there cannot be taken over: " + e));
+                    starter.failed(
+                            "could not take over the existing PostgreSQL server: "
+                                    + Failures.reason(e)));
         }
     }
 
@@ -197,9 +200,9 @@ final class Actions {
         if (!instance.vacant() || instance.postmaster().isPresent()) {
             return Optional.of(
                     new ActionResult.Failed(
-                            "The data directory "
+                            "cannot take a base backup: data directory "
                                     + instance.dataPath()
-                                    + " is not empty: nothing cloned"));
+                                    + " is not empty"));
         }
         return adoption.claim().map(ActionResult.Failed::new);
     }

@@ -10,6 +10,7 @@ import io.matriarch.engine.model.Settings.SynchronousMode;
 import io.matriarch.engine.model.StandbyNames;
 import io.matriarch.postgres.conf.Reloader;
 import io.matriarch.postgres.os.Exits;
+import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.os.ServerProcess;
 import io.matriarch.postgres.replication.Reconnector;
 import io.matriarch.postgres.replication.StalledReceiver;
@@ -127,9 +128,9 @@ final class Applier {
                 apply(next.get());
             }
         } catch (IOException e) {
-            log.error("The configuration could not be applied: {}", e.toString());
+            log.error("could not apply the configuration: {}", Failures.reason(e));
         } catch (RuntimeException e) {
-            log.error("The configuration could not be applied", e); // top of the lane
+            log.error("could not apply the configuration", e); // top of the lane
         }
     }
 
@@ -159,7 +160,9 @@ final class Applier {
             instance.configure(instance.setup().effective().apply(document));
             configuredBy = document;
         } catch (ConfigException e) {
-            log.error("The configuration is kept as it was: {}", e.getMessage());
+            log.error(
+                    "the new configuration is invalid, so the previous one stays in effect: {}",
+                    e.getMessage());
         }
     }
 

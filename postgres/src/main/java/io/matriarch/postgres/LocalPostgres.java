@@ -32,7 +32,9 @@ import io.matriarch.postgres.monitor.Watcher;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.Commands;
 import io.matriarch.postgres.os.Exits;
+import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.os.Lanes;
+import io.matriarch.postgres.server.ActionResults;
 import io.matriarch.postgres.server.Callbacks;
 import io.matriarch.postgres.server.DynamicCache;
 import io.matriarch.postgres.server.FailsafeNotes;
@@ -167,7 +169,7 @@ public final class LocalPostgres implements PostgresPort {
                         callbacks,
                         new SlotKeeper(instance, lanes.readers(), slotCopies, slotTroubles),
                         () -> !running.isEmpty(),
-                        () -> tell("the standby has found its upstream"));
+                        () -> tell("the standby is streaming"));
         this.fencing =
                 new Fencing(instance, launcher, stopper, callbacks, lanes, scheduler, running);
         this.deadman = new Deadman(instance, fencing, lanes, () -> !running.isEmpty());
@@ -212,9 +214,11 @@ public final class LocalPostgres implements PostgresPort {
                             cancellation);
         } catch (RuntimeException | Error e) { // top of the lane: the caller must hear of it
             log.error("{} failed unexpectedly", action.title(), e);
-            result = new ActionResult.Failed(action.title() + " failed unexpectedly: " + e);
+            result =
+                    new ActionResult.Failed(
+                            action.title() + " failed unexpectedly: " + Failures.reason(e));
         }
-        log.debug("{}: {}", action.title(), result);
+        log.debug("{}: {}", action.title(), ActionResults.describe(result));
         running.remove(cancellation);
         ActionResult last = result;
         scheduler.execute(() -> listener.finished(last));
@@ -248,7 +252,7 @@ public final class LocalPostgres implements PostgresPort {
         try {
             return DynamicConfig.settings(remembered).settings().pause();
         } catch (ConfigException e) {
-            log.debug("the configuration kept with the data is not used", e);
+            log.debug("ignoring the invalid dynamic configuration cached in the data directory", e);
             return false;
         }
     }
@@ -357,7 +361,7 @@ public final class LocalPostgres implements PostgresPort {
                 .forEach(
                         (name, why) ->
                                 problems.add(
-                                        "postgresql.parameters.%s is refused: %s; correct it"
+                                        "postgresql.parameters.%s is invalid: %s"
                                                 .formatted(name, why)));
         if (!next.database().equals(old.database()) && instance.postmaster().isPresent()) {
             new OwnDatabase(instance).refusal(next.database()).ifPresent(problems::add);
@@ -394,7 +398,10 @@ public final class LocalPostgres implements PostgresPort {
         try {
             return HistoryFile.read(instance.dataPath(), timeline, instance.setup().memberName());
         } catch (IOException | IllegalArgumentException e) {
-            log.warn("The history of timeline {} cannot be read: {}", timeline, e.toString());
+            log.warn(
+                    "could not read the history file of timeline {}: {}",
+                    timeline,
+                    Failures.reason(e));
             return List.of();
         }
     }

@@ -114,7 +114,8 @@ final class Accounts {
         }
         Optional<String> failure = failure(run(statements(config, existing), file, cancellation));
         if (failure.isEmpty()) {
-            log.info("The accounts of the configuration are there in {}", instance.dataPath());
+            log.info(
+                    "the roles in postgresql.authentication are set up in {}", instance.dataPath());
         }
         return failure;
     }
@@ -125,7 +126,7 @@ final class Accounts {
         return error.isEmpty() && result.ok()
                 ? Optional.empty()
                 : Optional.of(
-                        "The accounts of the configuration cannot be made in "
+                        "could not set up the roles of postgresql.authentication in "
                                 + instance.dataPath()
                                 + ": "
                                 + error.orElse(result.lastLine()));
@@ -195,10 +196,10 @@ final class Accounts {
                                         account.password().get()))
                 .map(
                         account ->
-                                "The role %s has another password than postgresql.authentication.%s:"
+                                "the password of role \"%s\" does not match postgresql.authentication.%s;"
                                                 .formatted(account.name(), account.section())
-                                        + " correct the file, or give it that one by \\password in"
-                                        + " psql")
+                                        + " correct the configuration file, or change the role's"
+                                        + " password with \\password in psql")
                 .findFirst();
     }
 

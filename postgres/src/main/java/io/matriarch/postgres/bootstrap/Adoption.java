@@ -7,6 +7,7 @@ import io.matriarch.postgres.conf.Recovery;
 import io.matriarch.postgres.conf.Reloader;
 import io.matriarch.postgres.lifecycle.Starter;
 import io.matriarch.postgres.os.Cancellation;
+import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.server.DataDirectory;
 import io.matriarch.postgres.server.Instance;
 import java.io.IOException;
@@ -60,7 +61,9 @@ public final class Adoption {
             return Optional.empty();
         }
         if (runs) {
-            log.info("PostgreSQL runs in {}: taking it over as it is", instance.dataPath());
+            log.info(
+                    "found PostgreSQL running in {}; taking it over without a restart",
+                    instance.dataPath());
         }
         Path configuration = files.foreign().map(ForeignConfig::main).orElseGet(files::configured);
         Optional<String> objection = objection(runs, configuration);
@@ -100,7 +103,10 @@ public final class Adoption {
             try {
                 rival(files.main()).ifPresent(log::warn);
             } catch (IOException e) {
-                log.warn("Whether a package starts this server too is not known: {}", e.toString());
+                log.warn(
+                        "could not check whether the PostgreSQL package starts this server at boot:"
+                                + " {}",
+                        Failures.reason(e));
             }
         }
     }
@@ -120,18 +126,20 @@ public final class Adoption {
                 try {
                     packaged.get().startByHand();
                 } catch (IOException e) {
-                    log.debug("start.conf cannot be changed", e);
+                    log.debug("could not change start.conf", e);
                     return objection;
                 }
                 log.info(
-                        "The package starts no server in {} at boot any more, because this member"
-                                + " does: start.conf beside {} says manual",
+                        "disabled the package's automatic start of {}: set start.conf next to {} to"
+                                + " \"manual\"",
                         instance.dataPath(),
                         packaged.get().main());
             }
             return Optional.empty();
         } catch (IOException e) {
-            return Optional.of("Whether a package starts a server here is not known: " + e);
+            return Optional.of(
+                    "could not check whether the PostgreSQL package starts this server at boot: "
+                            + Failures.reason(e));
         }
     }
 
@@ -155,12 +163,12 @@ public final class Adoption {
         files.write(Role.PRIMARY, Recovery.NONE);
         files.saveBackups();
         reloader.reload();
-        log.info("It is taken over and runs on");
+        log.info("took over the running PostgreSQL server");
         Optional<Path> read = files.readInstead();
         if (read.isPresent()) {
             log.warn(
-                    "Until its restart it reads {}, so it does not know the settings of the cluster,"
-                            + " nor the rules that let other members in. When it suits, run:"
+                    "PostgreSQL uses {} until it is restarted, so the cluster's parameters and"
+                            + " pg_hba rules are not in effect yet; at a convenient time, run:"
                             + " matriarchctl restart {} {}",
                     read.get(),
                     instance.setup().scope(),

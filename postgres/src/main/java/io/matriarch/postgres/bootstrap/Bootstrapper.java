@@ -13,7 +13,9 @@ import io.matriarch.postgres.lifecycle.Starter;
 import io.matriarch.postgres.lifecycle.Stopper;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.Commands;
+import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.os.ShellWords;
+import io.matriarch.postgres.server.ActionResults;
 import io.matriarch.postgres.server.CopySource;
 import io.matriarch.postgres.server.DataDirectory;
 import io.matriarch.postgres.server.Instance;
@@ -80,7 +82,7 @@ public final class Bootstrapper {
         Optional<BootstrapConfig> config = instance.setup().bootstrap().get();
         if (config.isEmpty()) {
             return new ActionResult.Failed(
-                    "This member has no bootstrap section, so it makes no new cluster");
+                    "cannot bootstrap a cluster: the configuration file has no bootstrap section");
         }
         Optional<String> refusal = RestoreSettings.refusal(config.get()).or(this::refusal);
         if (refusal.isPresent()) {
@@ -104,7 +106,7 @@ public final class Bootstrapper {
             instance.unfinished().finished();
             return new ActionResult.Succeeded();
         } catch (IOException | SQLException | BootstrapFailure | IllegalArgumentException e) {
-            return undo(new ActionResult.Failed(e.getMessage()));
+            return undo(new ActionResult.Failed(Failures.reason(e)));
         }
     }
 
@@ -115,19 +117,22 @@ public final class Bootstrapper {
         }
         if (!instance.vacant()) {
             return Optional.of(
-                    "The data directory " + instance.dataPath() + " is not empty: no bootstrap");
+                    "cannot bootstrap a cluster: data directory "
+                            + instance.dataPath()
+                            + " is not empty");
         }
         try {
             Commands.Result version = instance.runTool("postgres", List.of("--version"));
             OptionalInt major = DataDirectory.majorIn(version.output());
             if (major.isEmpty()) {
-                return Optional.of("The version of PostgreSQL is unknown: " + version.lastLine());
+                return Optional.of(
+                        "could not determine the PostgreSQL version: " + version.lastLine());
             }
             return DataDirectory.supported(major.getAsInt())
                     ? Optional.empty()
                     : Optional.of(DataDirectory.unsupported(major.getAsInt()));
         } catch (IOException e) {
-            return Optional.of("PostgreSQL cannot be run: " + e.getMessage());
+            return Optional.of("could not run postgres: " + Failures.reason(e));
         }
     }
 
@@ -153,7 +158,7 @@ public final class Bootstrapper {
     private void check(Commands.Result result, MemberState failure, Cancellation cancellation)
             throws BootstrapFailure {
         if (cancellation.cancelled()) {
-            throw new BootstrapFailure("it was cancelled");
+            throw new BootstrapFailure("the bootstrap was canceled");
         }
         if (!result.ok()) {
             log.error("{}", result.output().strip());
@@ -230,12 +235,13 @@ public final class Bootstrapper {
                                 cancellation);
         log.info("post_bootstrap: {}", result.output().strip());
         if (!result.ok()) {
-            throw new BootstrapFailure("post_bootstrap ended with code " + result.code());
+            throw new BootstrapFailure(
+                    "post_bootstrap script failed with exit code " + result.code());
         }
     }
 
     private ActionResult undo(ActionResult result) {
-        log.error("The bootstrap did not succeed: {}", result);
+        log.error("could not bootstrap the cluster: {}", ActionResults.describe(result));
         stopper.stop(
                 StopMode.IMMEDIATE, false, Optional.empty(), progress -> {}, new Cancellation());
         try {
@@ -244,7 +250,9 @@ public final class Bootstrapper {
             }
             instance.unfinished().finished();
         } catch (IOException e) {
-            log.error("The unfinished data directory could not be renamed: {}", e.toString());
+            log.error(
+                    "could not rename the data directory of the failed bootstrap: {}",
+                    Failures.reason(e));
         }
         instance.become(Role.UNINITIALIZED);
         return result;

@@ -68,7 +68,7 @@ final class CustomBootstrap {
             throw new BootstrapFailure(
                     "the command of bootstrap."
                             + config.method()
-                            + " ended well, but left no data directory in "
+                            + " succeeded, but did not create a data directory in "
                             + directory.path());
         }
         instance.unfinished().witness();
@@ -81,8 +81,8 @@ final class CustomBootstrap {
         files.appendHba(config.pgHba());
         if (!files.admitsSomebody()) {
             throw new BootstrapFailure(
-                    "the backup holds no pg_hba.conf, without which no server starts; set"
-                            + " postgresql.pg_hba");
+                    "the backup contains no pg_hba.conf, and PostgreSQL cannot start without it;"
+                            + " set postgresql.pg_hba");
         }
         restorer.restore(archive, cancellation);
     }

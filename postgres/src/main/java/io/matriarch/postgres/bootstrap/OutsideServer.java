@@ -2,6 +2,7 @@ package io.matriarch.postgres.bootstrap;
 
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.postgres.conf.ConfigFiles;
+import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.os.ServerProcess;
 import io.matriarch.postgres.server.ControlFile;
 import io.matriarch.postgres.server.DynamicCache;
@@ -49,7 +50,10 @@ public final class OutsideServer {
             // The files may have moved with a changed config_dir while the server ran on.
             return files.managed() || !DynamicCache.read(instance.dataPath()).isEmpty();
         } catch (IOException e) {
-            log.warn("Whether a member has run this server before is not known: {}", e.toString());
+            log.warn(
+                    "could not check whether this server has been a cluster member, assuming that"
+                            + " it has: {}",
+                    Failures.reason(e));
             return true; // then it must not outlive its lease
         }
     }
@@ -68,7 +72,7 @@ public final class OutsideServer {
     public String leftAlone() {
         return "PostgreSQL in "
                 + instance.dataPath()
-                + " runs without Matriarch and is left alone until it is taken over; the log says"
-                + " what that waits for";
+                + " is not managed by Matriarch yet and is left unchanged; see the log for what"
+                + " prevents taking it over";
     }
 }

@@ -51,7 +51,9 @@ final class RecoveringServer {
                 .filter(server -> ProcFs.words(server.pid()).contains(admitNobody()))
                 .ifPresent(
                         server -> {
-                            log.warn("Ending a restore whose daemon has ended; it begins again");
+                            log.warn(
+                                    "terminating a recovery that a previous daemon left running;"
+                                            + " the restore must start over");
                             server.kill();
                         });
     }
@@ -88,25 +90,24 @@ final class RecoveringServer {
                 instance.commands().run(command(), environment(), LIMIT, watch.end, watch);
         said.follow();
         if (cancellation.cancelled()) {
-            throw new BootstrapFailure("it was cancelled");
+            throw new BootstrapFailure("the bootstrap was canceled");
         }
         if (watch.hangs) {
             throw new BootstrapFailure(
-                    "recovery stood still and was given up; see to it that restore_command comes to"
-                            + " an end"
+                    "recovery made no progress and was aborted; check whether restore_command hangs"
                             + said.command());
         }
         if (!watch.recovered || !ControlFile.is(instance.dataPath(), ControlFile.State.SHUT_DOWN)) {
-            log.debug("the recovering server ended with code {}", result.code());
+            log.debug("the recovering server exited with code {}", result.code());
             throw new BootstrapFailure(
-                    "PostgreSQL cannot recover the backup: "
+                    "PostgreSQL could not recover the backup: "
                             + said.reason()
                             + (said.readArchive() ? "" : "; " + withoutArchive(archive)));
         }
         if (archive.isPresent() && !said.readArchive()) {
             throw new BootstrapFailure(
-                    "restore_command gave no WAL at all, so rows would be missing; correct it, or"
-                            + " leave it out if the backup is all there is"
+                    "restore_command restored no WAL files, so commits made after the backup would"
+                            + " be lost; correct the command, or remove it if there is no WAL archive"
                             + said.command());
         }
     }
@@ -149,8 +150,8 @@ final class RecoveringServer {
 
     private static String withoutArchive(Optional<Recovery> archive) {
         return archive.isPresent()
-                ? "restore_command gave no WAL at all"
-                : "if its WAL is in an archive, recovery_conf needs a restore_command";
+                ? "restore_command restored no WAL files"
+                : "if the backup's WAL is in an archive, set restore_command in recovery_conf";
     }
 
     /** Recovery has ended, and with it the work of the process that does it. */

@@ -1,5 +1,6 @@
 package io.matriarch.postgres.bootstrap;
 
+import io.matriarch.postgres.os.Failures;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -56,7 +57,7 @@ final class RecoveryLog {
                 take(new String(buffer, 0, n, StandardCharsets.UTF_8));
             }
         } catch (IOException e) {
-            log.debug("{} cannot be read now: {}", file, e.toString());
+            log.debug("could not read {}: {}", file, Failures.reason(e));
         }
     }
 
@@ -74,7 +75,10 @@ final class RecoveryLog {
             restored++;
             if (System.nanoTime() - counted > BETWEEN_COUNTS.toNanos()) {
                 counted = System.nanoTime();
-                log.info("Recovery is at WAL file {}, the {}. read", matcher.group(1), restored);
+                log.info(
+                        "recovery has reached WAL file {} ({} files restored)",
+                        matcher.group(1),
+                        restored);
             }
             return;
         }
@@ -97,11 +101,11 @@ final class RecoveryLog {
 
     /** What the restore_command said last, to be added to a sentence. */
     String command() {
-        return said.isEmpty() ? "" : " (restore_command said: " + said + ")";
+        return said.isEmpty() ? "" : " (restore_command output: " + said + ")";
     }
 
     /** Why the server ended. */
     String reason() {
-        return (fatal.isEmpty() ? "it ended without a word" : fatal) + command();
+        return (fatal.isEmpty() ? "the server exited without an error message" : fatal) + command();
     }
 }

@@ -1,5 +1,6 @@
 package io.matriarch.postgres.bootstrap;
 
+import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.os.ProcFs;
 import io.matriarch.postgres.os.ServerProcess;
 import io.matriarch.postgres.server.Instance;
@@ -67,8 +68,8 @@ final class RecoveryPace {
         if (!told && still.compareTo(patience.dividedBy(5)) > 0) {
             told = true;
             log.warn(
-                    "Recovery has not moved for {} s, perhaps because restore_command hangs; it is"
-                            + " given up after {} s",
+                    "recovery has made no progress for {} s and will be aborted after {} s; check"
+                            + " whether restore_command hangs",
                     still.toSeconds(),
                     patience.toSeconds());
         }
@@ -88,7 +89,7 @@ final class RecoveryPace {
             Path fetched = instance.dataPath().resolve(FETCHED);
             text.append(' ').append(Files.exists(fetched) ? Files.size(fetched) : -1);
         } catch (IOException | ProcFs.Unreadable e) {
-            log.debug("how far recovery is cannot be told now: {}", e.toString());
+            log.debug("could not determine the progress of recovery: {}", Failures.reason(e));
         }
         return text.append(' ').append(ticks / TICKS_PER_SECOND).toString();
     }

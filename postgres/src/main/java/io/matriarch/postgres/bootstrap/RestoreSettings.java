@@ -64,7 +64,9 @@ final class RestoreSettings {
         String where = "bootstrap." + config.method() + ".recovery_conf";
         if (config.recoveryUnreadable()) {
             return Optional.of(
-                    where + " must hold settings, one a line, such as restore_command: ...");
+                    where
+                            + " must be a mapping of recovery parameters, such as restore_command:"
+                            + " ...");
         }
         Optional<String> unknown =
                 written.keySet().stream().filter(name -> !known(name)).findFirst();
@@ -73,13 +75,11 @@ final class RestoreSettings {
                     where
                             + "."
                             + unknown.get()
-                            + " is no setting of a recovery; correct its name or remove it");
+                            + " is not a recovery parameter; correct its name or remove it");
         }
         if (!written.isEmpty() && written.getOrDefault(COMMAND, "").isBlank()) {
             return Optional.of(
-                    where
-                            + " has no restore_command, without which PostgreSQL reads no archive;"
-                            + " add one");
+                    where + " has no restore_command; PostgreSQL needs it to read the WAL archive");
         }
         List<String> targets =
                 TARGETS.stream().filter(name -> !written.getOrDefault(name, "").isEmpty()).toList();
@@ -87,9 +87,9 @@ final class RestoreSettings {
                 ? Optional.empty()
                 : Optional.of(
                         where
-                                + " names several targets ("
+                                + " has more than one recovery target ("
                                 + String.join(", ", targets)
-                                + "); leave one of them");
+                                + "); keep only one");
     }
 
     private static boolean known(String name) {
@@ -111,9 +111,10 @@ final class RestoreSettings {
             wanted.putAll(left());
         } else {
             log.warn(
-                    "The method left a recovery.signal or standby.signal, which is removed: the"
-                            + " server recovers from the WAL in the copy alone, and no archive is"
-                            + " read; keep_existing_recovery_conf: true keeps what it has set up");
+                    "ignoring the recovery.signal or standby.signal that the bootstrap command"
+                            + " created: recovery uses only the WAL in the backup, not the archive; to"
+                            + " use the command's recovery settings, set keep_existing_recovery_conf:"
+                            + " true");
             return Optional.empty();
         }
         wanted.keySet().removeIf(name -> !TARGETS.contains(name) && !OTHERS.contains(name));

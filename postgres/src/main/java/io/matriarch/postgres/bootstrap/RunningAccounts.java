@@ -60,7 +60,7 @@ final class RunningAccounts {
             }
             connection.commit();
             Sql.monitor(own).close();
-            log.info("The accounts of the configuration are there");
+            log.info("the roles in postgresql.authentication are set up");
             return Optional.empty();
         } catch (SQLException e) {
             return Optional.of(told(e));
@@ -84,7 +84,7 @@ final class RunningAccounts {
                     try {
                         return Sql.monitor(socket.get());
                     } catch (SQLException refused) {
-                        log.debug("{} is not let in by the socket", user, refused);
+                        log.debug("could not connect as {} over the Unix socket", user, refused);
                     }
                 }
             }
@@ -110,19 +110,19 @@ final class RunningAccounts {
 
     private String told(SQLException failure) {
         boolean password = INVALID_PASSWORD.equals(failure.getSQLState());
-        return "PostgreSQL in "
-                + instance.dataPath()
-                + " runs, but does not let this member in as "
+        return "could not set up roles as user \""
                 + name()
-                + " ("
+                + "\" on the PostgreSQL server running in "
+                + instance.dataPath()
+                + ": "
                 + failure.getMessage()
-                + "). "
+                + "; "
                 + (password
-                        ? "Give it the password of postgresql.authentication.superuser; as its owner"
-                                + " run: psql -c '\\password "
+                        ? "to give the role the password in postgresql.authentication.superuser,"
+                                + " run as the server's owner: psql -c '\\password "
                                 + name()
                                 + "'"
-                        : "Let it in by a rule in pg_hba.conf, or set postgresql.use_unix_socket:"
+                        : "allow the connection in pg_hba.conf, or set postgresql.use_unix_socket:"
                                 + " true");
     }
 }

@@ -94,7 +94,7 @@ public final class CopyTarget {
                                     instance.unfinished()::witness);
             String said = end(result.output());
             if (!result.ok() && !cancellation.cancelled() && said.contains("\n")) {
-                log.error("{} from {} failed and said:\n{}", method, from, said);
+                log.error("{} from {} failed with this output:\n{}", method, from, said);
             }
             return result;
         } finally {

@@ -8,6 +8,7 @@ import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.Upstream;
 import io.matriarch.postgres.conf.ConfigFiles;
 import io.matriarch.postgres.os.Cancellation;
+import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.server.CopySource;
 import io.matriarch.postgres.server.DataDirectory;
 import io.matriarch.postgres.server.FailsafeNotes;
@@ -50,7 +51,7 @@ public final class ReplicaCreator {
     /** After success the directory is complete but not configured. */
     public ActionResult create(Member source, boolean onlyBaseBackup, Cancellation cancellation) {
         if (source.connUrl().isEmpty()) {
-            return new ActionResult.Failed(source.name() + " publishes no connection URL");
+            return new ActionResult.Failed(source.name() + " has no conn_url in its member key");
         }
         PostgresConfig config = instance.config();
         List<String> methods =
@@ -99,9 +100,12 @@ public final class ReplicaCreator {
                 reasons.add(method + ": " + failure.get());
             }
         } catch (IOException | IllegalArgumentException e) {
-            reasons.add(String.valueOf(e.getMessage()));
+            reasons.add(Failures.reason(e));
         }
-        String why = reasons.isEmpty() ? "there is no method" : String.join("; ", reasons);
+        String why =
+                reasons.isEmpty()
+                        ? "create_replica_methods has no usable method"
+                        : String.join("; ", reasons);
         return abandon(target, "failed to bootstrap from " + from + ": " + why, cancellation);
     }
 
@@ -114,7 +118,7 @@ public final class ReplicaCreator {
                     ? new BaseBackup(instance, source, target).make()
                     : new CustomCopy(instance, source, target).make(method);
         } catch (IOException | IllegalArgumentException e) {
-            return Optional.of(String.valueOf(e.getMessage()));
+            return Optional.of(Failures.reason(e));
         }
     }
 
@@ -160,7 +164,7 @@ public final class ReplicaCreator {
                 instance.become(Role.UNINITIALIZED);
             }
         } catch (IOException e) {
-            log.error("The unfinished copy could not be removed: {}", e.toString());
+            log.error("could not remove the incomplete base backup: {}", Failures.reason(e));
         }
         instance.enter(MemberState.STOPPED);
         if (cancellation.cancelled()) {

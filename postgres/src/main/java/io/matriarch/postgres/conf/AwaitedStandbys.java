@@ -2,6 +2,7 @@ package io.matriarch.postgres.conf;
 
 import io.matriarch.engine.model.StandbyNames;
 import io.matriarch.postgres.os.Cancellation;
+import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.server.Instance;
 import io.matriarch.postgres.sql.Addresses;
 import io.matriarch.postgres.sql.Sql;
@@ -38,10 +39,10 @@ public final class AwaitedStandbys {
                 awaitAndStir(names);
             }
         } catch (IOException e) {
-            log.error("{} could not be written: {}", SETTING, e.toString());
+            log.error("could not write {}: {}", SETTING, Failures.reason(e));
         } catch (SQLException e) {
             // What is in force is looked at in any case.
-            log.debug("{} could not be looked at: {}", SETTING, e.getMessage());
+            log.debug("could not query {}: {}", SETTING, e.getMessage());
         }
     }
 

@@ -4,6 +4,7 @@ import io.matriarch.engine.config.BootstrapConfig;
 import io.matriarch.engine.config.PostgresConfig;
 import io.matriarch.engine.config.guc.PostgresParameters;
 import io.matriarch.engine.model.Role;
+import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.server.DataDirectory;
 import io.matriarch.postgres.server.Instance;
 import io.matriarch.postgres.server.ServerFiles;
@@ -176,7 +177,10 @@ public final class ConfigFiles {
                     .configuration()
                     .filter(file -> !ForeignConfig.same(file, main()));
         } catch (IOException e) {
-            log.warn("What the server reads is not known, probably our files: {}", e.toString());
+            log.warn(
+                    "could not determine which configuration file PostgreSQL uses, assuming the one"
+                            + " that Matriarch writes: {}",
+                    Failures.reason(e));
             return Optional.empty();
         }
     }
@@ -185,7 +189,7 @@ public final class ConfigFiles {
         if (!managed()) {
             takeOver();
         } else if (config().customConf().isEmpty() && !Files.exists(base())) {
-            log.warn("{} is missing; going on with an empty one", base());
+            log.warn("{} does not exist; creating an empty file", base());
             instance.files().write(base(), "");
         }
     }
@@ -209,13 +213,14 @@ public final class ConfigFiles {
         if (foreign.isPresent()) {
             instance.files().write(base(), foreign.get().text());
             log.info(
-                    "The configuration in {} is taken over: from now on edit-config changes it, and"
-                            + " what is changed there has no effect",
-                    foreign.get().main());
+                    "copied the configuration from {} to {}; changes to the original will have no"
+                            + " effect, use matriarchctl edit-config instead",
+                    foreign.get().main(),
+                    base());
         } else if (Files.exists(main())) {
             Files.move(main(), base());
         } else {
-            log.warn("{} is missing; going on without a configuration of its own", main());
+            log.warn("{} does not exist; using an empty base configuration", main());
             instance.files().write(base(), "");
         }
     }
@@ -229,7 +234,7 @@ public final class ConfigFiles {
             try {
                 packaged.startByHand();
             } catch (IOException e) {
-                log.warn("{} ({})", objection.get(), e.toString());
+                log.warn("{} (could not change the file: {})", objection.get(), Failures.reason(e));
             }
         }
     }
@@ -329,7 +334,7 @@ public final class ConfigFiles {
                 instance.files()
                         .copy(file, instance.dataPath().resolve(file.getFileName() + ".backup"));
             } catch (IOException e) {
-                log.warn("Cannot save a copy of {}: {}", file, e.toString());
+                log.warn("could not save a backup copy of {}: {}", file, Failures.reason(e));
             }
         }
     }
@@ -359,7 +364,7 @@ public final class ConfigFiles {
         try {
             return ConfigLine.read(ServerFiles.read(main()).orElse(""), setting);
         } catch (IOException e) {
-            log.debug("Cannot read {}: {}", main(), e.toString());
+            log.debug("could not read {}: {}", main(), Failures.reason(e));
             return Optional.empty();
         }
     }

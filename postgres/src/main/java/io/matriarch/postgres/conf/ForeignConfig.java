@@ -172,9 +172,9 @@ public record ForeignConfig(Path main) {
         return auto
                 ? Optional.of(
                         start()
-                                + (said.isPresent() ? " says" : " is not there, which means")
-                                + " auto: at boot the package would start this server beside"
-                                + " Matriarch. Run: echo manual >"
+                                + (said.isPresent() ? " is set to" : " does not exist, which means")
+                                + " \"auto\", so the PostgreSQL package would start this server at"
+                                + " boot without Matriarch; run: echo manual >"
                                 + start())
                 : Optional.empty();
     }

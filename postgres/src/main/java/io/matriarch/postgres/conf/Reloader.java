@@ -7,6 +7,7 @@ import io.matriarch.engine.model.Role;
 import io.matriarch.engine.port.Upstream;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.Commands;
+import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.server.ControlFile;
 import io.matriarch.postgres.server.Instance;
 import io.matriarch.postgres.sql.Addresses;
@@ -66,7 +67,7 @@ public final class Reloader {
             return told;
         } catch (SQLException e) {
             // A standby that is not open yet: it reads the files all the same.
-            log.info("Pending restarts are unknown after the reload: {}", e.getMessage());
+            log.info("could not check for parameters that need a restart: {}", e.getMessage());
             return signal();
         }
     }
@@ -163,7 +164,7 @@ public final class Reloader {
                                     "--config-file=" + files.main()));
             return result.ok() ? result.output().trim() : "?";
         } catch (IOException e) {
-            log.debug("postgres -C {} failed: {}", name, e.toString());
+            log.debug("postgres -C {} failed: {}", name, Failures.reason(e));
             return "?";
         }
     }

@@ -1,5 +1,6 @@
 package io.matriarch.postgres.conf;
 
+import io.matriarch.postgres.os.Failures;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -53,7 +54,7 @@ public final class SlotMinimums {
         try (Stream<Path> entries = Files.list(directory)) {
             return entries.map(slot -> slot.resolve("state")).filter(Files::isRegularFile).toList();
         } catch (IOException e) {
-            log.warn("The replication slots cannot be counted: {}", e.toString());
+            log.warn("could not count the replication slots: {}", Failures.reason(e));
             return List.of();
         }
     }
@@ -63,7 +64,7 @@ public final class SlotMinimums {
             file.seek(DATABASE);
             return file.readInt() != 0;
         } catch (IOException e) {
-            log.warn("{} cannot be read: {}", state, e.toString());
+            log.warn("could not read {}: {}", state, Failures.reason(e));
             return false;
         }
     }

@@ -1,6 +1,7 @@
 package io.matriarch.postgres.conf;
 
 import io.matriarch.postgres.os.Commands;
+import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.server.Instance;
 import java.io.IOException;
 import java.util.List;
@@ -36,7 +37,10 @@ public final class StoppedSettings {
                                 "log_min_messages=fatal"));
         if (!result.ok()) {
             throw new IOException(
-                    "PostgreSQL does not tell its " + name + ": " + result.lastLine());
+                    "could not read parameter \""
+                            + name
+                            + "\" with postgres -C: "
+                            + result.lastLine());
         }
         return Optional.of(result.output().trim()).filter(value -> !value.isEmpty());
     }
@@ -46,7 +50,7 @@ public final class StoppedSettings {
         try {
             return get(name);
         } catch (IOException e) {
-            log.warn("{}", e.getMessage());
+            log.warn("{}", Failures.reason(e));
             return Optional.empty();
         }
     }

@@ -1,6 +1,7 @@
 package io.matriarch.postgres.conf;
 
 import io.matriarch.postgres.os.Commands;
+import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.server.Instance;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -49,7 +50,7 @@ final class UsableParameters {
                 .forEach(
                         (name, why) -> {
                             log.error(
-                                    "Parameter {} is left out, because PostgreSQL would not start"
+                                    "ignoring parameter \"{}\" because PostgreSQL would not start"
                                             + " with it: {}",
                                     name,
                                     why);
@@ -64,7 +65,10 @@ final class UsableParameters {
         Map<String, String> refusals = new TreeMap<>(refused(known));
         values.keySet().stream()
                 .filter(name -> !known.containsKey(name))
-                .forEach(name -> refusals.put(name, "this version has no parameter of this name"));
+                .forEach(
+                        name ->
+                                refusals.put(
+                                        name, "this PostgreSQL version has no such parameter"));
         return refusals;
     }
 
@@ -99,7 +103,7 @@ final class UsableParameters {
         if (noText) {
             judged.put(
                     Map.entry(one.getKey(), one.getValue()),
-                    "the value of parameter \"%s\" holds a character that is no text"
+                    "the value of parameter \"%s\" contains a NUL byte or invalid Unicode"
                             .formatted(one.getKey()));
         }
         return noText;
@@ -129,7 +133,7 @@ final class UsableParameters {
                                             .orElse(""))
                     : Optional.empty();
         } catch (IOException e) {
-            log.warn("Parameters cannot be checked: {}", e.toString());
+            log.warn("could not validate the PostgreSQL parameters: {}", Failures.reason(e));
             return Optional.empty();
         }
     }
@@ -172,7 +176,9 @@ final class UsableParameters {
                 program = now;
             }
         } catch (IOException e) {
-            log.warn("The server's list of parameters cannot be read: {}", e.toString());
+            log.warn(
+                    "could not list parameters with postgres --describe-config: {}",
+                    Failures.reason(e));
         }
     }
 
@@ -196,7 +202,7 @@ final class UsableParameters {
                                     name));
             return result.ok() || !result.output().contains("unrecognized configuration parameter");
         } catch (IOException e) {
-            log.warn("Parameter {} cannot be checked: {}", name, e.toString());
+            log.warn("could not validate parameter \"{}\": {}", name, Failures.reason(e));
             return true;
         }
     }

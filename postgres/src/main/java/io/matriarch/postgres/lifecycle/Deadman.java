@@ -74,7 +74,7 @@ public final class Deadman {
                         () -> earlier.forEach(Cancellation::cancel),
                         left.toNanos() / 2,
                         TimeUnit.NANOSECONDS);
-        log.error("The leader lease was neither proven nor given up in time: fencing PostgreSQL");
+        log.error("the leader lease was not renewed in time: fencing PostgreSQL");
     }
 
     /** In doubt it may write. */
@@ -86,7 +86,7 @@ public final class Deadman {
                             : instance.lastSeen().isEmpty()
                                     && instance.processes().remains().isEmpty());
         } catch (RuntimeException | Error e) {
-            log.debug("whether the server can write is not known", e);
+            log.debug("could not determine whether PostgreSQL accepts writes", e);
             return false;
         }
     }

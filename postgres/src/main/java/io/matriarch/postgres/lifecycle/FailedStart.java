@@ -2,6 +2,7 @@ package io.matriarch.postgres.lifecycle;
 
 import io.matriarch.engine.config.value.HostPort;
 import io.matriarch.postgres.os.Commands;
+import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.server.DataDirectory;
 import io.matriarch.postgres.server.Instance;
 import java.io.IOException;
@@ -60,7 +61,7 @@ final class FailedStart {
                             .map(why -> "the data directory " + why)
                     : Optional.empty();
         } catch (IOException e) {
-            return unknown("who the server runs as", e);
+            return unknown("the user that PostgreSQL runs as", e);
         }
     }
 
@@ -68,12 +69,12 @@ final class FailedStart {
         try {
             return instance.directory().openToOthers()
                     ? Optional.of(
-                            "others may enter the data directory, which PostgreSQL does not accept;"
+                            "the data directory has invalid permissions (must be 0700 or 0750);"
                                     + " run: chmod 700 "
                                     + instance.dataPath())
                     : Optional.empty();
         } catch (IOException e) {
-            return unknown("the mode of the data directory", e);
+            return unknown("the permissions of the data directory", e);
         }
     }
 
@@ -85,7 +86,9 @@ final class FailedStart {
                             instance.runTool("postgres", List.of("--version")).output());
             return program.isPresent() && program.getAsInt() != data
                     ? Optional.of(
-                            "%s holds data of PostgreSQL %d, and %s is of version %d; set postgresql.bin_dir to the programs of %d, or let pg_upgrade convert the data"
+                            ("%s was initialized by PostgreSQL %d, but %s is version %d; set"
+                                            + " postgresql.bin_dir to the binaries of version %d, or run"
+                                            + " pg_upgrade")
                                     .formatted(
                                             instance.dataPath(),
                                             data,
@@ -94,7 +97,7 @@ final class FailedStart {
                                             data))
                     : Optional.empty();
         } catch (IOException e) {
-            return unknown("the version of the programs", e);
+            return unknown("the version of the PostgreSQL binaries", e);
         }
     }
 
@@ -105,12 +108,13 @@ final class FailedStart {
             if (!control.ok()) {
                 return control.code() < 0
                         ? Optional.empty()
-                        : Optional.of("pg_control cannot be read: " + control.lastLine());
+                        : Optional.of("could not read pg_control: " + control.lastLine());
             }
             return !DAMAGE.matcher(control.output()).find()
                     ? Optional.empty()
                     : Optional.of(
-                            "%s is damaged; put a backup in its place, or copy this member anew: matriarchctl reinit %s %s"
+                            ("%s is corrupt; restore the data directory from a backup, or"
+                                            + " reinitialize this member: matriarchctl reinit %s %s")
                                     .formatted(
                                             instance.dataPath().resolve("global/pg_control"),
                                             instance.setup().scope(),
@@ -124,10 +128,10 @@ final class FailedStart {
         for (Path place : List.of(instance.dataPath(), instance.dataPath().resolve("pg_wal"))) {
             try {
                 if (Files.getFileStore(place).getUsableSpace() < LEAST_SPACE) {
-                    return Optional.of("the disk of " + place + " is full; make room on it");
+                    return Optional.of("the file system of " + place + " is full; free some space");
                 }
             } catch (IOException e) {
-                return unknown("the space that is left for " + place, e);
+                return unknown("the free space for " + place, e);
             }
         }
         return Optional.empty();
@@ -140,7 +144,7 @@ final class FailedStart {
                 .findFirst()
                 .map(
                         host ->
-                                "port %d of %s is in use by another process"
+                                "port %d on %s is in use by another process"
                                         .formatted(listen.port(), host));
     }
 
@@ -162,7 +166,7 @@ final class FailedStart {
     }
 
     private static Optional<String> unknown(String what, IOException why) {
-        log.info("After the failed start {} could not be seen: {}", what, why.toString());
+        log.info("could not check {} after the failed start: {}", what, Failures.reason(why));
         return Optional.empty();
     }
 }

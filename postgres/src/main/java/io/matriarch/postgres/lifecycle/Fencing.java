@@ -4,6 +4,7 @@ import io.matriarch.engine.model.Role;
 import io.matriarch.engine.port.Scheduler;
 import io.matriarch.engine.port.StopMode;
 import io.matriarch.postgres.os.Cancellation;
+import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.os.Lanes;
 import io.matriarch.postgres.server.Callbacks;
 import io.matriarch.postgres.server.Instance;
@@ -53,7 +54,7 @@ public final class Fencing {
         try {
             stopper.rehearse();
         } catch (RuntimeException e) {
-            log.warn("Fencing could not be tried out: {}", e.toString());
+            log.warn("could not complete the fencing dry run at startup: {}", Failures.reason(e));
         }
     }
 
@@ -98,7 +99,7 @@ public final class Fencing {
                 stopper.fence(how, left, waiting);
                 return;
             } catch (RuntimeException | Error e) {
-                log.error("Fencing PostgreSQL failed and is tried again", e);
+                log.error("could not fence PostgreSQL; retrying with SIGKILL", e);
                 how = StopMode.KILL;
                 left = Duration.ZERO;
                 LockSupport.parkNanos(AGAIN.toNanos());

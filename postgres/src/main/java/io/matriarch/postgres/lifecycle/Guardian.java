@@ -5,6 +5,7 @@ import io.matriarch.engine.config.WatchdogConfig.Mode;
 import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.Settings;
+import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.os.ServerProcess;
 import io.matriarch.postgres.server.Instance;
 import java.io.IOException;
@@ -150,7 +151,8 @@ public final class Guardian {
             Thread.currentThread().interrupt();
             return false;
         } catch (ExecutionException | TimeoutException e) {
-            log.debug("{} sent no {} to {}", GuardianProcess.PROGRAM, name, pid, e);
+            log.debug(
+                    "{} could not send SIG{} to process {}", GuardianProcess.PROGRAM, name, pid, e);
             return false;
         }
     }
@@ -172,10 +174,10 @@ public final class Guardian {
             task.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
             return true;
         } catch (TimeoutException e) {
-            log.warn("{} does not answer and is replaced", GuardianProcess.PROGRAM);
+            log.warn("{} is not responding; replacing it", GuardianProcess.PROGRAM);
             return false;
         } catch (ExecutionException e) {
-            log.error("{} could not be told", GuardianProcess.PROGRAM, e);
+            log.error("could not send a request to {}", GuardianProcess.PROGRAM, e);
             return true;
         }
     }
@@ -217,7 +219,7 @@ public final class Guardian {
                     GuardianProcess.others(instance.processes().knownPath(), process)) {
                 if (!GuardianProcess.retire(other)) {
                     log.warn(
-                            "{} {} did not end and is killed",
+                            "killed the previous {} (PID {}) because it did not exit",
                             GuardianProcess.PROGRAM,
                             other.pid());
                 }
@@ -258,7 +260,7 @@ public final class Guardian {
                                     + device.problem(timeout, wanted));
             log.error("{}", objection.get());
         } else {
-            log.debug("No watchdog: {}", device.problem(timeout, wanted));
+            log.debug("not using a watchdog: {}", device.problem(timeout, wanted));
         }
         return timeout > 0;
     }
@@ -288,7 +290,7 @@ public final class Guardian {
                 String answer = there.get().ask((word + number + " " + rest).strip());
                 return Optional.of(answer.replaceFirst(number, ""));
             } catch (IOException e) {
-                log.warn("{} has ended and is started again", GuardianProcess.PROGRAM);
+                log.warn("{} has exited; restarting it", GuardianProcess.PROGRAM);
                 process = Optional.empty();
             }
         }
@@ -311,8 +313,9 @@ public final class Guardian {
         if (there.isEmpty()) {
             if (!missed) {
                 log.warn(
-                        "There is no guardian{}: if this daemon is frozen or killed, PostgreSQL goes"
-                                + " on taking writes after another member has become primary",
+                        "guardian not found{}: if this daemon freezes or is killed, PostgreSQL"
+                                + " keeps accepting writes after another member is promoted"
+                                + " (split-brain)",
                         program.map(path -> " at " + path).orElse(""));
             }
             missed = true;
@@ -323,7 +326,7 @@ public final class Guardian {
             return Optional.of(
                     GuardianProcess.start(there.get(), instance, instance.setup().serverOutput()));
         } catch (IOException e) {
-            log.error("{} cannot be started: {}", there.get(), e.getMessage());
+            log.error("could not start {}: {}", there.get(), Failures.reason(e));
             return Optional.empty();
         }
     }

@@ -63,9 +63,9 @@ public final class GuardianProcess {
                 new GuardianProcess(directory, builder.redirectError(errors).start());
         String ready = guardian.answer();
         if (ready.equals("ready unlocked")) {
-            log.info("the memory of {} cannot be locked; raise 'ulimit -l' to 2 MB", PROGRAM);
+            log.info("could not lock the memory of {}; raise 'ulimit -l' to 2 MB", PROGRAM);
         }
-        log.debug("{} runs as process {}", PROGRAM, guardian.process.pid());
+        log.debug("started {} with PID {}", PROGRAM, guardian.process.pid());
         return guardian;
     }
 
@@ -86,7 +86,7 @@ public final class GuardianProcess {
         String line = answers.readLine();
         askedAt = Optional.empty();
         if (line == null) {
-            throw new IOException("the process has ended");
+            throw new IOException("the process has exited");
         }
         Matcher dated = DATED.matcher(line);
         if (!dated.matches()) {
@@ -131,7 +131,7 @@ public final class GuardianProcess {
         try {
             words.close();
         } catch (IOException e) {
-            log.debug("{} had ended", PROGRAM, e);
+            log.debug("{} had already exited", PROGRAM, e);
         }
     }
 
@@ -152,7 +152,7 @@ public final class GuardianProcess {
                 // The next look is a tick later.
             }
         } catch (IOException e) {
-            log.debug("{} {} could not be asked to end", PROGRAM, other.pid(), e);
+            log.debug("could not signal {} (PID {}) to exit", PROGRAM, other.pid(), e);
         }
         boolean went = !other.alive();
         other.kill();

@@ -1,14 +1,17 @@
 package io.matriarch.postgres.lifecycle;
 
 import io.matriarch.postgres.os.Cancellation;
+import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.os.ProcFs;
 import io.matriarch.postgres.os.ServerProcess;
 import io.matriarch.postgres.server.Instance;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,6 +50,15 @@ public final class Killer {
      */
     void rehearse() {
         kill(Optional.of(NOBODY), Set.of(NOBODY), List::of);
+        Failures.reason(new IOException()); // needed when /proc cannot be read
+    }
+
+    private static String pids(List<ServerProcess> processes) {
+        StringJoiner pids = new StringJoiner(", ");
+        for (ServerProcess process : processes) {
+            pids.add(Long.toString(process.pid()));
+        }
+        return pids.toString();
     }
 
     private static void kill(
@@ -66,10 +78,14 @@ public final class Killer {
                 return;
             }
             // The search in the directory finds those that could not be listed.
-            blind.ifPresent(why -> log.warn("Not all children are known: {}", why));
+            blind.ifPresent(
+                    why ->
+                            log.warn(
+                                    "could not list all child processes of the postmaster: {}",
+                                    why));
             blind = Optional.empty();
             if (System.nanoTime() - lastWord > Duration.ofSeconds(2).toNanos()) {
-                log.error("Processes of PostgreSQL do not end although killed: {}", left);
+                log.error("PostgreSQL processes are still running after SIGKILL: {}", pids(left));
                 lastWord = System.nanoTime();
             }
             if (!wait.tick() && Thread.currentThread().isInterrupted()) {

@@ -112,7 +112,8 @@ public final class Launcher {
         }
         String line = output.readLine();
         if (line == null) {
-            throw new IOException("the launcher of PostgreSQL ended without a process id");
+            throw new IOException(
+                    "the shell that launches PostgreSQL exited without reporting a PID");
         }
         return Optional.of(line);
     }

@@ -2,6 +2,7 @@ package io.matriarch.postgres.lifecycle;
 
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.port.ActionProgress;
+import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.server.ControlFile;
 import io.matriarch.postgres.server.Instance;
 import java.io.IOException;
@@ -112,7 +113,7 @@ public final class ShutdownCheckpoint {
     public Optional<Lsn> end(int timeline, Lsn checkpoint) {
         Optional<Lsn> end = end(dump(timeline, checkpoint, 2), checkpoint);
         if (end.isEmpty()) {
-            log.warn("The end of the shutdown checkpoint at {} is unknown", checkpoint);
+            log.warn("could not find the end of the shutdown checkpoint record at {}", checkpoint);
         }
         return end;
     }
@@ -139,7 +140,7 @@ public final class ShutdownCheckpoint {
         try {
             return instance.runTool("pg_waldump", words).output();
         } catch (IOException e) {
-            throw new UncheckedIOException("pg_waldump cannot be run: " + e.getMessage(), e);
+            throw new UncheckedIOException("could not run pg_waldump: " + Failures.reason(e), e);
         }
     }
 }

@@ -11,6 +11,7 @@ import io.matriarch.postgres.conf.Recovery;
 import io.matriarch.postgres.conf.SlotMinimums;
 import io.matriarch.postgres.conf.StandbyMinimums;
 import io.matriarch.postgres.os.Cancellation;
+import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.os.ProcFs;
 import io.matriarch.postgres.os.ServerProcess;
 import io.matriarch.postgres.server.DataDirectory;
@@ -100,7 +101,8 @@ public final class Starter {
             }
         } catch (IOException | IllegalArgumentException e) {
             return failed(
-                    "PostgreSQL could not be started: " + failedStart.cause().orElse(e.toString()));
+                    "could not start PostgreSQL: "
+                            + failedStart.cause().orElse(Failures.reason(e)));
         }
         return awaitReady(timeout, cancellation);
     }
@@ -117,9 +119,9 @@ public final class Starter {
         int major = instance.directory().major();
         if (major == 0) {
             return Optional.of(
-                    "PG_VERSION in "
+                    "could not read PG_VERSION: "
                             + instance.dataPath()
-                            + " cannot be read: this is no complete data directory");
+                            + " is not a valid data directory");
         }
         if (!DataDirectory.supported(major)) {
             return Optional.of(DataDirectory.unsupported(major));
@@ -158,19 +160,19 @@ public final class Starter {
             for (ServerProcess process : found) {
                 if (!ProcFs.title(process.pid()).startsWith("postgres: ")) {
                     return Optional.of(
-                            "Process "
+                            "PostgreSQL process "
                                     + process.pid()
-                                    + " runs PostgreSQL in "
+                                    + " is running in "
                                     + instance.dataPath()
-                                    + " although postmaster.pid does not name it; stop it first");
+                                    + " but is not listed in postmaster.pid; stop it first");
                 }
-                log.warn("Killing process {} of a PostgreSQL that has ended", process.pid());
+                log.warn("killing orphaned PostgreSQL process {}", process.pid());
                 process.kill();
             }
             if (System.nanoTime() > end) {
                 return Optional.of(
-                        "Processes of the previous PostgreSQL do not end although killed, for"
-                                + " example "
+                        "orphaned PostgreSQL processes are still running after SIGKILL, for example"
+                                + " PID "
                                 + found.get(0).pid());
             }
             wait.tick();
@@ -192,9 +194,9 @@ public final class Starter {
                 .forEach(
                         (name, value) -> {
                             log.warn(
-                                    "{} is {} instead of {}, because the server does not start with"
-                                            + " its replication slots otherwise; drop those that"
-                                            + " nobody needs",
+                                    "using {} = {} instead of {}, because PostgreSQL cannot start"
+                                            + " with its existing replication slots otherwise; drop the"
+                                            + " slots that are not needed",
                                     name,
                                     value,
                                     values.getOrDefault(name, "its default"));
@@ -247,7 +249,7 @@ public final class Starter {
 
     private String gone() {
         return "postmaster is not running; "
-                + failedStart.cause().orElse("PostgreSQL's own log tells why");
+                + failedStart.cause().orElse("see the PostgreSQL log for the reason");
     }
 
     public ActionResult failed(String reason) {

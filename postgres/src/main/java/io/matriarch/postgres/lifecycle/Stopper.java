@@ -7,6 +7,7 @@ import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.StopMode;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.Commands;
+import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.os.ServerProcess;
 import io.matriarch.postgres.os.ShellWords;
 import io.matriarch.postgres.server.Instance;
@@ -153,7 +154,7 @@ public final class Stopper {
         }
         boolean sent = instance.commands().signal(signal, server.get().pid());
         if (!sent && server.get().alive()) {
-            log.warn("SIG{} could not be sent to process {}", signal, server.get().pid());
+            log.warn("could not send SIG{} to process {}", signal, server.get().pid());
         }
         boolean told = false;
         long start = System.nanoTime();
@@ -195,7 +196,7 @@ public final class Stopper {
                 Statement statement = connection.createStatement()) {
             statement.execute("CHECKPOINT");
         } catch (SQLException e) {
-            log.warn("The checkpoint before the stop failed: {}", e.getMessage());
+            log.warn("CHECKPOINT before shutdown failed: {}", e.getMessage());
         }
     }
 
@@ -214,7 +215,7 @@ public final class Stopper {
                                                         cancellation);
                                 log.info("before_stop script exit code={}", result.code());
                             } catch (IOException | IllegalArgumentException e) {
-                                log.error("before_stop script failed: {}", e.toString());
+                                log.error("before_stop script failed: {}", Failures.reason(e));
                             }
                         });
     }

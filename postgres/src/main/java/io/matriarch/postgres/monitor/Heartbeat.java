@@ -1,6 +1,7 @@
 package io.matriarch.postgres.monitor;
 
 import io.matriarch.engine.model.Lsn;
+import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.server.ControlFile;
 import io.matriarch.postgres.server.Instance;
 import io.matriarch.postgres.sql.Addresses;
@@ -70,7 +71,7 @@ public final class Heartbeat {
                     || ALWAYS_THERE.equals(keys.get("dbname"))) {
                 throw e;
             }
-            log.warn("{}; {} is used instead", e.getMessage(), ALWAYS_THERE);
+            log.warn("{}; connecting to database \"{}\" instead", e.getMessage(), ALWAYS_THERE);
             instance.use(ALWAYS_THERE);
             keys.put("dbname", ALWAYS_THERE);
             return Sql.monitor(keys);
@@ -86,7 +87,7 @@ public final class Heartbeat {
                     try {
                         each.abort();
                     } catch (SQLException e) {
-                        log.debug("Closing a connection failed: {}", e.toString());
+                        log.debug("could not close a connection: {}", Failures.reason(e));
                     }
                 });
     }

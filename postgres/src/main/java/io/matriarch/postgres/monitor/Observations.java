@@ -50,7 +50,7 @@ public final class Observations {
             state = camera.get();
         } catch (RuntimeException e) {
             // Nobody may wait for ever: try again until there is a picture.
-            log.error("The instance could not be observed", e);
+            log.error("could not determine the state of PostgreSQL; retrying", e);
             asked.forEach(to -> scheduler.after(PAUSE, () -> ask(to)));
             return;
         }

@@ -167,7 +167,7 @@ public final class Observer {
         try {
             return Optional.of(heartbeat.ask());
         } catch (SQLException e) {
-            log.warn("The server did not answer the status query: {}", e.getMessage());
+            log.warn("could not query the status of PostgreSQL: {}", e.getMessage());
             if (Sql.notYetOpen(e)) {
                 notOpen();
             }

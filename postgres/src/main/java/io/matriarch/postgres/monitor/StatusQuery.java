@@ -106,7 +106,7 @@ final class StatusQuery {
             }
             try (ResultSet row = statement.executeQuery("EXECUTE " + NAME)) {
                 if (!row.next()) {
-                    throw new SQLException("the status query gave no row");
+                    throw new SQLException("the status query returned no rows");
                 }
                 return read(row);
             }

@@ -72,7 +72,7 @@ public final class Watcher {
         try {
             next = timer.schedule(this::lookAndGoOn, pause.toNanos(), TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException e) {
-            log.debug("the daemon is ending: nobody watches the postmaster", e);
+            log.debug("stopped monitoring the postmaster: the daemon is shutting down", e);
         }
     }
 
@@ -81,7 +81,7 @@ public final class Watcher {
             look();
         } catch (RuntimeException e) {
             // The top of the thread: one bad look must not end all later ones.
-            log.error("Watching the postmaster failed once", e);
+            log.error("could not check the postmaster process; retrying", e);
         } finally {
             after(told ? SELDOM : Cancellation.TICK);
         }
@@ -91,7 +91,7 @@ public final class Watcher {
         if (watched.isPresent() && !alive(watched.get())) {
             watched = Optional.empty();
             letGo();
-            changed.accept("postmaster ended");
+            changed.accept("postmaster exited");
         }
         round = (round + 1) % CHILDREN_EVERY;
         if (watched.isEmpty()) {
@@ -131,7 +131,10 @@ public final class Watcher {
         try {
             line = Optional.of(OpenStat.of(server.pid()));
         } catch (IOException e) {
-            log.debug("The line of {} is opened at each look", server, e);
+            log.debug(
+                    "could not keep /proc/{}/stat open; reopening it for each poll",
+                    server.pid(),
+                    e);
         }
     }
 
@@ -142,7 +145,7 @@ public final class Watcher {
                 line.get().close();
             }
         } catch (IOException e) {
-            log.debug("The line of a postmaster that ended could not be closed", e);
+            log.debug("could not close the /proc file of the exited postmaster", e);
         }
         line = Optional.empty();
     }

@@ -95,7 +95,9 @@ public final class Commands {
         return places.anyMatch(file -> Files.isRegularFile(file) && Files.isExecutable(file))
                 ? Optional.empty()
                 : Optional.of(
-                        "exit code 127: there is no program " + program + " that can be executed");
+                        "exit code 127: program "
+                                + program
+                                + " was not found or is not executable");
     }
 
     /** A short tool whose output is parsed. It is killed when the time is up. */
@@ -134,7 +136,7 @@ public final class Commands {
             Runnable meanwhile)
             throws IOException {
         if (cancellation.cancelled()) {
-            return new Result(-1, "cancelled");
+            return new Result(-1, "canceled");
         }
         ProcessBuilder builder = builder(words, environment);
         builder.redirectErrorStream(true);
@@ -182,7 +184,7 @@ public final class Commands {
             return send(name, pid, SIGNAL_LIMIT)
                     .get(SIGNAL_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException | ExecutionException e) {
-            log.warn("SIG{} could not be sent to {} in time: {}", name, pid, e.toString());
+            log.warn("could not send SIG{} to process {}: {}", name, pid, Failures.reason(e));
             return false;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -204,7 +206,11 @@ public final class Commands {
                     try {
                         return messenger.signal(name, pid) || run(words, Map.of(), limit).ok();
                     } catch (IOException e) {
-                        log.warn("Cannot send SIG{} to {}: {}", name, pid, e.toString());
+                        log.warn(
+                                "could not send SIG{} to process {}: {}",
+                                name,
+                                pid,
+                                Failures.reason(e));
                         return false;
                     }
                 },
@@ -218,7 +224,10 @@ public final class Commands {
         try {
             descendants = ProcFs.descendants(root.pid());
         } catch (ProcFs.Unreadable e) {
-            log.warn("What process {} has started is not known: {}", root.pid(), e.getMessage());
+            log.warn(
+                    "could not list the child processes of process {}: {}",
+                    root.pid(),
+                    e.getMessage());
         }
         root.destroyForcibly();
         descendants.forEach(pid -> ProcessHandle.of(pid).ifPresent(ProcessHandle::destroyForcibly));
@@ -270,7 +279,7 @@ public final class Commands {
             }
             return kept.toString(StandardCharsets.UTF_8);
         } catch (IOException e) {
-            return "(output lost: " + e.getMessage() + ")";
+            return "(could not read the output: " + Failures.reason(e) + ")";
         }
     }
 

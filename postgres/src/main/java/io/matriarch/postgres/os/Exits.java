@@ -57,7 +57,7 @@ public final class Exits implements AutoCloseable {
             words.write((process.pid() + "\n").getBytes(StandardCharsets.US_ASCII));
             words.flush();
         } catch (IOException e) {
-            log.debug("{} has ended, which its reader tells", PROGRAM, e);
+            log.debug("could not write to {}: it has exited", PROGRAM, e);
         }
         return true;
     }
@@ -76,7 +76,7 @@ public final class Exits implements AutoCloseable {
         try {
             running = Optional.of(heard(builder.start()));
         } catch (IOException e) {
-            log.debug("{} cannot be started", program.get(), e);
+            log.debug("could not start {}", program.get(), e);
         }
         return running.isPresent();
     }
@@ -103,7 +103,7 @@ public final class Exits implements AutoCloseable {
                 take(Long.parseLong(pid)).forEach(Runnable::run);
             }
         } catch (IOException e) {
-            log.debug("{} is not heard any more", PROGRAM, e);
+            log.debug("could not read from {}", PROGRAM, e);
         } finally {
             from.destroy();
             from.onExit().thenAccept(this::lost);

@@ -34,7 +34,7 @@ public final class ProcFs {
         private static final long serialVersionUID = 1L;
 
         Unreadable(Path file, IOException cause) {
-            super("cannot read " + file + ": " + cause, cause);
+            super("could not read " + file + ": " + Failures.reason(cause), cause);
         }
     }
 
@@ -169,9 +169,9 @@ public final class ProcFs {
                 pids.add(Long.parseLong(entry.getFileName().toString()));
             }
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot list the processes in /proc", e);
+            throw new UncheckedIOException("could not list the processes in /proc", e);
         } catch (DirectoryIteratorException e) {
-            throw new UncheckedIOException("cannot list the processes in /proc", e.getCause());
+            throw new UncheckedIOException("could not list the processes in /proc", e.getCause());
         }
         return pids;
     }

@@ -27,7 +27,7 @@ public record ServerProcess(long pid, long startTicks) {
                     .filter(stat -> !stat.dead())
                     .map(stat -> new ServerProcess(pid, stat.startTicks()));
         } catch (ProcFs.Unreadable e) {
-            log.warn("Process {} counts as alive: {}", pid, e.getMessage());
+            log.warn("assuming that process {} is running: {}", pid, e.getMessage());
             return Optional.of(new ServerProcess(pid, UNKNOWN));
         }
     }
@@ -48,7 +48,7 @@ public record ServerProcess(long pid, long startTicks) {
                     .filter(stat -> startTicks == UNKNOWN || stat.startTicks() == startTicks)
                     .isPresent();
         } catch (ProcFs.Unreadable e) {
-            log.debug("Process {} counts as alive: {}", pid, e.getMessage());
+            log.debug("assuming that process {} is running: {}", pid, e.getMessage());
             return true;
         }
     }

@@ -33,8 +33,8 @@ public record SignedProcesses(String sign) {
                 throw new IOException(
                         "process "
                                 + left.get(0).pid()
-                                + ", which was interrupted at its work on the data directory, does"
-                                + " not end although killed");
+                                + " of an interrupted operation on the data directory is still"
+                                + " running after SIGKILL");
             }
             left.forEach(ServerProcess::kill);
         }

@@ -11,6 +11,7 @@ import io.matriarch.postgres.conf.Reloader;
 import io.matriarch.postgres.lifecycle.Starter;
 import io.matriarch.postgres.lifecycle.Stopper;
 import io.matriarch.postgres.os.Cancellation;
+import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.server.Callbacks;
 import io.matriarch.postgres.server.Instance;
 import java.io.IOException;
@@ -93,11 +94,13 @@ public final class Follower {
             ActionResult result =
                     signalled
                             ? new ActionResult.Succeeded()
-                            : new ActionResult.Failed("PostgreSQL could not be told to reload");
+                            : new ActionResult.Failed(
+                                    "could not signal PostgreSQL to reload its configuration");
             called(event, role, result);
             return result;
         } catch (IOException | IllegalArgumentException e) {
-            return new ActionResult.Failed("The upstream could not be changed: " + e.getMessage());
+            return new ActionResult.Failed(
+                    "could not change the upstream server: " + Failures.reason(e));
         }
     }
 

@@ -36,7 +36,10 @@ final class PausedReplay {
                 Statement statement = connection.createStatement()) {
             statement.execute("SELECT pg_catalog.pg_wal_replay_resume()");
         } catch (SQLException e) {
-            log.warn("If replay is paused, this promotion will wait for it: {}", e.getMessage());
+            log.warn(
+                    "could not resume WAL replay: {}; if replay is paused, the promotion waits"
+                            + " until it is resumed",
+                    e.getMessage());
         }
     }
 }

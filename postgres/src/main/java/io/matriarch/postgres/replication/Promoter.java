@@ -9,8 +9,10 @@ import io.matriarch.postgres.lifecycle.Guardian;
 import io.matriarch.postgres.lifecycle.Stopper;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.Commands;
+import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.os.ServerProcess;
 import io.matriarch.postgres.os.ShellWords;
+import io.matriarch.postgres.server.ActionResults;
 import io.matriarch.postgres.server.Callbacks;
 import io.matriarch.postgres.server.Instance;
 import io.matriarch.postgres.server.PromoteRequest;
@@ -102,8 +104,7 @@ public final class Promoter {
     private ActionResult request(Consumer<ActionProgress> progress, Cancellation cancellation) {
         Optional<ServerProcess> postmaster = instance.postmaster();
         if (postmaster.isEmpty()) {
-            return new ActionResult.Failed(
-                    "PostgreSQL is not running: there is nothing to promote");
+            return new ActionResult.Failed("cannot promote: PostgreSQL is not running");
         }
         try {
             if (!request.isDone()) {
@@ -111,7 +112,7 @@ public final class Promoter {
                 request.make(postmaster.get());
             }
         } catch (IOException e) {
-            return new ActionResult.Failed("PostgreSQL cannot be asked to promote: " + e);
+            return new ActionResult.Failed("could not request promotion: " + Failures.reason(e));
         }
         if (cancellation.cancelled()) {
             return new ActionResult.Cancelled();
@@ -130,8 +131,9 @@ public final class Promoter {
         instance.holdWrites(false);
         if (instance.postmaster().isPresent()) {
             log.warn(
-                    "The promotion is given up ({}): stopping PostgreSQL, which may have begun it",
-                    result);
+                    "promotion aborted ({}); stopping PostgreSQL because it may already be"
+                            + " promoting",
+                    ActionResults.describe(result));
         }
         stopper.fence(StopMode.IMMEDIATE, END, new Cancellation());
     }
@@ -150,9 +152,9 @@ public final class Promoter {
                                     cancellation);
             return result.ok()
                     ? Optional.empty()
-                    : Optional.of("pre_promote script ended with code " + result.code());
+                    : Optional.of("pre_promote script failed with exit code " + result.code());
         } catch (IOException | IllegalArgumentException e) {
-            return Optional.of("pre_promote script cannot be run: " + e.getMessage());
+            return Optional.of("could not run pre_promote script: " + Failures.reason(e));
         }
     }
 
@@ -166,7 +168,7 @@ public final class Promoter {
                 return new ActionResult.Succeeded();
             }
             if (!postmaster.alive()) {
-                return new ActionResult.Failed("PostgreSQL ended while it was promoted");
+                return new ActionResult.Failed("PostgreSQL exited during promotion");
             }
             told = told || request.tell(postmaster);
             if (!cancellation.tick()) {

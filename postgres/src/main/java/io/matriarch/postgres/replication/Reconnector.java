@@ -4,6 +4,7 @@ import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.port.Upstream;
 import io.matriarch.postgres.os.Exits;
+import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.os.ProcFs;
 import io.matriarch.postgres.os.ServerProcess;
 import io.matriarch.postgres.server.Instance;
@@ -106,7 +107,7 @@ public final class Reconnector {
             look();
         } catch (RuntimeException e) {
             // The top of the lane; the next picture of the cluster begins anew.
-            log.warn("Whether the standby streams could not be seen: {}", e.toString());
+            log.warn("could not check whether the standby is streaming: {}", Failures.reason(e));
         }
     }
 
@@ -157,7 +158,8 @@ public final class Reconnector {
     }
 
     private void wake(Optional<Long> startup) {
-        if (startup.isEmpty() || upstream.get().isEmpty()) {
+        Optional<Upstream> from = startup.flatMap(pid -> upstream.get());
+        if (from.isEmpty()) {
             waitingSince = OptionalLong.empty();
             return;
         }
@@ -166,7 +168,9 @@ public final class Reconnector {
         boolean lost = waitingSince.isEmpty();
         if (lost || (runs && !upstreamRan)) {
             waitingSince = OptionalLong.of(now);
-            log.info("The standby does not stream: it is woken for a while");
+            log.info(
+                    "not streaming from {}; retrying",
+                    from.get().member().isEmpty() ? from.get().connUrl() : from.get().member());
         }
         upstreamRan = runs;
         if (lost) {

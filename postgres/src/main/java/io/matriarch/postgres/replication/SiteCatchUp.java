@@ -58,21 +58,22 @@ public final class SiteCatchUp {
     }
 
     public ActionResult run(Upstream site, Cancellation cancellation) {
-        Optional<Answer> mine = ask("here", Addresses.localReplication(instance.config()));
+        Optional<Answer> mine =
+                ask("the local server", Addresses.localReplication(instance.config()));
         if (mine.isEmpty()) {
-            return new ActionResult.NotYet("the local server does not tell what it has received");
+            return new ActionResult.NotYet("could not query the WAL position of the local server");
         }
         List<Answer> others = ask(mine.get(), ConnInfo.eachAddress(site.connUrl()));
         Optional<Answer> writer = others.stream().filter(Answer::takesWrites).findFirst();
         if (others.isEmpty()) {
             log.warn(
-                    "Nobody of the other site answers: this site takes writes without what it may not"
-                            + " have received");
+                    "no server of the primary cluster is reachable; the promotion continues, and"
+                            + " commits that were not replicated to this cluster are lost");
         } else if (writer.isPresent()) {
             log.warn(
-                    "{} of the other site takes writes, and this site is about to: what one of them"
-                            + " writes from now on the other one never gets. If that is not meant,"
-                            + " demote one of the two clusters at once",
+                    "{} in the primary cluster still accepts writes while this cluster is being"
+                            + " promoted, so the two clusters will diverge (split-brain); if this is"
+                            + " not intended, demote one of them immediately",
                     writer.get().url());
         } else {
             Optional<Answer> best =
@@ -97,15 +98,15 @@ public final class SiteCatchUp {
             }
         }
         return new ActionResult.Behind(
-                "%s of the other site has WAL up to %s on timeline %d, and this member up to %s on"
+                "%s in the primary cluster is at %s on timeline %d, this member at %s on"
                                 .formatted(
                                         from.url(),
                                         from.position(),
                                         from.timeline(),
                                         mine.position())
-                        + " timeline %d; the rest is being fetched. To lead without it stop"
+                        + " timeline %d; fetching the missing WAL. To promote without it, stop"
                                 .formatted(mine.timeline())
-                        + " PostgreSQL there",
+                        + " PostgreSQL on that server",
                 from.timeline() > mine.timeline() ? history(from) : List.of());
     }
 
@@ -115,7 +116,7 @@ public final class SiteCatchUp {
                     .timelines(of.timeline())
                     .history();
         } catch (SQLException | IllegalArgumentException e) {
-            log.info("{} does not tell its history: {}", of.url(), e.getMessage());
+            log.info("could not read the timeline history of {}: {}", of.url(), e.getMessage());
             return List.of();
         }
     }
@@ -159,7 +160,7 @@ public final class SiteCatchUp {
                                 takesWrites));
             }
         } catch (SQLException e) {
-            log.info("{} does not tell how far it is: {}", url, e.getMessage());
+            log.info("could not query the WAL position of {}: {}", url, e.getMessage());
             return Optional.empty();
         }
     }

@@ -60,7 +60,7 @@ public final class StalledReceiver {
         try {
             look(receiver.get(), patience);
         } catch (SQLException | ProcFs.Unreadable e) {
-            log.warn("Whether the WAL receiver hangs could not be seen: {}", e.getMessage());
+            log.warn("could not check whether the WAL receiver hangs: {}", e.getMessage());
         }
     }
 
@@ -74,7 +74,8 @@ public final class StalledReceiver {
         unanswered = Sockets.established(receiver.pid());
         if (!Collections.disjoint(before, unanswered) && receiver.alive()) {
             log.warn(
-                    "The WAL receiver has had no answer to its login for {} s, and is started again",
+                    "the WAL receiver has received no response to its login for {} s; restarting"
+                            + " it",
                     patience.toSeconds());
             instance.commands().signal("TERM", receiver.pid());
             ended++;

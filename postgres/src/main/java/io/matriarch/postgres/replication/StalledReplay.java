@@ -12,6 +12,7 @@ import java.sql.Statement;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,12 +53,15 @@ public final class StalledReplay {
                     StandbyMinimums.larger(settings(statement), instance.control());
             if (!needed.isEmpty()) {
                 log.warn(
-                        "The primary has more than this standby, which restarts with as much: {}",
-                        needed);
+                        "WAL replay is paused because these parameters are lower than on the"
+                                + " primary; restarting with {}",
+                        needed.entrySet().stream()
+                                .map(each -> each.getKey() + " = " + each.getValue())
+                                .collect(Collectors.joining(", ")));
                 statement.execute("SELECT pg_catalog.pg_wal_replay_resume()");
             }
         } catch (SQLException e) {
-            log.warn("The replay stands still and could not be let go: {}", e.getMessage());
+            log.warn("could not check or resume paused WAL replay: {}", e.getMessage());
         }
     }
 
@@ -65,7 +69,8 @@ public final class StalledReplay {
         Map<String, String> settings = new TreeMap<>();
         try (ResultSet row =
                 statement.executeQuery(
-                        "SELECT name, setting FROM pg_catalog.pg_settings WHERE name LIKE 'max%'")) {
+                        "SELECT name, setting FROM pg_catalog.pg_settings WHERE name LIKE"
+                                + " 'max%'")) {
             while (row.next()) {
                 settings.put(row.getString(1), row.getString(2));
             }

@@ -5,6 +5,7 @@ import io.matriarch.postgres.conf.LastStart;
 import io.matriarch.postgres.lifecycle.Starter;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.Commands;
+import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.server.ControlFile;
 import io.matriarch.postgres.server.DataDirectory;
 import io.matriarch.postgres.server.Instance;
@@ -39,7 +40,7 @@ public final class CrashRecoverer {
 
     public ActionResult recover(Cancellation cancellation) {
         if (instance.postmaster().isPresent()) {
-            return new ActionResult.Failed("PostgreSQL is running: no crash recovery");
+            return new ActionResult.Failed("cannot run crash recovery: PostgreSQL is running");
         }
         Optional<String> refusal = starter.refusal();
         if (refusal.isPresent()) {
@@ -51,7 +52,8 @@ public final class CrashRecoverer {
         }
         if (directory.restoredCopy()) {
             return new ActionResult.Failed(
-                    "backup_label exists: this is a restored copy, which only a start can recover");
+                    "cannot run crash recovery in single-user mode: backup_label exists, so this is"
+                            + " a base backup that needs a normal start");
         }
         log.info("pg_controldata:");
         instance.control().forEach((name, value) -> log.info("  {}: {}", name, value));
@@ -72,7 +74,7 @@ public final class CrashRecoverer {
             }
             return new ActionResult.Succeeded();
         } catch (IOException e) {
-            return new ActionResult.Failed("crash recovery cannot be run: " + e.getMessage());
+            return new ActionResult.Failed("could not run crash recovery: " + Failures.reason(e));
         }
     }
 

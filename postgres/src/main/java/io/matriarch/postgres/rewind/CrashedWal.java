@@ -100,7 +100,7 @@ final class CrashedWal {
         try {
             return Long.parseLong(size);
         } catch (NumberFormatException e) {
-            throw new IOException("pg_controldata does not tell the size of WAL segments", e);
+            throw new IOException("pg_controldata did not report the WAL segment size", e);
         }
     }
 

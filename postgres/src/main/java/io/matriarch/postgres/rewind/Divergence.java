@@ -6,6 +6,7 @@ import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.port.ActionResult;
 import io.matriarch.postgres.lifecycle.ShutdownCheckpoint;
+import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.server.HalfRewound;
 import io.matriarch.postgres.server.HistoryFile;
 import io.matriarch.postgres.server.Instance;
@@ -50,14 +51,17 @@ public final class Divergence {
     public ActionResult check(Member leader) {
         if (leader.role().filter(role -> role == Role.PRIMARY).isEmpty()
                 || leader.connUrl().isEmpty()) {
-            return new ActionResult.NotYet(leader.name() + " does not say that it is the primary");
+            return new ActionResult.NotYet(
+                    leader.name() + " has not published the primary role and its conn_url yet");
         }
         if (new HalfRewound(instance).present()) {
             return new ActionResult.Divergence(true); // whatever its control file says by now
         }
         Optional<Position> local = running().or(this::stopped);
         if (local.isEmpty() && instance.directory().restoredCopy()) {
-            log.info("backup_label exists: a copy that was never started has left no timeline");
+            log.info(
+                    "skipping the divergence check: backup_label exists, so this is a base backup"
+                            + " that was never started");
             return new ActionResult.Divergence(false);
         }
         Optional<CrashedWal.Start> crashed =
@@ -65,10 +69,13 @@ public final class Divergence {
                         ? Optional.empty()
                         : CrashedWal.start(instance.control());
         if (local.isEmpty() && crashed.isEmpty()) {
-            return new ActionResult.NotYet("The end of the local WAL is not known");
+            return new ActionResult.NotYet("could not determine the end of the local WAL");
         }
         int timeline = local.map(Position::timeline).orElseGet(() -> crashed.get().timeline());
-        log.info("Local timeline={} {}", timeline, local.map(Object::toString).orElse("crashed"));
+        log.info(
+                "Local timeline={} lsn={}",
+                timeline,
+                local.map(at -> at.lsn().toString()).orElse("unknown (crashed)"));
         try {
             LeaderProbe probe = new LeaderProbe(instance.config(), leader);
             if (!probe.readiness().writable()) {
@@ -78,8 +85,8 @@ public final class Divergence {
             log.info("primary_timeline={}", there.timeline());
             if (isNamesake(timeline, there.history())) {
                 log.warn(
-                        "Timeline {} of {} began elsewhere than the one of that number here: two"
-                                + " clusters have taken writes",
+                        "timeline {} starts at a different LSN on {} than on this member: two"
+                                + " servers were promoted independently and have diverged",
                         timeline,
                         leader.name());
                 return new ActionResult.Divergence(true);
@@ -94,15 +101,15 @@ public final class Divergence {
                             : crashedNeedsRewind(crashed.get(), there));
         } catch (SQLException | IllegalArgumentException e) {
             return new ActionResult.NotYet(
-                    leader.name() + " could not be asked: " + e.getMessage());
+                    "could not query " + leader.name() + ": " + e.getMessage());
         } catch (IOException | UncheckedIOException e) {
             // A standby that has left the timeline does not get to stream, and is then asked
             // itself.
             log.warn(
-                    "Where the local WAL ends cannot be read, so PostgreSQL is left to find out"
-                            + " whether it can follow {}: {}",
-                    leader.name(),
-                    e.getMessage());
+                    "could not read the end of the local WAL: {}; trying to follow {} without a"
+                            + " rewind",
+                    Failures.reason(e),
+                    leader.name());
             return new ActionResult.Divergence(false);
         }
     }
@@ -188,7 +195,7 @@ public final class Divergence {
                                     true))
                     : Optional.empty();
         } catch (SQLException e) {
-            log.info("The local server did not tell its position: {}", e.getMessage());
+            log.info("could not query the WAL position of the local server: {}", e.getMessage());
             return Optional.empty();
         }
     }

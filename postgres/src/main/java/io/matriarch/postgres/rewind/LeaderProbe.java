@@ -42,7 +42,7 @@ public final class LeaderProbe {
                 Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery(CHECKPOINTED)) {
             if (!row.next()) {
-                throw new SQLException("the leader gave no row");
+                throw new SQLException("the checkpoint query on the leader returned no rows");
             }
             String file = row.getString(2);
             return new Readiness(
@@ -69,7 +69,7 @@ public final class LeaderProbe {
             int timeline;
             try (ResultSet row = statement.executeQuery("IDENTIFY_SYSTEM")) {
                 if (!row.next()) {
-                    throw new SQLException("IDENTIFY_SYSTEM gave no row");
+                    throw new SQLException("IDENTIFY_SYSTEM returned no rows");
                 }
                 timeline = row.getInt("timeline");
             }
@@ -78,7 +78,7 @@ public final class LeaderProbe {
             }
             try (ResultSet row = statement.executeQuery("TIMELINE_HISTORY " + timeline)) {
                 if (!row.next()) {
-                    throw new SQLException("TIMELINE_HISTORY gave no row");
+                    throw new SQLException("TIMELINE_HISTORY returned no rows");
                 }
                 return new Timelines(timeline, HistoryFile.parse(row.getString("content")));
             } catch (SQLException e) {

@@ -49,11 +49,11 @@ final class MissingWal {
                 WalCommand.run(instance, restoreCommand, fetched, name, cancellation);
         if (!result.ok() || !Files.exists(fetched)) {
             Files.deleteIfExists(fetched);
-            log.error("{} is not in the archive: {}", name, result.lastLine());
+            log.error("could not restore {} from the archive: {}", name, result.lastLine());
             return false;
         }
         Files.move(fetched, file);
-        log.info("Fetched {} from the archive for pg_rewind", name);
+        log.info("restored {} from the archive for pg_rewind", name);
         return true;
     }
 }

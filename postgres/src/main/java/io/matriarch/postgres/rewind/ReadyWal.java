@@ -3,6 +3,7 @@ package io.matriarch.postgres.rewind;
 import io.matriarch.postgres.conf.StoppedSettings;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.Commands;
+import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.server.Instance;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -46,7 +47,7 @@ public final class ReadyWal {
                 }
             }
         } catch (IOException e) {
-            log.error("Finished WAL could not be archived: {}", e.toString());
+            log.error("could not archive the remaining WAL files: {}", Failures.reason(e));
         }
     }
 
@@ -76,7 +77,7 @@ public final class ReadyWal {
         if (result.ok()) {
             Files.move(status.resolve(segment + ".ready"), status.resolve(segment + ".done"));
         } else {
-            log.error("Archiving {} failed: {}", segment, result.lastLine());
+            log.error("could not archive {}: {}", segment, result.lastLine());
         }
         return result.ok();
     }

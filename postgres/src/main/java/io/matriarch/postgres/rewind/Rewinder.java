@@ -11,6 +11,7 @@ import io.matriarch.postgres.conf.StoppedSettings;
 import io.matriarch.postgres.lifecycle.Stopper;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.Commands;
+import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.server.HalfRewound;
 import io.matriarch.postgres.server.Instance;
 import java.io.IOException;
@@ -49,7 +50,7 @@ public final class Rewinder {
 
     public ActionResult rewind(Member leader, Cancellation cancellation) {
         if (leader.connUrl().isEmpty()) {
-            return new ActionResult.NotYet(leader.name() + " publishes no connection URL");
+            return new ActionResult.NotYet(leader.name() + " has no conn_url in its member key");
         }
         ActionResult stopped =
                 stopper.stop(StopMode.FAST, false, Optional.empty(), p -> {}, cancellation);
@@ -57,7 +58,7 @@ public final class Rewinder {
             return stopped;
         }
         if (halfRewound.underWay()) {
-            return new ActionResult.NotYet("An earlier pg_rewind still works on this member");
+            return new ActionResult.NotYet("an earlier pg_rewind is still running on this member");
         }
         if (!halfRewound.present()) {
             readyWal.archive(cancellation);
@@ -81,9 +82,10 @@ public final class Rewinder {
             if (result.ok()) {
                 return !again && result.output().contains(SAME_NUMBER)
                         ? new ActionResult.Failed(
-                                "pg_rewind cannot tell the local timeline from that of "
+                                "pg_rewind cannot rewind this member: its timeline has diverged"
+                                        + " from that of "
                                         + leader.name()
-                                        + ", which has the same number")
+                                        + ", but has the same number")
                         : new ActionResult.Succeeded();
             }
             return cancellation.cancelled()
@@ -93,7 +95,7 @@ public final class Rewinder {
             log.error("{}", e.getMessage());
             return new ActionResult.NotYet(e.getMessage());
         } catch (IOException | IllegalArgumentException e) {
-            return new ActionResult.Failed("pg_rewind cannot be run: " + e.getMessage());
+            return new ActionResult.Failed("could not run pg_rewind: " + Failures.reason(e));
         }
     }
 
@@ -106,7 +108,7 @@ public final class Rewinder {
                     ? Optional.empty()
                     : Optional.of("Waiting for checkpoint on " + leader.name() + " before rewind");
         } catch (SQLException e) {
-            return Optional.of(leader.name() + " could not be asked: " + e.getMessage());
+            return Optional.of("could not query " + leader.name() + ": " + e.getMessage());
         }
     }
 
@@ -117,7 +119,7 @@ public final class Rewinder {
                         "Failed to rewind from healthy primary: " + leader.name() + ": " + reason);
             }
         } catch (SQLException e) {
-            log.warn("The leader does not answer after the rewind failed: {}", e.getMessage());
+            log.warn("could not query the leader after pg_rewind failed: {}", e.getMessage());
         }
         String why = "Failed to rewind because primary " + leader.name() + " become unreachable";
         log.error("{}: {}", why, reason);

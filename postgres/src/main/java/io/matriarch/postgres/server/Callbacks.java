@@ -1,6 +1,7 @@
 package io.matriarch.postgres.server;
 
 import io.matriarch.engine.model.Role;
+import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.os.ShellWords;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -67,7 +68,7 @@ public final class Callbacks {
             words.add(instance.setup().scope());
             lane.execute(() -> run(event, words));
         } catch (IllegalArgumentException e) {
-            log.error("Callback {} cannot be called: {}", event.text, e.getMessage());
+            log.error("could not run callback {}: {}", event.text, e.getMessage());
         }
     }
 
@@ -85,14 +86,21 @@ public final class Callbacks {
                 running = started;
             }
         } catch (IOException e) {
-            log.error("Callback {} could not be started: {}", words, e.toString());
+            log.error(
+                    "could not run callback \"{}\": {}",
+                    String.join(" ", words),
+                    Failures.reason(e));
         }
     }
 
     private void replace(Process old, List<String> words) {
         if (old.isAlive()) {
             instance.commands().killTree(old.toHandle());
-            log.warn("Killed callback {} because it was still running; next is {}", old, words);
+            log.warn(
+                    "killed the previous callback (PID {}) because it was still running when \"{}\""
+                            + " was due",
+                    old.pid(),
+                    String.join(" ", words));
         }
     }
 }

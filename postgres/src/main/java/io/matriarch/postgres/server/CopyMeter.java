@@ -138,8 +138,8 @@ public final class CopyMeter implements AutoCloseable {
         boolean stands = now - grownAt >= pace.patience().toNanos();
         if (stands != stood && stands) {
             log.warn(
-                    "{} has stood still for {} s at {}. It goes on; if that lasts, look at the"
-                            + " source: it may be writing a checkpoint, or be out of reach",
+                    "{} has made no progress for {} s ({}); still waiting: the source may be"
+                            + " running a checkpoint or may be unreachable",
                     title,
                     pace.patience().toSeconds(),
                     copy.text());

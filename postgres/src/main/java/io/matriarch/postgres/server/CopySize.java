@@ -1,5 +1,6 @@
 package io.matriarch.postgres.server;
 
+import io.matriarch.postgres.os.Failures;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -48,7 +49,7 @@ public record CopySize(long data, long wal) {
             try {
                 Files.walkFileTree(root, walk);
             } catch (IOException e) {
-                log.debug("{} cannot be measured: {}", root, e.toString());
+                log.debug("could not measure the size of {}: {}", root, Failures.reason(e));
             }
         }
         return new CopySize(walk.data, walk.ofWal);
@@ -59,7 +60,10 @@ public record CopySize(long data, long wal) {
         try {
             outside.addAll(directory.outsideLinks());
         } catch (IOException e) {
-            log.debug("the links of {} cannot be read: {}", directory.path(), e.toString());
+            log.debug(
+                    "could not read the symbolic links in {}: {}",
+                    directory.path(),
+                    Failures.reason(e));
         }
         return outside.stream().map(CopySize::real).toList();
     }

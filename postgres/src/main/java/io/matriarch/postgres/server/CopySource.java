@@ -50,7 +50,7 @@ public record CopySource(PostgresConfig config, Map<String, String> connection) 
                 found.add(Path.of(row.getString(1)));
             }
         } catch (SQLException e) {
-            log.info("The tablespaces of the source are not known: {}", e.getMessage());
+            log.info("could not list the tablespaces of the source server: {}", e.getMessage());
         }
         return found;
     }
@@ -68,7 +68,7 @@ public record CopySource(PostgresConfig config, Map<String, String> connection) 
                 return row.next() ? OptionalLong.of(row.getLong(1)) : OptionalLong.empty();
             }
         } catch (SQLException e) {
-            log.debug("the size of the source is not known: {}", e.getMessage());
+            log.debug("could not query the size of the source server: {}", e.getMessage());
             return OptionalLong.empty();
         }
     }
@@ -76,9 +76,11 @@ public record CopySource(PostgresConfig config, Map<String, String> connection) 
     /** Why it cannot be copied from, if it does not answer. */
     public Optional<String> unreachable() {
         try (Connection source = Sql.replication(as(config.replication()))) {
-            return source.isClosed() ? Optional.of("the source is closed") : Optional.empty();
+            return source.isClosed()
+                    ? Optional.of("the source server closed the connection")
+                    : Optional.empty();
         } catch (SQLException e) {
-            return Optional.of("the source cannot be reached: " + e.getMessage());
+            return Optional.of("could not connect to the source server: " + e.getMessage());
         }
     }
 

@@ -1,6 +1,7 @@
 package io.matriarch.postgres.server;
 
 import io.matriarch.engine.port.LocalState;
+import io.matriarch.postgres.os.Failures;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.FileVisitResult;
@@ -48,7 +49,7 @@ public record DataDirectory(Path path) {
         if (!Files.exists(path)) {
             return Files.notExists(path)
                     ? new Look(LocalState.DataDirectory.EMPTY, "")
-                    : unreadable("it cannot be looked at; check the rights of its parents");
+                    : unreadable("check the permissions of its parent directories");
         }
         try (Stream<Path> entries = Files.list(path)) {
             boolean empty =
@@ -60,14 +61,14 @@ public record DataDirectory(Path path) {
             return unreadable(
                     foreign(System.getProperty("user.name"))
                             .map(why -> "it " + why)
-                            .orElse(e.toString()));
+                            .orElse(Failures.reason(e)));
         }
     }
 
     private Look unreadable(String why) {
         return new Look(
                 LocalState.DataDirectory.UNREADABLE,
-                "The data directory " + path + " is not readable: " + why);
+                "could not read data directory " + path + ": " + why);
     }
 
     boolean empty() {
@@ -103,7 +104,7 @@ public record DataDirectory(Path path) {
                     ? Optional.of(link.resolveSibling(Files.readSymbolicLink(link)).normalize())
                     : Optional.empty();
         } catch (IOException e) {
-            log.debug("{} cannot be followed: {}", link, e.toString());
+            log.debug("could not read symbolic link {}: {}", link, Failures.reason(e));
             return Optional.empty();
         }
     }
@@ -116,7 +117,7 @@ public record DataDirectory(Path path) {
         try (Stream<Path> entries = Files.list(path)) {
             return entries.findAny().isEmpty();
         } catch (IOException e) {
-            log.debug("{} cannot be listed: {}", path, e.toString());
+            log.debug("could not list directory {}: {}", path, Failures.reason(e));
             return false;
         }
     }
@@ -125,7 +126,7 @@ public record DataDirectory(Path path) {
     void checkLink() throws IOException {
         if (Files.isSymbolicLink(path) && Files.notExists(path)) {
             throw new IOException(
-                    "the data directory %s leads to %s, which is not there; mount its volume, or"
+                    "data directory %s is a link to %s, which does not exist; mount its volume or"
                                     .formatted(path, Files.readSymbolicLink(path))
                             + " create it");
         }
@@ -151,14 +152,14 @@ public record DataDirectory(Path path) {
                 throw new FileSystemException(path.toString(), null, "it is a symbolic link");
             }
             Files.delete(path);
-            log.info("Removed {}, which was empty and belonged to {}", path, owner);
+            log.info("removed empty directory {} because it was owned by {}", path, owner);
         } catch (FileSystemException e) {
             throw new IOException(
-                    "the data directory "
+                    "data directory "
                             + path
-                            + " belongs to "
+                            + " is owned by "
                             + owner
-                            + " and cannot be replaced; run: chown "
+                            + " and could not be replaced; run: chown "
                             + System.getProperty("user.name")
                             + " "
                             + real,
@@ -177,10 +178,10 @@ public record DataDirectory(Path path) {
             return owner.equals(user)
                     ? Optional.empty()
                     : Optional.of(
-                            "belongs to %s and the server runs as %s; run: chown -R %s %s"
+                            "is owned by %s, but PostgreSQL runs as %s; run: chown -R %s %s"
                                     .formatted(owner, user, user, path.toRealPath()));
         } catch (IOException e) {
-            log.debug("The owner of {} is unknown: {}", path, e.toString());
+            log.debug("could not determine the owner of {}: {}", path, Failures.reason(e));
             return Optional.empty();
         }
     }
@@ -200,15 +201,13 @@ public record DataDirectory(Path path) {
         Path remains = path.resolve(LOST_AND_FOUND);
         try {
             if (Files.deleteIfExists(remains)) {
-                log.info(
-                        "Removed {}, which was empty: PostgreSQL copies no directory with it",
-                        remains);
+                log.info("removed empty directory {} because it prevents base backups", remains);
             }
         } catch (FileSystemException e) {
             throw new IOException(
-                    "%s keeps PostgreSQL from copying this directory and cannot be removed (%s);"
-                                    .formatted(remains, e)
-                            + " move away what it holds and run: rmdir "
+                    "could not remove %s, which prevents base backups: %s;"
+                                    .formatted(remains, Failures.reason(e))
+                            + " move its contents elsewhere and run: rmdir "
                             + remains,
                     e);
         }
@@ -308,7 +307,7 @@ public record DataDirectory(Path path) {
         try {
             return entries().stream().anyMatch(DataDirectory::isToken);
         } catch (IOException e) {
-            log.debug("{} cannot be listed: {}", path, e.toString());
+            log.debug("could not list directory {}: {}", path, Failures.reason(e));
             return false;
         }
     }
@@ -397,7 +396,7 @@ public record DataDirectory(Path path) {
             if (!root || !new DataDirectory(directory).vacant()) {
                 throw e;
             }
-            log.info("{} is empty but stays: {}", directory, e.getReason());
+            log.info("emptied {} but could not remove it: {}", directory, Failures.reason(e));
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.matriarch.postgres.server;
 
+import io.matriarch.postgres.os.Failures;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -73,16 +74,16 @@ public final class DirectoryLock implements AutoCloseable {
             }
             throw new IllegalStateException(e.getCause());
         } catch (TimeoutException e) {
-            return without(dataDirectory, "its disk does not answer");
+            return without(dataDirectory, "the disk is not responding");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return without(dataDirectory, "the start was interrupted");
+            return without(dataDirectory, "startup was interrupted");
         }
     }
 
     private static DirectoryLock without(Path dataDirectory, String why) {
         log.warn(
-                "{} could not be locked ({}): see to it that no second daemon is started for it",
+                "could not lock data directory {}: {}; make sure that no second daemon uses it",
                 dataDirectory,
                 why);
         return new DirectoryLock(Optional.empty());
@@ -113,7 +114,7 @@ public final class DirectoryLock implements AutoCloseable {
             try {
                 return new DirectoryLock(Optional.of(lock(dataDirectory, member, file)));
             } catch (IOException e) {
-                why = e.toString();
+                why = Failures.reason(e);
             }
         }
         return without(dataDirectory, why);
@@ -133,11 +134,11 @@ public final class DirectoryLock implements AutoCloseable {
             locked = channel.tryLock() != null;
             if (!locked) {
                 throw new Occupied(
-                        "another daemon looks after the data directory "
+                        "another daemon is using data directory "
                                 + dataDirectory
                                 + ": "
                                 + holder(file)
-                                + "; stop it first, or give this member a directory of its own");
+                                + "; stop it first, or give this member its own data directory");
             }
         } finally {
             if (!locked) {
@@ -155,16 +156,16 @@ public final class DirectoryLock implements AutoCloseable {
             String text = "process " + ProcessHandle.current().pid() + ", member " + member + "\n";
             channel.write(ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)));
         } catch (IOException e) {
-            log.debug("a second daemon will not be told who has the lock", e);
+            log.debug("could not write the PID to the lock file", e);
         }
     }
 
     private static String holder(Path file) {
         try {
             String text = Files.readString(file).strip();
-            return text.isEmpty() ? "which one is not known" : text;
+            return text.isEmpty() ? "its PID is unknown" : text;
         } catch (IOException e) {
-            return "which one cannot be read: " + e.getMessage();
+            return "could not read its PID (" + Failures.reason(e) + ")";
         }
     }
 
@@ -176,7 +177,10 @@ public final class DirectoryLock implements AutoCloseable {
                 held.get().close();
             }
         } catch (IOException e) {
-            log.warn("a lock ends only with this process: {}", e.toString());
+            log.warn(
+                    "could not release the data directory lock, which is held until this process"
+                            + " exits: {}",
+                    Failures.reason(e));
         }
     }
 }

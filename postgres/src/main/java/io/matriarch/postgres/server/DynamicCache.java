@@ -1,6 +1,7 @@
 package io.matriarch.postgres.server;
 
 import io.matriarch.engine.codec.Json;
+import io.matriarch.postgres.os.Failures;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +23,7 @@ public final class DynamicCache {
         try {
             return Files.exists(file) ? Json.object(Files.readString(file)) : Map.of();
         } catch (IOException | IllegalArgumentException e) {
-            log.warn("{} is unusable: {}", file, e.toString());
+            log.warn("could not read {}, ignoring it: {}", file, Failures.reason(e));
             return Map.of();
         }
     }
@@ -36,7 +37,9 @@ public final class DynamicCache {
             }
             return true;
         } catch (IOException e) {
-            log.warn("The dynamic configuration could not be cached: {}", e.toString());
+            log.warn(
+                    "could not cache the dynamic configuration in the data directory: {}",
+                    Failures.reason(e));
             return false;
         }
     }

@@ -3,6 +3,7 @@ package io.matriarch.postgres.server;
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.port.Agreement;
 import io.matriarch.postgres.os.BootClock;
+import io.matriarch.postgres.os.Failures;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -84,7 +85,9 @@ public final class FailsafeNotes {
             writing.run();
             return true;
         } catch (IOException | IllegalArgumentException e) {
-            log.warn("What failsafe mode rests on could not be noted: {}", e.toString());
+            log.warn(
+                    "could not save the failsafe mode state in the data directory: {}",
+                    Failures.reason(e));
             return false;
         }
     }
@@ -102,7 +105,7 @@ public final class FailsafeNotes {
             return Optional.of(new Agreement(lines.get(3), until))
                     .filter(word -> word.until() - System.nanoTime() > 0);
         } catch (IOException | IllegalArgumentException e) {
-            log.warn("{} is unusable: {}", agreement.file(), e.toString());
+            log.warn("could not read {}, ignoring it: {}", agreement.file(), Failures.reason(e));
             return Optional.empty();
         }
     }
@@ -115,7 +118,7 @@ public final class FailsafeNotes {
                 Json.object(lines.get(0)).forEach((name, url) -> urls.put(name, "" + url));
             }
         } catch (IOException | IllegalArgumentException e) {
-            log.warn("{} is unusable: {}", members.file(), e.toString());
+            log.warn("could not read {}, ignoring it: {}", members.file(), Failures.reason(e));
         }
         return urls;
     }

@@ -1,6 +1,7 @@
 package io.matriarch.postgres.server;
 
 import io.matriarch.postgres.os.Commands;
+import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.os.SignedProcesses;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -69,13 +70,13 @@ public final class HalfRewound {
             return Optional.empty();
         }
         if (underWay()) {
-            return Optional.of("pg_rewind still works on " + instance.dataPath());
+            return Optional.of("pg_rewind is still running on " + instance.dataPath());
         }
         return Optional.of(
-                "pg_rewind of %s broke off, so no server is started from it: it is rewound again"
+                "cannot start PostgreSQL: pg_rewind of %s did not finish and will be repeated"
                                 .formatted(instance.dataPath())
-                        + " when there is a leader; to copy this member anew run: matriarchctl"
-                        + " reinit %s %s; if you have put other data there, remove %s"
+                        + " when there is a leader; to reinitialize this member, run: matriarchctl"
+                        + " reinit %s %s; if you have replaced the data directory, remove %s"
                                 .formatted(
                                         instance.setup().scope(),
                                         instance.setup().memberName(),
@@ -90,8 +91,9 @@ public final class HalfRewound {
                             file(),
                             "# pg_rewind of "
                                     + sign()
-                                    + " is under way or broke off.\n"
-                                    + "# Remove this file if you have put other data there.\n");
+                                    + " is running or did not finish.\n"
+                                    + "# Remove this file if you have replaced the data"
+                                    + " directory.\n");
         } catch (IOException e) {
             throw new Unmarked(file(), e);
         }
@@ -103,7 +105,8 @@ public final class HalfRewound {
 
         private Unmarked(Path file, IOException cause) {
             super(
-                    "pg_rewind waits until %s can be written: %s".formatted(file, cause.toString()),
+                    "postponing pg_rewind: could not write %s: %s"
+                            .formatted(file, Failures.reason(cause)),
                     cause);
         }
     }
@@ -126,9 +129,9 @@ public final class HalfRewound {
             Files.deleteIfExists(file());
         } catch (IOException e) {
             log.error(
-                    "{} cannot be removed, and no server starts while it is there: {}",
+                    "could not remove {}: {}; PostgreSQL is not started while this file exists",
                     file(),
-                    e.toString());
+                    Failures.reason(e));
         }
     }
 }

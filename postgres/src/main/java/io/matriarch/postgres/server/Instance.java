@@ -9,6 +9,7 @@ import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.StandbyNames;
 import io.matriarch.engine.port.ControlData;
 import io.matriarch.postgres.os.Commands;
+import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.os.ProcFs;
 import io.matriarch.postgres.os.ServerProcess;
 import java.io.IOException;
@@ -324,7 +325,7 @@ public final class Instance {
         } catch (java.nio.file.NoSuchFileException e) {
             control = Map.of();
         } catch (IOException e) {
-            log.warn("Cannot read pg_control: {}", e.toString());
+            log.warn("could not read pg_control: {}", Failures.reason(e));
             control = Map.of();
         }
         return control;

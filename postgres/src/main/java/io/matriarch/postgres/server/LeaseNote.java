@@ -1,6 +1,7 @@
 package io.matriarch.postgres.server;
 
 import io.matriarch.postgres.os.BootClock;
+import io.matriarch.postgres.os.Failures;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -89,7 +90,9 @@ public final class LeaseNote {
             long end = writesEndAt + BootClock.ahead();
             written = note.write(BootClock.boot(), "" + end).or(() -> written);
         } catch (IOException | IllegalArgumentException e) {
-            log.warn("How long the lease holds could not be noted for a later start: {}", e + "");
+            log.warn(
+                    "could not save the fencing deadline for a restart of the daemon: {}",
+                    Failures.reason(e));
         }
     }
 
@@ -101,7 +104,7 @@ public final class LeaseNote {
             }
         } catch (IOException e) {
             // Harmless: it only makes a later daemon stop a primary that proves nothing itself.
-            log.warn("{} could not be removed: {}", written.get(), e.toString());
+            log.warn("could not remove {}: {}", written.get(), Failures.reason(e));
         }
     }
 
@@ -114,7 +117,7 @@ public final class LeaseNote {
             written = Optional.of(note.file());
             return OptionalLong.of(BootClock.toNanoTime(Long.parseLong(lines.get(1))));
         } catch (IOException | IllegalArgumentException e) {
-            log.warn("{} is unusable: {}", note.file(), e.toString());
+            log.warn("could not read {}, ignoring it: {}", note.file(), Failures.reason(e));
             return OptionalLong.empty();
         }
     }

@@ -44,9 +44,9 @@ public final class OwnDatabase {
         } catch (SQLException e) {
             if (refuses(e)) {
                 refused = Optional.of(wanted);
-                log.error("{}. Until a reload finds it, {} is used", told(e), used);
+                log.error("{}, then reload; using database \"{}\" until then", told(e), used);
             } else {
-                log.debug("Database {} cannot be tried: {}", wanted, e.getMessage());
+                log.debug("could not connect to database \"{}\": {}", wanted, e.getMessage());
             }
         }
     }
@@ -79,8 +79,8 @@ public final class OwnDatabase {
     }
 
     private static String told(SQLException failure) {
-        return "postgresql.database cannot be used: "
+        return "could not connect to postgresql.database: "
                 + failure.getMessage()
-                + "; create it or correct the name";
+                + "; create the database or correct the name";
     }
 }

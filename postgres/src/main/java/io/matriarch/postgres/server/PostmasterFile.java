@@ -1,5 +1,6 @@
 package io.matriarch.postgres.server;
 
+import io.matriarch.postgres.os.Failures;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -42,7 +43,7 @@ public record PostmasterFile(
         } catch (NoSuchFileException e) {
             return Optional.empty();
         } catch (IOException e) {
-            log.warn("Cannot read postmaster.pid: {}", e.toString());
+            log.warn("could not read postmaster.pid: {}", Failures.reason(e));
             return Optional.empty();
         }
     }

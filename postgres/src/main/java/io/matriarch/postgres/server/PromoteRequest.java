@@ -1,6 +1,7 @@
 package io.matriarch.postgres.server;
 
 import io.matriarch.postgres.os.BootClock;
+import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.os.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -64,7 +65,9 @@ public final class PromoteRequest {
             return note.read().contains(identity(postmaster.get()));
         } catch (IOException e) {
             log.warn(
-                    "{} cannot be read, so PostgreSQL counts as promoted: {}", note.file(), e + "");
+                    "could not read {}: {}; assuming that PostgreSQL is being promoted",
+                    note.file(),
+                    Failures.reason(e));
             return true;
         }
     }
@@ -82,7 +85,7 @@ public final class PromoteRequest {
             Files.deleteIfExists(note.file());
         } catch (IOException e) {
             // Harmless: it names one process.
-            log.warn("{} could not be removed: {}", note.file(), e.toString());
+            log.warn("could not remove {}: {}", note.file(), Failures.reason(e));
         }
     }
 
@@ -96,14 +99,14 @@ public final class PromoteRequest {
             Path file = instance.dataPath().resolve(name);
             try {
                 if (Files.deleteIfExists(file)) {
-                    log.warn("Removed {}: nobody waits for this promotion any more", file);
+                    log.warn("removed {}, which was left by an aborted promotion", file);
                 }
             } catch (IOException e) {
                 log.error(
-                        "{} cannot be removed and may promote this standby without a lease: {};"
-                                + " remove it",
+                        "could not remove {}: {}; remove it manually, or it can promote this"
+                                + " standby without the leader lease",
                         file,
-                        e.toString());
+                        Failures.reason(e));
             }
         }
     }

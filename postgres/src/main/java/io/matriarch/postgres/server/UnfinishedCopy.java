@@ -1,6 +1,7 @@
 package io.matriarch.postgres.server;
 
 import io.matriarch.engine.model.ClusterView;
+import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.os.ProcFs;
 import io.matriarch.postgres.os.SignedProcesses;
 import java.io.IOException;
@@ -58,8 +59,8 @@ public final class UnfinishedCopy {
 
     /** What is being made. */
     public enum Work {
-        COPY("a copy"),
-        BOOTSTRAP("a new cluster");
+        COPY("base backup"),
+        BOOTSTRAP("bootstrap");
 
         private final String text;
 
@@ -92,7 +93,10 @@ public final class UnfinishedCopy {
                         .findFirst()
                         .map(number -> new Mark(work, number, kept, outside));
             } catch (IOException e) {
-                log.warn("{} cannot be read, so nothing is removed: {}", file, e.toString());
+                log.warn(
+                        "could not read {}: {}; the data directory is left unchanged",
+                        file,
+                        Failures.reason(e));
                 return Optional.empty();
             }
         }
@@ -104,10 +108,10 @@ public final class UnfinishedCopy {
         }
 
         String text(Path directory) {
-            StringBuilder text = new StringBuilder("# Making ").append(work.text);
+            StringBuilder text = new StringBuilder("# A ").append(work.text);
             text.append(" in ").append(directory);
-            text.append(" is under way or was never finished.\n");
-            text.append("# Remove this file if you have put other data there.\n");
+            text.append(" is running or did not finish.\n");
+            text.append("# Remove this file if you have replaced the data directory.\n");
             text.append("work=").append(work).append('\n');
             text.append("number=").append(number).append('\n');
             text.append(kept ? KEPT + "\n" : "");
@@ -163,11 +167,11 @@ public final class UnfinishedCopy {
         try {
             finished();
             log.info(
-                    "{} is in use, so it does not count as {} that was never finished any more",
+                    "{} is in use, so it is no longer marked as an incomplete {}",
                     instance.dataPath(),
                     mark.get().work().text);
         } catch (IOException e) {
-            log.warn("{} could not be removed, which is tried again: {}", file(), e.toString());
+            log.warn("could not remove {}: {}; will retry", file(), Failures.reason(e));
         }
     }
 
@@ -181,22 +185,24 @@ public final class UnfinishedCopy {
         Optional<Mark> mark = recognised();
         if (mark.isPresent()) {
             log.warn(
-                    "The data directory {} holds {} that was never finished: {} when the next one"
-                            + " begins",
+                    "data directory {} contains an incomplete {}; {} at the next attempt",
                     instance.dataPath(),
                     mark.get().work().text,
-                    mark.get().kept() ? "keep_data says what becomes of it" : "it is removed");
+                    mark.get().kept()
+                            ? "keep_data determines whether it is removed"
+                            : "it will be removed");
         } else if (!beside) {
             log.warn(
-                    "{} bears the token of a copy that was never finished, but {} is not there, so"
-                            + " nothing is removed; reinitialize this member if it does not start",
+                    "{} contains the marker file of an incomplete base backup, but {} does not"
+                            + " exist; the data directory is left unchanged; reinitialize this member"
+                            + " if it does not start",
                     instance.dataPath(),
                     file());
         } else if (!instance.directory().empty()) {
             log.warn(
-                    "{} tells of a copy that was never finished, but {} does not bear its token, so"
-                            + " nothing is removed; reinitialize this member if it does not start,"
-                            + " else remove that file",
+                    "{} indicates an incomplete base backup, but {} has no matching marker file and"
+                            + " is left unchanged; reinitialize this member if it does not start,"
+                            + " otherwise remove the .unfinished file",
                     file(),
                     instance.dataPath());
         }
@@ -272,10 +278,10 @@ public final class UnfinishedCopy {
         } catch (IOException e) {
             current = Optional.empty();
             log.warn(
-                    "{} cannot be written: if the daemon ends during this copy, its rest will not"
-                            + " be known and this member will have to be reinitialized: {}",
+                    "could not write {}: {}; if the daemon exits before the data directory is"
+                            + " complete, you must reinitialize this member",
                     file(),
-                    e.toString());
+                    Failures.reason(e));
         }
     }
 
@@ -300,9 +306,9 @@ public final class UnfinishedCopy {
             instance.files().write(token(current.get()), "");
             sync(instance.dataPath());
         } catch (FileAlreadyExistsException e) {
-            log.debug("the token is just being written by the copy itself", e);
+            log.debug("the marker file is already being written by the base backup", e);
         } catch (IOException e) {
-            log.debug("the token cannot be written yet: {}", e.toString());
+            log.debug("could not write the marker file yet: {}", Failures.reason(e));
         }
     }
 
@@ -318,7 +324,7 @@ public final class UnfinishedCopy {
             endCopiers(mark.get());
             for (Path directory : mark.get().outside()) {
                 for (Path version : versions(directory)) {
-                    log.info("Removing {} of an unfinished copy", version);
+                    log.info("removing {}, which was left by an incomplete base backup", version);
                     DataDirectory.deleteTree(version);
                 }
             }

@@ -4,6 +4,7 @@ import io.matriarch.engine.model.Lsn;
 import io.matriarch.postgres.conf.Reloader;
 import io.matriarch.postgres.conf.SlotMinimums;
 import io.matriarch.postgres.os.Cancellation;
+import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.server.Instance;
 import io.matriarch.postgres.sql.Addresses;
 import io.matriarch.postgres.sql.Sql;
@@ -54,9 +55,9 @@ public final class Headway {
         } catch (IOException e) {
             instance.holdWrites(false);
             log.warn(
-                    "Clients may write before the WAL is beyond the position of all consumers of"
-                            + " logical slots: {}",
-                    e.toString());
+                    "could not delay writes after the promotion: {}; a logical replication consumer"
+                            + " that is ahead of this member may miss the first changes",
+                    Failures.reason(e));
         }
     }
 
@@ -85,9 +86,9 @@ public final class Headway {
             connection.rollback();
         } catch (SQLException e) {
             log.error(
-                    "The WAL could not be taken beyond the position of all consumers of logical"
-                            + " slots: one that was ahead of this member may lack its first changes"
-                            + " and should be filled anew: {}",
+                    "could not advance the WAL past the positions of logical replication consumers:"
+                            + " {}; a consumer that was ahead of this member may miss the first changes"
+                            + " and should be resynchronized",
                     e.getMessage());
         }
     }
@@ -117,9 +118,9 @@ public final class Headway {
             }
         } catch (IOException e) {
             log.error(
-                    "The server takes no writes until its configuration can be written, which is"
-                            + " tried again: {}",
-                    e.toString());
+                    "could not write the PostgreSQL configuration: {}; the server stays read-only"
+                            + " until a retry succeeds",
+                    Failures.reason(e));
         }
     }
 }

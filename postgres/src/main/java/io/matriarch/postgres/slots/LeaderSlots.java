@@ -57,7 +57,10 @@ final class LeaderSlots {
             int theirs = connection.getMetaData().getDatabaseMajorVersion();
             if (theirs != major) {
                 throw new SQLException(
-                        "the leader runs PostgreSQL " + theirs + " and this member " + major);
+                        "the leader runs PostgreSQL "
+                                + theirs
+                                + ", but this member runs PostgreSQL "
+                                + major);
             }
             String others = theirs >= FIRST_WITH_SYNCHRONISATION ? " AND NOT s.failover" : "";
             try (ResultSet row = statement.executeQuery(STATES.formatted(list(names)) + others)) {

@@ -4,6 +4,7 @@ import io.matriarch.engine.config.value.GucNumber;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.SlotSettings.Decoding;
+import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.server.Instance;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,9 +30,14 @@ import org.slf4j.LoggerFactory;
  */
 public final class SlotCopies {
     private static final Logger log = LoggerFactory.getLogger(SlotCopies.class);
-    private static final String SUBJECT = "Logical replication slots cannot be copied";
-    private static final String NO_PLACE =
-            "This member cannot have the logical slots of the leader";
+    private static final SlotTroubles.Subject SUBJECT =
+            new SlotTroubles.Subject(
+                    "could not copy logical replication slots from the leader",
+                    "copying of logical replication slots has recovered");
+    private static final SlotTroubles.Subject NO_PLACE =
+            new SlotTroubles.Subject(
+                    "cannot store the leader's logical replication slots on this member",
+                    "this member can now store the leader's logical replication slots");
 
     /** After that the leader's slot may have moved on, or another member may lead. */
     private static final Duration FRESH = Duration.ofMinutes(1);
@@ -85,7 +91,7 @@ public final class SlotCopies {
             }
             troubles.over(SUBJECT);
         } catch (SQLException e) {
-            troubles.tell(SUBJECT, e.getMessage() + "; the leader is asked again in a while");
+            troubles.tell(SUBJECT, e.getMessage() + "; will retry");
         }
         synchronized (this) {
             fetched = usable;
@@ -128,7 +134,7 @@ public final class SlotCopies {
             }
             troubles.tell(NO_PLACE, SlotTroubles.advice(new SQLException("", "53400")));
         } catch (IOException e) {
-            troubles.tell(NO_PLACE, "the slots of this server cannot be counted: " + e);
+            troubles.tell(NO_PLACE, "could not count the replication slots: " + Failures.reason(e));
         }
         return false;
     }
@@ -139,7 +145,10 @@ public final class SlotCopies {
 
     /** A slot whose WAL is not here would break its consumer after a failover. */
     private boolean hasWal(String name, Lsn restart) {
-        String subject = "Logical replication slot '" + name + "' cannot be copied yet";
+        SlotTroubles.Subject subject =
+                new SlotTroubles.Subject(
+                        "cannot copy logical replication slot '" + name + "' yet",
+                        "logical replication slot '" + name + "' can now be copied");
         String segment = segment(restart);
         try (Stream<Path> files = Files.list(instance.dataPath().resolve("pg_wal"))) {
             if (files.anyMatch(
@@ -149,10 +158,10 @@ public final class SlotCopies {
             }
             troubles.tell(
                     subject,
-                    "this member was made later than the WAL that the slot needs; it can be copied"
-                            + " when its consumer has moved on");
+                    "this member does not have the WAL that the slot needs; waiting for the slot's"
+                            + " consumer to advance");
         } catch (IOException e) {
-            troubles.tell(subject, "pg_wal cannot be read: " + e);
+            troubles.tell(subject, "could not read pg_wal: " + Failures.reason(e));
         }
         return false;
     }
@@ -182,7 +191,7 @@ public final class SlotCopies {
             instance.files().writeDirectory(directory().resolve(name), "state", saved.state());
             log.info("Copied logical replication slot '{}' from the leader", name);
         } catch (IOException e) {
-            troubles.tell(SUBJECT, e.toString());
+            troubles.tell(SUBJECT, Failures.reason(e));
         }
     }
 

@@ -60,7 +60,7 @@ final class SlotJobs {
     }
 
     private void run(String slot, String database, String sql) {
-        String subject = subject(slot);
+        SlotTroubles.Subject subject = subject(slot);
         Map<String, String> keys =
                 Addresses.local(instance.config(), instance.config().superuser());
         keys.put("dbname", database);
@@ -83,7 +83,9 @@ final class SlotJobs {
         return broken.remove(slot);
     }
 
-    static String subject(String slot) {
-        return "Replication slot '" + slot + "' is not as it should be";
+    static SlotTroubles.Subject subject(String slot) {
+        return new SlotTroubles.Subject(
+                "could not maintain replication slot '" + slot + "'",
+                "maintenance of replication slot '" + slot + "' has recovered");
     }
 }

@@ -6,6 +6,7 @@ import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.model.SlotName;
 import io.matriarch.engine.model.SlotSettings;
 import io.matriarch.engine.model.SlotSettings.Decoding;
+import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.os.ServerProcess;
 import io.matriarch.postgres.server.Instance;
 import io.matriarch.postgres.slots.WantedSlots.Wanted;
@@ -25,7 +26,10 @@ import org.slf4j.LoggerFactory;
 /** Creates, moves and drops slots until they are as wanted. Used by one lane. */
 public final class SlotKeeper {
     private static final Logger log = LoggerFactory.getLogger(SlotKeeper.class);
-    private static final String ALL = "Replication slots could not be kept";
+    private static final SlotTroubles.Subject ALL =
+            new SlotTroubles.Subject(
+                    "could not maintain replication slots",
+                    "replication slot maintenance has recovered");
     private static final String CREATE =
             "SELECT pg_catalog.pg_create_%s WHERE NOT EXISTS (SELECT FROM"
                     + " pg_catalog.pg_replication_slots WHERE slot_name = %s)";
@@ -94,7 +98,7 @@ public final class SlotKeeper {
                     try {
                         each.abort(Runnable::run);
                     } catch (SQLException e) {
-                        log.debug("Closing a connection failed: {}", e.toString());
+                        log.debug("could not close a connection: {}", Failures.reason(e));
                     }
                 });
     }
@@ -162,7 +166,7 @@ public final class SlotKeeper {
 
     /** One slot that cannot be had keeps no other one from being made. */
     private void each(String slot, Step step) throws SQLException {
-        String subject = SlotJobs.subject(slot);
+        SlotTroubles.Subject subject = SlotJobs.subject(slot);
         try {
             step.run();
         } catch (SQLException e) {
@@ -205,9 +209,9 @@ public final class SlotKeeper {
                 log.info("Creating logical replication slot '{}'", name);
                 if (!wanted.position().isZero() && !hadAsPrimary.contains(name)) {
                     log.error(
-                            "Logical replication slot '{}' was at {} on the last leader and had not"
-                                    + " been copied here: its consumer lacks what came after that;"
-                                    + " fill it anew",
+                            "logical replication slot '{}' was at {} on the previous leader and had"
+                                    + " not been copied to this member; its consumer has missed the"
+                                    + " changes after that position and must be resynchronized",
                             name,
                             wanted.position());
                 }
@@ -216,8 +220,8 @@ public final class SlotKeeper {
             // With a new one the consumer would go on, and never hear of what it lacks.
             troubles.tell(
                     SlotJobs.subject(name),
-                    "WAL that its consumer needs is gone; fill the consumer anew, and drop the"
-                            + " slot: it is made again");
+                    "the WAL that its consumer needs has been removed; resynchronize the consumer"
+                            + " and drop the slot, which is then created again");
         }
     }
 
@@ -255,7 +259,10 @@ public final class SlotKeeper {
     }
 
     private void drop(Connection sql, String name, Slot slot) throws SQLException {
-        String subject = "Unable to drop replication slot '" + name + "'";
+        SlotTroubles.Subject subject =
+                new SlotTroubles.Subject(
+                        "Unable to drop replication slot '" + name + "'",
+                        "replication slot '" + name + "' is no longer active");
         if (slot.active()) {
             troubles.tell(subject, "slot is active");
             return;

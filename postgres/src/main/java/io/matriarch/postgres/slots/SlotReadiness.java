@@ -18,7 +18,11 @@ import org.slf4j.LoggerFactory;
  */
 final class SlotReadiness {
     private static final Logger log = LoggerFactory.getLogger(SlotReadiness.class);
-    private static final String SUBJECT = "Logical replication slots are not safe yet";
+    private static final SlotTroubles.Subject SUBJECT =
+            new SlotTroubles.Subject(
+                    "logical replication slots are not ready for a failover yet",
+                    "the leader now retains catalog rows for this member's logical replication"
+                            + " slots");
 
     private final Instance instance;
     private final SlotTroubles troubles;
@@ -57,16 +61,16 @@ final class SlotReadiness {
             if (kept.isEmpty()) {
                 troubles.tell(
                         SUBJECT,
-                        "the leader keeps no catalog rows for this member; hot_standby_feedback must"
-                                + " be on, also in postgresql.auto.conf, and the member must stream"
-                                + " through the slot "
+                        "the leader retains no catalog rows for this member (no catalog_xmin);"
+                                + " hot_standby_feedback must be on, also in postgresql.auto.conf, and"
+                                + " the member must stream through the slot "
                                 + link);
             } else {
                 troubles.over(SUBJECT);
             }
             open.forEach(name -> judge(name, theirs.get(name), kept, local.get(name)));
         } catch (SQLException e) {
-            troubles.tell(SUBJECT, e.getMessage() + "; the leader is asked again");
+            troubles.tell(SUBJECT, e.getMessage() + "; will query the leader again");
         }
     }
 
@@ -119,9 +123,9 @@ final class SlotReadiness {
                 .forEach(
                         name ->
                                 log.error(
-                                        "Logical replication slot '{}' was not safe yet when this"
-                                                + " member was promoted: its consumer may lack"
-                                                + " changes and should be filled anew",
+                                        "logical replication slot '{}' was not ready for a failover"
+                                                + " when this member was promoted; its consumer may"
+                                                + " miss changes and should be resynchronized",
                                         name));
         beginAnew();
     }

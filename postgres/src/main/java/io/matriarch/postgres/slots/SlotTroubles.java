@@ -13,30 +13,35 @@ import org.slf4j.LoggerFactory;
 public final class SlotTroubles {
     private static final Logger log = LoggerFactory.getLogger(SlotTroubles.class);
 
-    private final Map<String, String> causes = new ConcurrentHashMap<>();
+    private final Map<Subject, String> causes = new ConcurrentHashMap<>();
 
     /**
-     * @param subject begins a sentence
+     * A kind of problem, and how it is logged.
+     *
+     * @param failure the start of the warning, which the cause follows
+     * @param recovery the whole line that is logged when the problem has ended
      */
-    void failed(String subject, SQLException e) {
+    record Subject(String failure, String recovery) {}
+
+    void failed(Subject subject, SQLException e) {
         tell(subject, e.getSQLState() + " " + advice(e), e.getMessage() + "; " + advice(e));
     }
 
-    void tell(String subject, String why) {
+    void tell(Subject subject, String why) {
         tell(subject, why, why);
     }
 
-    private void tell(String subject, String cause, String why) {
+    private void tell(Subject subject, String cause, String why) {
         if (cause.equals(causes.put(subject, cause))) {
-            log.debug("{}: {}", subject, why);
+            log.debug("{}: {}", subject.failure(), why);
         } else {
-            log.warn("{}: {}", subject, why);
+            log.warn("{}: {}", subject.failure(), why);
         }
     }
 
-    void over(String subject) {
+    void over(Subject subject) {
         if (causes.remove(subject) != null) {
-            log.info("{}: that is over", subject);
+            log.info("{}", subject.recovery());
         }
     }
 
@@ -44,24 +49,24 @@ public final class SlotTroubles {
         return switch (String.valueOf(e.getSQLState())) {
             case "53400" ->
                     "raise max_replication_slots in the dynamic configuration and restart the"
-                            + " members, or drop slots that nobody needs";
+                            + " members, or drop unused slots";
             case "42501" ->
-                    "postgresql.authentication.superuser must name a superuser or a user with"
+                    "postgresql.authentication.superuser must be a superuser or a role with"
                             + " REPLICATION";
             case "28P01", "28000" ->
                     "check postgresql.authentication.superuser and pg_hba.conf for local"
                             + " connections";
             case "3D000" -> "create the database, or correct the slot in the dynamic configuration";
             case "55000" ->
-                    "a logical slot needs wal_level logical in the dynamic configuration, and a"
+                    "a logical slot needs wal_level: logical in the dynamic configuration, and a"
                             + " restart of the members";
             case "58P01", "42704" ->
-                    "install the plugin on every member, or correct the slot in the dynamic"
+                    "install the output plugin on every member, or correct the slot in the dynamic"
                             + " configuration";
             case "53300" -> "raise max_connections or superuser_reserved_connections";
             case "57P01", "57P02", "57P03", "08001", "08003", "08004", "08006" ->
-                    "the server is starting or stopping, and it is tried again in the next round";
-            default -> "it is tried again in the next round";
+                    "the server is starting or stopping; will retry in the next HA loop cycle";
+            default -> "will retry in the next HA loop cycle";
         };
     }
 }

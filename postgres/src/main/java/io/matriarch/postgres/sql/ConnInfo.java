@@ -125,7 +125,7 @@ public final class ConnInfo {
     public static Map<String, String> ofUrl(String url, String defaultDatabase) {
         Matcher matcher = URL.matcher(url);
         if (!matcher.matches()) {
-            throw new IllegalArgumentException("\"" + url + "\" is no connection URL");
+            throw new IllegalArgumentException("\"" + url + "\" is not a valid connection URL");
         }
         // Not java.net.URI: it refuses host names with an underscore.
         List<HostPort> addresses =

@@ -111,8 +111,8 @@ public final class Dsn {
         return new IllegalArgumentException(
                 "the connection string "
                         + (text.contains("://")
-                                ? "is no URL postgresql://HOST:PORT"
-                                : "has no KEY=VALUE")
-                        + "; write for example \"host=127.0.0.1 port=5432 user=postgres\"");
+                                ? "is not a URL of the form postgresql://HOST:PORT"
+                                : "has no KEY=VALUE pair")
+                        + "; for example, use \"host=127.0.0.1 port=5432 user=postgres\"");
     }
 }

@@ -1,5 +1,6 @@
 package io.matriarch.postgres.sql;
 
+import io.matriarch.postgres.os.Failures;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;
@@ -131,13 +132,14 @@ public final class ServerTrust extends LibPQFactory {
         } catch (GeneralSecurityException | IOException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
             throw new PSQLException(
-                    "the server's certificate does not pass the lists of revoked ones ("
+                    "could not verify the server certificate against the certificate revocation"
+                            + " lists ("
                             + Stream.of(FILE, FOLDER)
                                     .filter(key -> !properties.getProperty(key).isEmpty())
                                     .map(key -> key + " " + properties.getProperty(key))
                                     .collect(Collectors.joining(", "))
                             + "): "
-                            + (cause instanceof IOException ? cause : cause.getMessage()),
+                            + Failures.reason(cause),
                     PSQLState.CONNECTION_FAILURE,
                     e);
         }
@@ -202,15 +204,15 @@ public final class ServerTrust extends LibPQFactory {
                             .map(X509CRL.class::cast)
                             .toList();
             if (lists.isEmpty()) {
-                throw new CRLException("the file holds none");
+                throw new CRLException("the file contains no CRL");
             }
             return lists;
         } catch (IOException | GeneralSecurityException e) {
             if (TOLD.add(file)) {
                 LOG.warn(
-                        "{} is no list of revoked certificates, so none is recognized by it: {}",
+                        "could not load certificate revocation list {}, ignoring it: {}",
                         file,
-                        e.toString());
+                        Failures.reason(e));
             }
             return List.of();
         }

@@ -47,7 +47,7 @@ public final class Sql {
             return singleReplication(keys);
         }
         // The driver would ask who writes in words that such a connection does not know.
-        SQLException failure = new SQLException("none of " + host + " takes writes");
+        SQLException failure = new SQLException("none of " + host + " accepts writes");
         String all = ConnInfo.addresses(host, keys.getOrDefault("port", "5432"));
         for (String url : ConnInfo.eachAddress("postgres://" + all)) {
             Map<String, String> one = new HashMap<>(keys);
@@ -131,7 +131,7 @@ public final class Sql {
     private static Connection connect(String url, Properties properties) throws SQLException {
         Connection connection = new Driver().connect(url, properties);
         if (connection == null) {
-            throw new SQLException("the driver refuses the address " + url);
+            throw new SQLException("the JDBC driver rejected the URL " + url);
         }
         return connection;
     }

@@ -47,7 +47,8 @@ public final class StoredPassword {
             }
             return false;
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this Java lacks what every Java has to have", e);
+            throw new IllegalStateException(
+                    "the Java runtime lacks a standard cryptographic algorithm", e);
         }
     }
 

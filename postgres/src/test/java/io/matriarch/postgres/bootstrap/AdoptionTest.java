@@ -102,7 +102,7 @@ class AdoptionTest {
         try (Node a = new Node(base, "a");
                 Node b = new Node(base, "b")) {
             Path etc = packaged(a);
-            refused(a, "start.conf says auto");
+            refused(a, "start.conf is set to \"auto\"");
 
             Files.writeString(etc.resolve("start.conf"), "manual\n");
             a.mustRun(START);
@@ -134,7 +134,7 @@ class AdoptionTest {
             PostgresAction stop =
                     new PostgresAction.Stop(StopMode.FAST, false, Optional.empty(), "stop");
             assertThat(node.run(stop)).isInstanceOf(ActionResult.Failed.class);
-            refused(node, "start.conf says auto");
+            refused(node, "start.conf is set to \"auto\"");
             Files.writeString(etc.resolve("start.conf"), "manual\n");
             // This process has another name than the superuser, and there is no password.
             refused(node, "psql -c '\\password postgres'");
@@ -176,7 +176,7 @@ class AdoptionTest {
             Files.writeString(etc.resolve("start.conf"), "manual\n");
             for (String encryption : List.of("md5", "scram-sha-256")) {
                 password(node, encryption, "theirs");
-                refused(node, "replicator has another password than postgresql.authentication");
+                refused(node, "\"replicator\" does not match postgresql.authentication");
             }
             password(node, "scram-sha-256", node.config().replication().password().orElseThrow());
             node.mustRun(START);

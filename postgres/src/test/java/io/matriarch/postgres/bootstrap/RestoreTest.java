@@ -127,7 +127,7 @@ public class RestoreTest {
                     """
                     never  | cp ARCHIVE/%f %p    | before configured recovery target was reached
                     before | /no/such/program %p | /no/such/program: not found
-                    before | false               | restore_command gave no WAL at all
+                    before | false               | restore_command restored no WAL files
                     before | sleep 1000          | recovery stood still and was given up
                     """)
     void aRestoreThatFailsSaysWhyAndLeavesRoomForTheNext(String target, String command, String why)
@@ -155,14 +155,15 @@ public class RestoreTest {
             a.method = method(copying(backup.whole(), a), Map.of("restore_command", "false"));
 
             assertThat(a.run(new PostgresAction.Bootstrap()).toString())
-                    .contains("restore_command gave no WAL at all");
+                    .contains("restore_command restored no WAL files");
         }
     }
 
     @ParameterizedTest
     @CsvSource({
-        "recovery_target_nam, x, recovery_target_nam is no setting of a recovery",
-        "recovery_target_xid, 7, 'several targets (recovery_target_name, recovery_target_xid)'",
+        "recovery_target_nam, x, recovery_target_nam is not a recovery parameter",
+        "recovery_target_xid, 7, 'more than one recovery target (recovery_target_name,"
+                + " recovery_target_xid)'",
         "restore_command, '', has no restore_command"
     })
     void aMistakeInTheSettingsIsToldBeforeTheCopy(String name, String value, String why)

@@ -149,7 +149,8 @@ class ReplicaMethodsTest {
             b.copyMethods.put("basebackup", Map.of());
             b.reopen();
             String nowhere = "postgres://127.0.0.1:" + LoopbackPorts.free(1).get(0) + "/postgres";
-            assertThat(reason(b.run(copyOf(nowhere)))).contains("basebackup: the source cannot");
+            assertThat(reason(b.run(copyOf(nowhere))))
+                    .contains("basebackup: could not connect to the source server");
             assertThat(b.data().resolve("half")).exists();
 
             b.mustRun(copy());
@@ -229,7 +230,8 @@ class ReplicaMethodsTest {
         try (Node b = new Node(base, "b")) {
             b.copyMethods.put("basebackup", Map.of());
             b.reopen();
-            assertThat(reason(b.run(new PostgresAction.CloneFromBackup()))).contains("no method");
+            assertThat(reason(b.run(new PostgresAction.CloneFromBackup())))
+                    .contains("no usable method");
 
             String restore = "echo \"$@\" > " + b.home + "/words; cp -r " + backup + " " + b.data();
             b.copyMethods.put(

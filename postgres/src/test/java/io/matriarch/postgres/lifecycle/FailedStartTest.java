@@ -40,7 +40,7 @@ class FailedStartTest {
 
             a.programs = Map.of("postgres", "no-such-postgres");
             a.reopen();
-            isRefused(a, "no program " + Node.binaries() + "/no-such-postgres", "bin_dir");
+            isRefused(a, Node.binaries() + "/no-such-postgres was not found", "bin_dir");
             a.programs = Map.of();
             a.reopen();
 
@@ -52,7 +52,7 @@ class FailedStartTest {
             damagedControlFile(a);
             try (ServerSocket busy =
                     new ServerSocket(a.port, 1, InetAddress.getByName("127.0.0.1"))) {
-                isRefused(a, "port " + busy.getLocalPort() + " of 127.0.0.1 is in use");
+                isRefused(a, "port " + busy.getLocalPort() + " on 127.0.0.1 is in use");
             }
 
             a.mustRun(START);
@@ -67,7 +67,7 @@ class FailedStartTest {
         }
         UserPrincipal owner = Files.getOwner(node.data());
         Files.setOwner(node.data(), Files.getOwner(Path.of("/")));
-        isRefused(node, "belongs to root", "run: chown -R " + owner.getName() + " " + node.data());
+        isRefused(node, "is owned by root", "run: chown -R " + owner.getName() + " " + node.data());
         Files.setOwner(node.data(), owner);
     }
 
@@ -76,7 +76,8 @@ class FailedStartTest {
         String own = Files.readString(file);
         String other = own.strip().equals("14") ? "13" : "14";
         Files.writeString(file, other + "\n");
-        isRefused(node, "data of PostgreSQL " + other, "is of version " + own.strip(), "bin_dir");
+        isRefused(
+                node, "initialized by PostgreSQL " + other, "is version " + own.strip(), "bin_dir");
         Files.writeString(file, own);
     }
 
@@ -86,7 +87,7 @@ class FailedStartTest {
         byte[] damaged = whole.clone();
         damaged[150] ^= 1;
         Files.write(file, damaged);
-        isRefused(node, file + " is damaged", "matriarchctl reinit demo a");
+        isRefused(node, file + " is corrupt", "matriarchctl reinit demo a");
         Files.write(file, whole);
     }
 

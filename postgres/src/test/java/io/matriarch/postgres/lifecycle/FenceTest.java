@@ -67,7 +67,7 @@ class FenceTest {
         server.kill();
         await().pollInterval(Duration.ofMillis(2))
                 .atMost(LIMIT)
-                .until(() -> a.events.contains("postmaster ended"));
+                .until(() -> a.events.contains("postmaster exited"));
         Duration seen = Duration.ofNanos(System.nanoTime() - killed);
         assertThat(seen).isLessThan(AT_ONCE.plus(ticks.longestGap()));
         assertThat(a.observe().postmasterAlive()).isFalse();

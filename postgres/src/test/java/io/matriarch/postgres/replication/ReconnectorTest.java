@@ -116,7 +116,7 @@ class ReconnectorTest {
         a.mustRun(new PostgresAction.StartPrimary(LIMIT));
         awaitStreaming(b);
         // Whoever looks at the cluster learns it now, and not with the next loop.
-        await().atMost(LIMIT).until(() -> b.events.contains("the standby has found its upstream"));
+        await().atMost(LIMIT).until(() -> b.events.contains("the standby is streaming"));
     }
 
     private static void awaitStreaming(Node standby) {

@@ -56,11 +56,11 @@ class CopyMeterTest {
                         () -> OptionalLong.of(5000),
                         QUICK)) {
             meter.start(threads);
-            await().atMost(LIMIT).until(() -> lines("a copy has stood still").size() == 1);
+            await().atMost(LIMIT).until(() -> lines("a copy has made no progress").size() == 1);
             data.set(2000);
             await().atMost(LIMIT).until(() -> !lines("a copy: 2.0 kB of 4.9 kB").isEmpty());
             assertThat(meter.progress().orElseThrow().total()).hasValue(5024);
-            await().atMost(LIMIT).until(() -> lines("a copy has stood still").size() == 2);
+            await().atMost(LIMIT).until(() -> lines("a copy has made no progress").size() == 2);
         }
     }
 

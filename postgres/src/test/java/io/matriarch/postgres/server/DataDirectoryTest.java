@@ -32,7 +32,7 @@ class DataDirectoryTest {
         Path link = Files.createSymbolicLink(base.resolve("link"), data);
         assertThatThrownBy(() -> new DataDirectory(link).replaceIfForeign(ANOTHER))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("belongs to")
+                .hasMessageContaining("is owned by")
                 .hasMessageContaining("run: chown ")
                 .hasMessageEndingWith(data.toRealPath().toString());
         Files.createFile(data.resolve("something"));
@@ -52,7 +52,7 @@ class DataDirectoryTest {
         new DataDirectory(link).checkLink();
         Files.delete(volume);
         assertThatThrownBy(() -> new DataDirectory(link).checkLink())
-                .hasMessageContaining(link + " leads to " + volume)
+                .hasMessageContaining(link + " is a link to " + volume)
                 .hasMessageContaining("mount its volume");
     }
 

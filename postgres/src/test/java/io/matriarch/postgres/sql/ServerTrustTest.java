@@ -95,7 +95,7 @@ class ServerTrustTest {
             keys.putAll(listed(ca, "sslcrl", text("server.crl")));
             assertThatThrownBy(() -> Sql.monitor(keys))
                     .hasMessageContaining("sslcrl " + text("server.crl"))
-                    .hasMessageContaining("revoked");
+                    .hasMessageContaining("certificate revocation lists");
         }
     }
 
