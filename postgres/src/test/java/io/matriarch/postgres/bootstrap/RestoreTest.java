@@ -128,7 +128,7 @@ public class RestoreTest {
                     never  | cp ARCHIVE/%f %p    | before configured recovery target was reached
                     before | /no/such/program %p | /no/such/program: not found
                     before | false               | restore_command restored no WAL files
-                    before | sleep 1000          | recovery stood still and was given up
+                    before | sleep 1000          | recovery made no progress and was aborted
                     """)
     void aRestoreThatFailsSaysWhyAndLeavesRoomForTheNext(String target, String command, String why)
             throws Exception {

@@ -261,7 +261,7 @@ class SettingsTest {
     void aCauseThatKeepsSlotsFromBeingMadeIsToldWithWhatToDo() {
         assertThat(SlotTroubles.advice(new java.sql.SQLException("all in use", "53400")))
                 .contains("max_replication_slots");
-        assertThat(SlotTroubles.advice(new java.sql.SQLException("no state"))).contains("again");
+        assertThat(SlotTroubles.advice(new java.sql.SQLException("no state"))).contains("retry");
     }
 
     @Test
