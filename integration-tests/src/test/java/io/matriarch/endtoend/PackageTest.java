@@ -204,7 +204,7 @@ class PackageTest {
         List<String> before = new ArrayList<>();
         for (int i = 1; i <= 3; i++) {
             before.add(postmaster("node" + i));
-            assertThat(good(machines.type("node" + i, release))).contains("goes on with release");
+            assertThat(good(machines.type("node" + i, release))).contains("is still running release");
         }
         awaitWhole("node1");
         good(machines.type("node1", page.get(0).text()));

@@ -51,7 +51,9 @@ final class Certificates {
         }
         if (!Files.isReadable(file.get())) {
             boolean there = Files.exists(file.get());
-            wrong(path, there ? "this user may not read the file" : "the file does not exist");
+            wrong(
+                    path,
+                    there ? "the file is not readable by this user" : "the file does not exist");
         } else if (CERTIFICATES.contains(key)) {
             try {
                 List<X509Certificate> all = Pem.certificates(file.get());
@@ -63,7 +65,7 @@ final class Certificates {
                                         all, Comparator.comparing(X509Certificate::getNotAfter))
                                 : all.get(0));
             } catch (IOException | GeneralSecurityException e) {
-                wrong(path, "the file cannot be used: " + e.getMessage());
+                wrong(path, "could not load the certificate: " + e.getMessage());
             }
         }
     }
@@ -72,7 +74,7 @@ final class Certificates {
         Instant end = certificate.getNotAfter().toInstant();
         String whose = "the certificate of " + certificate.getSubjectX500Principal();
         if (end.isBefore(Instant.now())) {
-            wrong(path, whose + " has expired at " + end);
+            wrong(path, whose + " expired at " + end);
         } else if (end.isBefore(Instant.now().plus(SOON))) {
             problems.add(check.problem(Grade.WARNING, path, whose + " expires at " + end));
         }

@@ -99,11 +99,15 @@ public final class MachineCheck {
         Optional<HostPort> address = check.address(path, defaultPort);
         String host = address.map(HostPort::host).orElse("");
         if (address.filter(HostPort::isEveryAddress).isPresent()) {
-            wrong(path, "must not contain \"0.0.0.0\", \"*\", \"::\": others cannot connect to it");
+            wrong(
+                    path,
+                    "must not contain \"0.0.0.0\", \"*\", \"::\": other members cannot connect to it");
         } else if (LOOPBACK.contains(host)) {
             problems.add(
                     check.problem(
-                            Grade.WARNING, path, "is reached by members on this machine only"));
+                            Grade.WARNING,
+                            path,
+                            "is a loopback address: members on other hosts cannot connect to it"));
         }
     }
 

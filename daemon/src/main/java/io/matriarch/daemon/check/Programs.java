@@ -98,7 +98,7 @@ final class Programs {
         } catch (IOException e) {
             problems.add(
                     check.problem(
-                            Grade.WARNING, DATA_DIR, "cannot be looked into: " + e.getMessage()));
+                            Grade.WARNING, DATA_DIR, "could not be read: " + FileErrors.reason(e)));
         }
     }
 

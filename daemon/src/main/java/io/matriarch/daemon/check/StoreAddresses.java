@@ -63,7 +63,7 @@ final class StoreAddresses {
         try {
             return Stream.of(HostPort.ofUrl(text, defaultPort));
         } catch (IllegalArgumentException e) {
-            String why = "didn't pass validation: not every one is an address";
+            String why = "didn't pass validation: contains an invalid address";
             problems.add(check.problem(Grade.ERROR, path, why));
             return Stream.empty();
         }

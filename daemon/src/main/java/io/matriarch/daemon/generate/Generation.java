@@ -1,5 +1,6 @@
 package io.matriarch.daemon.generate;
 
+import io.matriarch.daemon.check.FileErrors;
 import io.matriarch.engine.config.declared.Declarations;
 import io.matriarch.engine.config.declared.Setting;
 import io.matriarch.engine.config.dynamic.ConfigText;
@@ -52,7 +53,7 @@ public record Generation(
             throw new ConfigException(
                     "Failed to establish PostgreSQL connection: "
                             + e.getMessage()
-                            + "; name the server and a superuser with --dsn",
+                            + "; specify the server and a superuser with --dsn",
                     e);
         } catch (IllegalArgumentException e) {
             throw new ConfigException("--dsn: " + e.getMessage(), e);
@@ -81,7 +82,8 @@ public record Generation(
         try {
             write(file.get().toAbsolutePath(), text);
         } catch (IOException e) {
-            throw new ConfigException(file.get() + " cannot be written: " + e, e);
+            throw new ConfigException(
+                    "could not write " + file.get() + ": " + FileErrors.reason(e), e);
         }
     }
 
@@ -112,8 +114,9 @@ public record Generation(
         keys.addAll(0, FIRST);
         keys.addAll(LAST);
         StringBuilder text =
-                new StringBuilder("# Fill in what says " + Draft.OPEN + ", then check it with")
-                        .append(" matriarch --validate-config FILE\n");
+                new StringBuilder("# Replace each " + Draft.OPEN + ", then check the file with")
+                        .append(" matriarch --validate-config FILE\n")
+                        .append("# Use the same passwords on all members of the cluster.\n");
         for (String key : keys) {
             if (document.containsKey(key)) {
                 comment(key, document.get(key), text);
@@ -127,13 +130,17 @@ public record Generation(
         if (value instanceof Map) {
             text.append("\n# ").append(meaning(key));
             if (Declarations.stores().contains(key)) {
-                text.append("; there are ").append(String.join(", ", Declarations.stores()));
+                text.append("\n# DCS sections: ").append(String.join(", ", supportedStores()));
             }
             if (key.equals("bootstrap")) {
                 text.append("\n# dcs: ").append(meaning(Declarations.DYNAMIC));
             }
             text.append('\n');
         }
+    }
+
+    private static List<String> supportedStores() {
+        return Declarations.stores().stream().filter(name -> !name.equals("exhibitor")).toList();
     }
 
     /** Without the marks of the manual. */

@@ -1,5 +1,6 @@
 package io.matriarch.daemon.generate;
 
+import io.matriarch.daemon.check.FileErrors;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -20,7 +21,7 @@ final class OwnHost {
         try {
             return Optional.of(Files.readString(Path.of("/proc/sys/kernel/hostname")).strip());
         } catch (IOException e) {
-            LOG.warn("the name of this machine cannot be found out: {}", e.toString());
+            LOG.warn("could not determine the host name: {}", FileErrors.reason(e));
             return Optional.empty();
         }
     }
@@ -36,7 +37,7 @@ final class OwnHost {
                     .map(InetAddress::getHostAddress)
                     .findFirst();
         } catch (IOException e) {
-            LOG.warn("the addresses of this machine cannot be found out: {}", e.toString());
+            LOG.warn("could not determine the addresses of this host: {}", e.getMessage());
             return Optional.empty();
         }
     }

@@ -85,7 +85,7 @@ public record LogFormat(List<Part> parts) {
             return new LogFormat(items.stream().map(LogFormat::field).toList());
         }
         if (!(written instanceof String text)) {
-            throw new IllegalArgumentException("it is neither a text nor a list");
+            throw new IllegalArgumentException("expected a string or a list");
         }
         List<Part> parts = new ArrayList<>();
         StringBuilder before = new StringBuilder();
@@ -101,7 +101,7 @@ public record LogFormat(List<Part> parts) {
                 before.append('%');
             } else {
                 throw new IllegalArgumentException(
-                        "a % begins no %(name)s; a single one is written %%");
+                        "% must begin a field such as %(name)s; write %% for a percent sign");
             }
         }
         parts.add(new Part(before + text.substring(end), "", "", ""));
@@ -133,14 +133,15 @@ public record LogFormat(List<Part> parts) {
             return part;
         } catch (IllegalFormatException | ClassCastException e) {
             throw new IllegalArgumentException(
-                    "%(" + name + ")" + flags + type + " cannot show a " + name, e);
+                    "%(" + name + ")" + flags + type + " is not a valid format for field " + name,
+                    e);
         }
     }
 
     private static String known(String name) {
         if (!KNOWN.containsKey(name)) {
             throw new IllegalArgumentException(
-                    "there is no "
+                    "unknown field "
                             + name
                             + NearMiss.nearest(name, KNOWN.keySet())
                                     .map(meant -> ", did you mean " + meant + "?")

@@ -48,11 +48,11 @@ public record WatchdogConfig(Mode mode, String device, int safetyMargin, boolean
      */
     public String problem(int timeout, int wanted) {
         if (timeout > 0) {
-            return device + " acts after " + timeout + " s, and not after " + wanted + " s";
+            return device + " has a timeout of " + timeout + " s instead of " + wanted + " s";
         }
         return timeout < 0
-                ? device + " cannot be used (error " + -timeout + " of the system)"
-                : "no guardian opens it, or the lease is too short";
+                ? "could not use " + device + " (errno " + -timeout + ")"
+                : "the guardian is not running, or the leader lease is too short";
     }
 
     /** Why this member must not lead, as far as that can be seen from outside. */
@@ -68,6 +68,6 @@ public record WatchdogConfig(Mode mode, String device, int safetyMargin, boolean
         }
         return Files.isWritable(Path.of(device))
                 ? Optional.empty()
-                : Optional.of(written + " (" + device + " is missing or may not be written)");
+                : Optional.of(written + " (" + device + " does not exist or is not writable)");
     }
 }

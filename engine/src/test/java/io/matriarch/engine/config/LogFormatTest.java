@@ -43,9 +43,9 @@ class LogFormatTest {
 
     @ParameterizedTest
     @CsvSource({
-        "%(levelnam)s, 'there is no levelnam, did you mean levelname?'",
-        "%(levelname)d, %(levelname)d cannot show a levelname",
-        "50 % of it, a % begins no %(name)s; a single one is written %%"
+        "%(levelnam)s, 'unknown field levelnam, did you mean levelname?'",
+        "%(levelname)d, %(levelname)d is not a valid format for field levelname",
+        "50 % of it, % must begin a field such as %(name)s; write %% for a percent sign"
     })
     void whatCannotBeWrittenIsTold(String format, String reason) {
         assertThatThrownBy(() -> LogFormat.parse(format))

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** The reference part of the manual's page on settings is what the code declares. */
@@ -23,6 +24,25 @@ class SettingsPageTest {
                     "postgresql.authentication.replication",
                     "postgresql.authentication.rewind");
 
+    /** Text above the table of a section. */
+    private static final Map<String, String> NOTES =
+            Map.of(
+                    "restapi.authentication",
+                    "`ctl.authentication` has the same settings.",
+                    "postgresql",
+                    "These settings can also be set in the dynamic configuration, except the first"
+                            + " seven (`listen` to `authentication`).",
+                    "postgresql.authentication.superuser",
+                    "The sections `replication` and `rewind` have the same settings.",
+                    "bootstrap.dcs",
+                    "This is the dynamic configuration. The file's values are only the initial ones."
+                            + " In a running cluster, change them with `matriarchctl edit-config`,"
+                            + " without the prefix `bootstrap.dcs`.",
+                    "bootstrap.dcs.postgresql.parameters",
+                    "You can set any PostgreSQL parameter here. The following ones are read only"
+                            + " from the dynamic configuration, and are ignored in a member's"
+                            + " `postgresql.parameters`.");
+
     @Test
     void saysWhatIsDeclared() throws IOException {
         String page = Files.readString(PAGE);
@@ -34,7 +54,7 @@ class SettingsPageTest {
         }
         assertThat(written)
                 .as(
-                        "docs/settings.md is behind the code; write it anew with mvn -pl engine -am"
+                        "docs/settings.md is out of date; regenerate it with mvn -pl engine -am"
                                 + " test -Dtest=SettingsPageTest -Dsettings.write=true"
                                 + " -Dsurefire.failIfNoSpecifiedTests=false")
                 .isEqualTo(declared);
@@ -43,8 +63,8 @@ class SettingsPageTest {
     private static String reference() {
         StringBuilder text =
                 new StringBuilder(
-                        "\nThis part is written by `SettingsPageTest` from what the code declares."
-                                + " The settings of a store are on its own page.\n");
+                        "\nThis chapter is generated from the source code. The settings of each DCS are on"
+                                + " the page of that DCS.\n");
         for (String section : Declarations.sections()) {
             boolean shared = section.startsWith(Declarations.DYNAMIC + ".postgresql");
             boolean controlled = section.endsWith(".parameters");
@@ -58,8 +78,11 @@ class SettingsPageTest {
     }
 
     private static void table(String section, StringBuilder text) {
-        text.append("\n### ").append(section.isEmpty() ? "The file" : "`" + section + "`");
-        text.append("\n\n| setting | value | without it | a change is in force | |\n");
+        text.append("\n### ").append(section.isEmpty() ? "Top level" : "`" + section + "`");
+        if (NOTES.containsKey(section)) {
+            text.append("\n\n").append(NOTES.get(section));
+        }
+        text.append("\n\n| Setting | Type | Default | A change takes effect | Description |\n");
         text.append("|---|---|---|---|---|\n");
         Declarations.section(section)
                 .values()

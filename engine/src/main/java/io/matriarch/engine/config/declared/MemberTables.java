@@ -6,119 +6,119 @@ import java.util.Map;
 final class MemberTables {
     private static final String TOP =
             """
-            name | text | required | restart | name of this member; no other one of the cluster has it
-            scope | text | required | restart | name of the cluster; PostgreSQL shows it as `cluster_name`
-            namespace | text | /service | restart | the folder of all clusters in the store
-            thread_pool_size | text | 5 | never | threads are started as they are needed
-            thread_stack_size | text | 524288 | never | `-Xss` in `MATRIARCH_JAVA_OPTS` sets it
-            log | section | | each | where the log goes and what it looks like
-            ctl | section | | each | how this member and `matriarchctl` call the REST API of members
-            restapi | section | required | each | the REST API of this member
-            bootstrap | section | | each | what makes a new cluster; without it this member makes none
-            consul | store | | restart | the store: [Consul](consul.md)
-            etcd | store | | restart | the store: [etcd](etcd.md)
-            etcd3 | store | | restart | the store: [etcd](etcd.md)
-            exhibitor | store | | restart | the store: not supported, see [ZooKeeper](zookeeper.md)
-            kubernetes | store | | restart | the store: [Kubernetes](kubernetes.md)
-            raft | store | | restart | the store: the [embedded one](raft.md)
-            zookeeper | store | | restart | the store: [ZooKeeper](zookeeper.md)
-            citus | section | | each | not supported: a member with this section does not start
-            postgresql | section | required | each | the PostgreSQL of this member
-            watchdog | section | | each | the [device](fencing.md#the-watchdog-device) that resets the machine
-            tags | section | | each | wishes of this member, shown to all; any other name may be added
+            name | text | required | restart | Name of this member, unique in the cluster.
+            scope | text | required | restart | Name of the cluster. PostgreSQL shows it as `cluster_name`.
+            namespace | text | /service | restart | Prefix of the keys of all clusters in the DCS.
+            thread_pool_size | text | 5 | never | Threads are started on demand.
+            thread_stack_size | text | 524288 | never | Set `-Xss` in `MATRIARCH_JAVA_OPTS` instead.
+            log | section | | each | Log destination, level and format.
+            ctl | section | | each | How this member and `matriarchctl` connect to the REST API of members.
+            restapi | section | required | each | REST API of this member.
+            bootstrap | section | | each | How to create a new cluster. A member without this section never bootstraps one.
+            consul | store | | restart | Use [Consul](consul.md) as the DCS.
+            etcd | store | | restart | Use [etcd](etcd.md) as the DCS. Unlike in Patroni, this section also uses the v3 API.
+            etcd3 | store | | restart | Use [etcd](etcd.md) as the DCS.
+            exhibitor | store | | restart | Not supported. Use [ZooKeeper](zookeeper.md) directly.
+            kubernetes | store | | restart | Use [Kubernetes](kubernetes.md) as the DCS.
+            raft | store | | restart | Use [embedded Raft](raft.md) as the DCS.
+            zookeeper | store | | restart | Use [ZooKeeper](zookeeper.md) as the DCS.
+            citus | section | | each | Not supported. A member with this section does not start.
+            postgresql | section | required | each | PostgreSQL server of this member.
+            watchdog | section | | each | [Watchdog device](fencing.md) that resets the node if it hangs.
+            tags | section | | each | Tags of this member, visible to all members. You can add your own.
             """;
 
     private static final String LOG =
             """
-            type | word plain json | plain | reload | lines of text, or a JSON object a line
-            level | word DEBUG INFO WARNING ERROR CRITICAL WARN FATAL | INFO | reload | what is less grave is not written
-            traceback_level | word DEBUG ERROR | ERROR | reload | `DEBUG`: only loggers of that level write stack traces, the others one line with the reason
-            format | format | %(asctime)s %(levelname)s: %(message)s | reload | see [The log](#the-log)
-            dateformat | text | %Y-%m-%d %H:%M:%S | reload | of `asctime`, as `strftime` takes it; milliseconds follow only where it is not set
-            static_fields | mapping | | reload | further fields of each JSON object
-            max_queue_size | integer 1.. | | reload | lines that may wait to be written; those beyond are lost and counted. Without it, as many as fit into 4 MB
-            dir | text | | reload | folder of `patroni.log`; without it standard error is used
-            file_size | integer 1.. bytes | 25000000 | reload | a larger file becomes `patroni.log.1`
-            file_num | integer 0.. | 4 | reload | how many of these are kept, one at least
-            mode | integer 0..511 | | reload | access rights of the files, such as `0640`; without it the umask decides
-            loggers | mapping | | reload | logger to level, such as `patroni.api: DEBUG`
-            deduplicate_heartbeat_logs | boolean | on | reload | `off`: what this member does is written each `loop_wait`, also if it is what it did before
+            type | word plain json | plain | reload | Plain text, or one JSON object per line.
+            level | word DEBUG INFO WARNING ERROR CRITICAL WARN FATAL | INFO | reload | Lowest level that is logged.
+            traceback_level | word DEBUG ERROR | ERROR | reload | With `DEBUG`, only loggers at level `DEBUG` write stack traces. The others write one line with the cause.
+            format | format | %(asctime)s %(levelname)s: %(message)s | reload | Fields of a log line. See [Log format](#log-format).
+            dateformat | text | %Y-%m-%d %H:%M:%S | reload | `strftime` format of `asctime`. If it is not set, milliseconds are appended.
+            static_fields | mapping | | reload | Extra fields for each JSON object.
+            max_queue_size | integer 1.. | | reload | Number of lines that can wait to be written; more lines are dropped and counted. The default is as many as fit in 4 MB.
+            dir | text | | reload | Directory for the log file `patroni.log`. The default is to log to standard error.
+            file_size | integer 1.. bytes | 25000000 | reload | Size at which the log file is rotated to `patroni.log.1`.
+            file_num | integer 0.. | 4 | reload | Number of rotated log files to keep. At least one is kept.
+            mode | integer 0..511 | | reload | Permissions of the log files, such as `0640`. The default follows the umask.
+            loggers | mapping | | reload | Levels of individual loggers, such as `patroni.api: DEBUG`.
+            deduplicate_heartbeat_logs | boolean | on | reload | With `off`, the member logs its status every `loop_wait` seconds, even if it has not changed.
             """;
 
     private static final String CLIENT =
             """
-            insecure | boolean | off | reload | `matriarchctl` does not check certificates
-            members | texts | | reload | addresses of members that `matriarchctl` asks before the store; `https://` in front where they speak TLS
-            cacert | file | | reload | authorities of the members' certificates; without it `restapi.cafile`
-            certfile | file | | reload | own certificate
-            keyfile | file | | reload | its key, if that is in another file
-            keyfile_password | secret | | reload | of that key
-            authentication | section | | each | login at other members; without it `restapi.authentication`
-            auth | secret | | reload | the same as `user:password`
+            insecure | boolean | off | reload | `matriarchctl` does not verify the certificates of members.
+            members | texts | | reload | REST API addresses that `matriarchctl` tries before the DCS. Add `https://` for TLS.
+            cacert | file | | reload | CA certificates to verify members with. The default is `restapi.cafile`.
+            certfile | file | | reload | Client certificate.
+            keyfile | file | | reload | Private key, if it is not in `certfile`.
+            keyfile_password | secret | | reload | Password of the private key.
+            authentication | section | | each | Credentials for the REST API of members. The default is `restapi.authentication`.
+            auth | secret | | reload | Old form of `authentication`: `user:password`.
             """;
 
     private static final String RESTAPI =
             """
-            listen | address | required | reload | where it listens; no host or `*` means every address
-            connect_address | address | | reload | where others reach it; without it `listen`
-            authentication | section | | each | login for all requests that change something
-            auth | secret | | reload | the same as `user:password`
-            certfile | file | | reload | own certificate; turns TLS on
-            keyfile | file | | reload | its key, if that is in another file
-            keyfile_password | secret | | reload | of that key
-            cafile | file | | reload | authorities of the clients' certificates
-            ciphers | text | | reload | as OpenSSL names them
-            verify_client | word none optional required | none | reload | `optional`: a certificate for requests that change something; `required`: for all
-            allowlist | texts | | reload | hosts and networks that may send such requests; without it all
-            allowlist_include_members | boolean | off | reload | members may, too
-            http_extra_headers | mapping | | reload | headers added to answers
-            https_extra_headers | mapping | | reload | likewise with TLS, where they win
-            server_tokens | word original productonly minimal | original | reload | what the header `Server` says
-            request_queue_size | integer 0..4096 | 1024 | restart | connections that wait to be accepted
-            thread_pool_size | integer 1.. | 5 | restart | requests that may wait for the store at the same time; all others need no thread
+            listen | address | required | reload | Address on which the REST API listens. An empty host or `*` means all addresses.
+            connect_address | address | | reload | Address at which members and `matriarchctl` reach this REST API. The default is `listen`.
+            authentication | section | | each | Credentials required for [protected requests](security.md), such as a switchover.
+            auth | secret | | reload | Old form of `authentication`: `user:password`.
+            certfile | file | | reload | Server certificate. Setting it turns on TLS.
+            keyfile | file | | reload | Private key, if it is not in `certfile`.
+            keyfile_password | secret | | reload | Password of the private key.
+            cafile | file | | reload | CA certificates to verify client certificates with.
+            ciphers | text | | reload | Allowed TLS ciphers, in OpenSSL notation.
+            verify_client | word none optional required | none | reload | `optional` requires a client certificate for protected requests, `required` for all requests. Set `cafile` too.
+            allowlist | texts | | reload | Hosts and networks that may send protected requests. The default is all.
+            allowlist_include_members | boolean | off | reload | Add the members of the cluster to the allowlist. Without `allowlist`, only members are allowed.
+            http_extra_headers | mapping | | reload | Extra response headers.
+            https_extra_headers | mapping | | reload | Extra response headers with TLS. They override `http_extra_headers`.
+            server_tokens | word original productonly minimal | original | reload | How much the `Server` header reveals.
+            request_queue_size | integer 0..4096 | 1024 | restart | Number of connections that can wait to be accepted.
+            thread_pool_size | integer 1.. | 5 | restart | Number of requests that can wait for the DCS at the same time. Other requests are not limited by it.
             """;
 
     private static final String LOGIN =
             """
-            username | text | | reload | needs a password
-            password | secret | | reload | needs a username
+            username | text | | reload | User name for HTTP basic authentication. It requires `password`.
+            password | secret | | reload | Password for HTTP basic authentication. It requires `username`.
             """;
 
     private static final String BOOTSTRAP =
             """
-            dcs | section | | founding | the first dynamic configuration; later it is changed by `matriarchctl edit-config`
-            method | text | initdb | founding | name of a section beside this one, with a `command` that makes the data ([backups.md](backups.md))
-            initdb | options | | founding | options of `initdb`
-            pg_hba | lines | | founding | lines added to `pg_hba.conf`
-            post_bootstrap | text | | founding | a command that is run when the first server runs
-            post_init | text | | founding | older name of `post_bootstrap`
-            users | any | | founding | not supported: create roles in `post_bootstrap`
+            dcs | section | | founding | Initial dynamic configuration. After the bootstrap, change it with `matriarchctl edit-config`.
+            method | text | initdb | founding | Name of a [custom bootstrap method](backups.md): a section under `bootstrap` whose `command` creates the data directory.
+            initdb | options | | founding | Options for `initdb`, such as `data-checksums`.
+            pg_hba | lines | | founding | Lines to append to `pg_hba.conf`.
+            post_bootstrap | text | | founding | Command to run after the first server has started.
+            post_init | text | | founding | Old name of `post_bootstrap`.
+            users | any | | founding | Not supported. Create roles in `post_bootstrap`.
             """;
 
     private static final String CITUS =
             """
-            group | integer 0.. | | each |
-            database | text | | each |
+            group | integer 0.. | | each | Not supported.
+            database | text | | each | Not supported.
             """;
 
     private static final String WATCHDOG =
             """
-            mode | word automatic auto required require off disable disabled | automatic | reload | `required`: this member leads only with a device
-            device | text | /dev/watchdog | reload | its path
-            safety_margin | integer -1.. s | 5 | reload | between the reset and the end of the lease; -1 = half of the lease
-            driver | word default testing | default | reload | `testing`: the device is any file
+            mode | word automatic auto required require off disable disabled | automatic | reload | With `required`, this member becomes the leader only if it can use the device.
+            device | text | /dev/watchdog | reload | Path of the watchdog device.
+            safety_margin | integer -1.. s | 5 | reload | How long before the lease expires the watchdog resets the node. -1 means half of the lease.
+            driver | word default testing | default | reload | With `testing`, `device` can be any file.
             """;
 
     private static final String TAGS =
             """
-            nofailover | boolean | off | reload | never becomes leader
-            failover_priority | integer | 1 | reload | of members with the same WAL the highest wins; 0 = `nofailover`
-            noloadbalance | boolean | off | reload | `/replica` answers 503
-            clonefrom | boolean | off | reload | new members prefer to copy this one
-            nosync | boolean | off | reload | commits never wait for this one
-            sync_priority | integer | 1 | reload | commits wait for the highest first; 0 = `nosync`
-            replicatefrom | text | | reload | member whose WAL this one takes instead of the leader's
-            nostream | boolean | off | reload | a standby that lives from the archive alone, and has no slots anywhere
+            nofailover | boolean | off | reload | Never promote this member.
+            failover_priority | integer | 1 | reload | Among members with the same WAL position, the highest priority wins the election. 0 means `nofailover`.
+            noloadbalance | boolean | off | reload | `/replica` returns 503, so load balancers send no reads to this member.
+            clonefrom | boolean | off | reload | New members prefer this member as the source of their base backup.
+            nosync | boolean | off | reload | Never use this member as a synchronous standby.
+            sync_priority | integer | 1 | reload | Members with a higher priority are preferred as synchronous standbys. 0 means `nosync`.
+            replicatefrom | text | | reload | Member to stream from instead of the leader (cascading replication).
+            nostream | boolean | off | reload | Replay WAL from the archive only, without streaming. No replication slot is kept for this member.
             """;
 
     private MemberTables() {}

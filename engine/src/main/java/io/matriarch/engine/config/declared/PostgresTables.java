@@ -7,102 +7,102 @@ final class PostgresTables {
     /** What each member has for itself: nothing comes of it in the dynamic configuration. */
     static final String OWN =
             """
-            listen | address | required | server | where PostgreSQL listens; several hosts with commas, one port
-            connect_address | address | | reload | where others reach it; without it `listen`
-            proxy_address | address | | reload | of a pooler beside it, shown to all
-            data_dir | text | required | restart | its data directory
-            config_dir | text | | restart | of its configuration; without it the data directory
-            pgpass | text | ~/pgpass | restart | file in which passwords for replication are handed over
-            authentication | section | | each | accounts of this cluster
+            listen | address | required | server | Address on which PostgreSQL listens: one or more comma-separated hosts, and one port.
+            connect_address | address | | reload | Address at which members and clients reach PostgreSQL. The default is `listen`.
+            proxy_address | address | | reload | Address of a connection pooler on this node. It is published in the member key.
+            data_dir | text | required | restart | PostgreSQL data directory.
+            config_dir | text | | restart | Directory of the PostgreSQL configuration files. The default is `data_dir`.
+            pgpass | text | ~/pgpass | restart | Password file that the daemon writes for replication, base backups and `pg_rewind`.
+            authentication | section | | each | PostgreSQL roles that Matriarch uses.
             """;
 
     private static final String SHARED =
             """
-            config_base_name | text | postgresql | restart | name of its configuration file, without `.conf`
-            bin_dir | text | | reload | folder of PostgreSQL's programs; without it they are looked for on the `PATH`
-            bin_name | section | | each | other names of these programs
-            database | text | postgres | reload | for the daemon's own connections
-            parameters | mapping | | reload | of `postgresql.conf`; some wait for a restart of PostgreSQL
-            parameters_primary | mapping | | reload | merged over them while it is primary
-            parameters_replica | mapping | | reload | likewise, standby
-            parameters_standby_leader | mapping | | reload | likewise, leader of a standby cluster
-            pg_hba | lines | | reload | all of `pg_hba.conf`; without it the file stays as it is
-            pg_hba_primary | lines | | reload | instead of it while it is primary
-            pg_hba_replica | lines | | reload | likewise, standby
-            pg_hba_standby_leader | lines | | reload | likewise, leader of a standby cluster
-            pg_ident | lines | | reload | all of `pg_ident.conf`; without it the file stays as it is
-            pg_ident_primary | lines | | reload | instead of it while it is primary
-            pg_ident_replica | lines | | reload | likewise, standby
-            pg_ident_standby_leader | lines | | reload | likewise, leader of a standby cluster
-            custom_conf | file | | reload | a configuration that is used instead of `postgresql.base.conf`
-            recovery_conf | mapping | | reload | parameters of a standby, such as `restore_command`
-            use_slots | boolean | on | once | each member has a replication slot; in the dynamic configuration only
-            use_pg_rewind | boolean | off | reload | a former primary is rewound rather than copied
-            rewind | options | | reload | options of `pg_rewind`
-            remove_data_directory_on_rewind_failure | boolean | off | reload | copy it anew if the rewind fails
-            remove_data_directory_on_diverged_timelines | boolean | off | reload | copy it anew instead of a rewind
-            create_replica_methods | texts | basebackup | copy | ways to copy a member, in order ([replica-creation.md](replica-creation.md))
-            create_replica_method | texts | | copy | older name of the same
-            basebackup | options | | copy | options of `pg_basebackup`
-            callbacks | section | | each | commands that are run at an event, with its name, the role and the cluster
-            pre_promote | text | | reload | a command; if it fails this member is not promoted
-            before_stop | text | | reload | a command that is run before PostgreSQL is stopped
-            pg_ctl_timeout | integer 0.. s | 60 | reload | how long a start may take
-            use_unix_socket | boolean | off | reload | for the daemon's own connections
-            use_unix_socket_repl | boolean | off | reload | likewise, for replication commands
-            krbsrvname | text | | reload | service name of Kerberos
+            config_base_name | text | postgresql | restart | Name of the main configuration file, without `.conf`.
+            bin_dir | text | | reload | Directory of the PostgreSQL programs. The default is to search `PATH`.
+            bin_name | section | | each | File names of the PostgreSQL programs, if they are not the standard ones.
+            database | text | postgres | reload | Database to which the daemon connects.
+            parameters | mapping | | reload | Parameters for `postgresql.conf`. Some take effect only after a restart of PostgreSQL.
+            parameters_primary | mapping | | reload | Overrides `parameters` on the primary.
+            parameters_replica | mapping | | reload | Overrides `parameters` on a replica.
+            parameters_standby_leader | mapping | | reload | Overrides `parameters` on a standby leader.
+            pg_hba | lines | | reload | Complete content of `pg_hba.conf`. If it is not set, the file is not managed.
+            pg_hba_primary | lines | | reload | Replaces `pg_hba` on the primary.
+            pg_hba_replica | lines | | reload | Replaces `pg_hba` on a replica.
+            pg_hba_standby_leader | lines | | reload | Replaces `pg_hba` on a standby leader.
+            pg_ident | lines | | reload | Complete content of `pg_ident.conf`. If it is not set, the file is not managed.
+            pg_ident_primary | lines | | reload | Replaces `pg_ident` on the primary.
+            pg_ident_replica | lines | | reload | Replaces `pg_ident` on a replica.
+            pg_ident_standby_leader | lines | | reload | Replaces `pg_ident` on a standby leader.
+            custom_conf | file | | reload | Configuration file to include instead of `postgresql.base.conf`.
+            recovery_conf | mapping | | reload | Recovery parameters for a standby, such as `restore_command`.
+            use_slots | boolean | on | once | Keep a replication slot for each member. It is read only from the dynamic configuration.
+            use_pg_rewind | boolean | off | reload | Use `pg_rewind` to bring a diverged member, such as a former primary, back as a replica.
+            rewind | options | | reload | Options for `pg_rewind`.
+            remove_data_directory_on_rewind_failure | boolean | off | reload | If `pg_rewind` fails, delete the data directory and take a new base backup.
+            remove_data_directory_on_diverged_timelines | boolean | off | reload | If a diverged member cannot use `pg_rewind`, delete the data directory and take a new base backup.
+            create_replica_methods | texts | basebackup | copy | [Methods to clone](replica-creation.md) a replica, tried in order.
+            create_replica_method | texts | | copy | Old name of `create_replica_methods`.
+            basebackup | options | | copy | Options for `pg_basebackup`, such as `checkpoint: fast`.
+            callbacks | section | | each | Commands to run on events. Each gets three arguments: the event, the role and the cluster name.
+            pre_promote | text | | reload | Command to run before a promotion. If it fails, this member is not promoted.
+            before_stop | text | | reload | Command to run before PostgreSQL is stopped.
+            pg_ctl_timeout | integer 0.. s | 60 | reload | How long to wait for PostgreSQL to start.
+            use_unix_socket | boolean | off | reload | The daemon connects to its PostgreSQL through the Unix socket.
+            use_unix_socket_repl | boolean | off | reload | The daemon uses the Unix socket for replication connections to its PostgreSQL.
+            krbsrvname | text | | reload | Kerberos service name.
             """;
 
     /** Names that a former version of the peer gave to parts of {@code authentication}. */
     private static final String OLD =
             """
-            name | text | | restart | older place of `name`
-            replication | any | | reload | older place of `authentication.replication`
-            superuser | any | | reload | older place of `authentication.superuser`
-            pg_rewind | any | | reload | older place of `authentication.rewind`; turns `use_pg_rewind` on
+            name | text | | restart | Old location of the top-level `name`.
+            replication | any | | reload | Old location of `authentication.replication`.
+            superuser | any | | reload | Old location of `authentication.superuser`.
+            pg_rewind | any | | reload | Old location of `authentication.rewind`. It also turns on `use_pg_rewind`.
             """;
 
     private static final String PROGRAMS =
             """
-            pg_ctl | text | pg_ctl | reload |
-            initdb | text | initdb | reload |
-            pg_controldata | text | pg_controldata | reload |
-            pg_basebackup | text | pg_basebackup | reload |
-            postgres | text | postgres | reload |
-            pg_isready | text | pg_isready | reload |
-            pg_rewind | text | pg_rewind | reload |
+            pg_ctl | text | pg_ctl | reload | File name of `pg_ctl`.
+            initdb | text | initdb | reload | File name of `initdb`.
+            pg_controldata | text | pg_controldata | reload | File name of `pg_controldata`.
+            pg_basebackup | text | pg_basebackup | reload | File name of `pg_basebackup`.
+            postgres | text | postgres | reload | File name of `postgres`.
+            pg_isready | text | pg_isready | reload | File name of `pg_isready`.
+            pg_rewind | text | pg_rewind | reload | File name of `pg_rewind`.
             """;
 
     private static final String ACCOUNTS =
             """
-            superuser | section | | each | the daemon's own connections
-            replication | section | | each | replication and copies
-            rewind | section | | each | `pg_rewind`; without it the superuser
+            superuser | section | | each | Role with which the daemon manages PostgreSQL.
+            replication | section | | each | Role for streaming replication and base backups.
+            rewind | section | | each | Role for `pg_rewind`. The default is the superuser.
             """;
 
     private static final String ACCOUNT =
             """
-            username | text | | reload | the role
-            password | secret | | reload | on one line
-            sslmode | word disable allow prefer require verify-ca verify-full | prefer | reload | as libpq takes it, like all below
-            sslcert | text | | reload | client certificate
-            sslkey | text | | reload | its key
-            sslpassword | secret | | reload | of that key
-            sslrootcert | text | | reload | authorities of the server's certificate; `system`: those of the machine
-            sslcrl | text | | reload | file with a list of revoked certificates
-            sslcrldir | text | | reload | folder of such files, named by `openssl rehash`
-            gssencmode | word disable prefer require | prefer | reload | encryption by GSSAPI
-            channel_binding | word disable prefer require | prefer | reload | has no meaning on a Unix socket
-            sslnegotiation | word postgres direct | postgres | reload | `direct`: TLS from the first byte
+            username | text | | reload | Name of the role.
+            password | secret | | reload | Password of the role. It cannot contain a line break.
+            sslmode | word disable allow prefer require verify-ca verify-full | prefer | reload | TLS mode. This setting and the following ones mean the same as in libpq.
+            sslcert | text | | reload | Client certificate.
+            sslkey | text | | reload | Private key of the client certificate.
+            sslpassword | secret | | reload | Password of the private key.
+            sslrootcert | text | | reload | CA certificates to verify the server with. `system` uses the CAs of the operating system.
+            sslcrl | text | | reload | File with a certificate revocation list.
+            sslcrldir | text | | reload | Directory of certificate revocation lists, prepared with `openssl rehash`.
+            gssencmode | word disable prefer require | prefer | reload | GSSAPI encryption mode.
+            channel_binding | word disable prefer require | prefer | reload | SCRAM channel binding. It is ignored on a Unix socket.
+            sslnegotiation | word postgres direct | postgres | reload | `direct` starts the TLS handshake immediately after connecting.
             """;
 
     private static final String CALLBACKS =
             """
-            on_start | text | | reload | PostgreSQL has started
-            on_stop | text | | reload | it has stopped
-            on_restart | text | | reload | it was restarted
-            on_reload | text | | reload | its configuration was reloaded
-            on_role_change | text | | reload | it became primary or standby
+            on_start | text | | reload | Runs after PostgreSQL has started.
+            on_stop | text | | reload | Runs after PostgreSQL has stopped.
+            on_restart | text | | reload | Runs after PostgreSQL has restarted.
+            on_reload | text | | reload | Runs after the configuration has been reloaded.
+            on_role_change | text | | reload | Runs after a promotion or a demotion.
             """;
 
     private PostgresTables() {}

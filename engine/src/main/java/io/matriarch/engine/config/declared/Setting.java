@@ -18,13 +18,13 @@ public record Setting(
 
     /** When a change is in force. */
     public enum InForce {
-        ONCE("at once"),
-        RELOAD("after a reload"),
-        SERVER("after a restart of PostgreSQL"),
-        RESTART("after a restart of the daemon"),
+        ONCE("immediately"),
+        RELOAD("on reload"),
+        SERVER("on PostgreSQL restart"),
+        RESTART("on daemon restart"),
         /** Read by what makes a new cluster, and never again. */
-        FOUNDING("in a new cluster"),
-        COPY("at the next copy"),
+        FOUNDING("at bootstrap only"),
+        COPY("at the next clone"),
         /** Understood, and nothing comes of it. */
         NEVER("**no effect**"),
         /** Of a section: each of its settings says it. */

@@ -17,9 +17,9 @@ import java.util.Locale;
 public record Type(Kind kind, double least, double most, String unit, List<String> words) {
     /** The form of a value. */
     public enum Kind {
-        TEXT("text"),
+        TEXT("string"),
         /** Like a text, but never shown. */
-        SECRET("text"),
+        SECRET("string"),
         /** The path of a file that must be there to be read. */
         FILE("file"),
         ADDRESS("`host:port`"),
@@ -34,14 +34,14 @@ public record Type(Kind kind, double least, double most, String unit, List<Strin
         /** A list of texts. */
         LINES("list"),
         /** Likewise, or one text with commas. */
-        TEXTS("list, or text with commas"),
+        TEXTS("list, or comma-separated string"),
         /** A list of anything. */
         LIST("list"),
         MAPPING("mapping"),
         /** Of a PostgreSQL tool. */
         OPTIONS("list or mapping"),
         /** Of a line of the log. */
-        FORMAT("text or list"),
+        FORMAT("string or list"),
         /** A mapping whose keys are declared. */
         SECTION("section"),
         /** Likewise, of a store. */

@@ -40,7 +40,7 @@ public final class AccessRules {
         if (!changed.isEmpty()) {
             warnings.add(
                     path
-                            + ": an address without a mask means one host, and gets /32 or /128: "
+                            + ": added /32 or /128 to each address without a mask: "
                             + String.join("; ", changed));
         }
         return List.copyOf(result);

@@ -46,7 +46,7 @@ public final class CommandOptions {
                 names(
                         "pgdata format wal-method xlog-method gzip version dbname host port"
                                 + " username password"),
-                problem -> warnings.add(problem + " and is left out"));
+                problem -> warnings.add(problem + "; it is ignored"));
     }
 
     static List<String> rewind(Object options, List<String> warnings) {
@@ -57,7 +57,7 @@ public final class CommandOptions {
                         "target-pgdata source-pgdata source-server write-recovery-conf dry-run"
                                 + " restore-target-wal config-file no-ensure-shutdown version"
                                 + " help"),
-                problem -> warnings.add(problem + " and is left out"));
+                problem -> warnings.add(problem + "; it is ignored"));
     }
 
     private static List<String> words(
@@ -68,11 +68,7 @@ public final class CommandOptions {
         } else if (options instanceof List<?> list) {
             list.forEach(made::item);
         } else if (options != null) {
-            problems.accept(
-                    "the options of "
-                            + tool
-                            + " must be a list or a mapping: this is no"
-                            + " such thing");
+            problems.accept("the options of " + tool + " must be a list or a mapping");
         }
         return List.copyOf(made.words);
     }
@@ -89,7 +85,7 @@ public final class CommandOptions {
             }
         } else {
             problems.accept(
-                    "an option of " + tool + " is neither a text nor a mapping with one pair");
+                    "an option of " + tool + " is neither a string nor a single name: value pair");
         }
     }
 
@@ -99,7 +95,12 @@ public final class CommandOptions {
             return;
         }
         if (!Words.isScalar(value)) {
-            problems.accept("option " + name + " of " + tool + " has no text as its value");
+            problems.accept(
+                    "option "
+                            + name
+                            + " of "
+                            + tool
+                            + " must have a single value, not a list or a mapping");
         } else if (allowed(name, value.toString())) {
             boolean alone = Boolean.TRUE.equals(value);
             words.add("--" + name + (alone ? "" : "=" + unquoted(value.toString())));

@@ -78,8 +78,7 @@ public final class ConfigChange {
     public static String unwritable(String parameter) {
         return "postgresql.parameters: \""
                 + parameter
-                + "\" is no name of a parameter, and PostgreSQL does not start with it in its file;"
-                + " correct the name";
+                + "\" is not a valid parameter name and would prevent PostgreSQL from starting; correct the name";
     }
 
     /** Parameters of the document that no file can hold. */

@@ -102,7 +102,7 @@ final class PostgresSection {
         }
         if (!ofRoles.isEmpty() && ofRoles.size() < ROLES.size() && section.lines(file).isEmpty()) {
             warnings.add(
-                    "postgresql.%1$s_%2$s stays in force when the role changes, because there is no"
+                    "postgresql.%1$s_%2$s stays in effect when the role changes, because there is no"
                                     .formatted(file, ofRoles.keySet().iterator().next())
                             + " postgresql.%s for the other roles; add it".formatted(file));
         }
@@ -143,7 +143,7 @@ final class PostgresSection {
         if (values.getOrDefault("password", "").matches("(?s).*[\\r\\n].*")) {
             throw section.refused(
                     "password",
-                    " holds a line break, which replication and pg_rewind cannot use; write it on"
+                    " contains a line break, which replication and pg_rewind cannot use; write it on"
                             + " one line, without | or >");
         }
         return new Credentials(values);
@@ -182,7 +182,7 @@ final class PostgresSection {
                 .forEach(
                         (name, value) -> {
                             if (value instanceof Map) {
-                                throw section.wrong(name, "a value");
+                                throw section.wrong(name, "a single value");
                             }
                             // One that the file cannot hold would keep the server from starting.
                             if (value != null && ConfigChange.isWritable(name)) {

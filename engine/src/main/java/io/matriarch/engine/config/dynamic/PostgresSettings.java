@@ -160,8 +160,7 @@ public final class PostgresSettings {
                                                     + key
                                                     + ": "
                                                     + name
-                                                    + " is the same for every role and is left"
-                                                    + " out");
+                                                    + " is ignored because it cannot differ between roles");
                                 } else if (value != null) {
                                     overlay.put(name, value);
                                 }

@@ -66,8 +66,8 @@ public final class SettingsWithoutEffect {
                 ? List.of()
                 : List.of(
                         (listed.size() == 1
-                                        ? "this setting has no effect yet: "
-                                        : "these settings have no effect yet: ")
+                                        ? "this setting has no effect: "
+                                        : "these settings have no effect: ")
                                 + String.join(", ", listed));
     }
 

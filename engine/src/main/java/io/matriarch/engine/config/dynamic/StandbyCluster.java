@@ -20,8 +20,7 @@ final class StandbyCluster {
         return idle
                 ? Optional.of(
                         SECTION
-                                + " names no host, port or restore_command, so this cluster follows"
-                                + " nobody; add one, or take the section out")
+                                + " has no host, port or restore_command, so this is not a standby cluster; add one of them, or remove the section")
                 : problem(document);
     }
 
@@ -37,13 +36,17 @@ final class StandbyCluster {
         int ports = site.ports().size();
         if (hosts > 0 && ports != 1 && ports != hosts) {
             return Optional.of(
-                    "port has %d ports for %d hosts; give one for all of them, or one for each"
+                    "port has %d ports for %d hosts; specify one port for all hosts, or one for each host"
                             .formatted(ports, hosts));
         }
         return site.ports().stream()
                 .filter(port -> !port.matches("[0-9]{1,5}") || Integer.parseInt(port) > 65535)
                 .findFirst()
-                .map(port -> "port: \"" + port + "\" is no port; give a number up to 65535");
+                .map(
+                        port ->
+                                "port: \""
+                                        + port
+                                        + "\" is not a valid port; specify a number up to 65535");
     }
 
     private static Optional<String> wrongHost(OtherSite site) {
@@ -54,8 +57,7 @@ final class StandbyCluster {
                         host ->
                                 "host: \""
                                         + host
-                                        + "\" is no name or address of a host; correct it (ports"
-                                        + " stand in standby_cluster.port)");
+                                        + "\" is not a valid host name or address; specify ports separately in standby_cluster.port");
     }
 
     private static boolean isHost(String text) {

@@ -59,8 +59,7 @@ public final class ControlledParameters {
                                 warnings.add(
                                         "postgresql parameter "
                                                 + name
-                                                + " is left out: it follows from each member's"
-                                                + " own file"));
+                                                + " is ignored: it is derived from each member's configuration file"));
         Map<String, String> values = new LinkedHashMap<>();
         RULES.forEach(
                 (name, rule) -> {

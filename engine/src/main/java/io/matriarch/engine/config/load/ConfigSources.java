@@ -48,8 +48,7 @@ record ConfigSources(Map<String, Object> values, Places places, List<String> war
             throw new ConfigException(
                     "configuration file "
                             + path.get()
-                            + " does not exist or is out of reach; give an existing file or"
-                            + " directory");
+                            + " does not exist or is not accessible; specify an existing file or directory");
         }
         return path.map(ConfigSources::files)
                 .orElse(empty("environment"))
@@ -60,7 +59,7 @@ record ConfigSources(Map<String, Object> values, Places places, List<String> war
     ConfigSources filled() {
         if (values.isEmpty()) {
             throw new ConfigException(
-                    "Config is empty. Give a YAML file, or set PATRONI_* variables");
+                    "Config is empty. Specify a YAML file, or set PATRONI_* variables");
         }
         return this;
     }
@@ -86,7 +85,7 @@ record ConfigSources(Map<String, Object> values, Places places, List<String> war
                             .toList();
             if (files.isEmpty()) {
                 throw new ConfigException(
-                        directory + " holds no .yml or .yaml file; put the configuration there");
+                        directory + " contains no .yml or .yaml file; put the configuration there");
             }
             return files;
         } catch (IOException e) {
@@ -105,12 +104,11 @@ record ConfigSources(Map<String, Object> values, Places places, List<String> war
     private static ConfigException unreadable(Path file, IOException e) {
         String reason =
                 e instanceof java.nio.file.AccessDeniedException
-                        ? "permission denied"
+                        ? "permission denied; check its owner and mode"
                         : e instanceof java.nio.charset.CharacterCodingException
-                                ? "it is neither UTF-8 nor UTF-16 text, so save it as UTF-8"
+                                ? "the encoding is neither UTF-8 nor UTF-16; save it as UTF-8"
                                 : e.getMessage();
-        return new ConfigException(
-                file + " cannot be read: " + reason + "; check its owner and its content", e);
+        return new ConfigException("could not read " + file + ": " + reason, e);
     }
 
     /** What looks like a blank and is none leads to errors that nobody sees in the file. */
@@ -123,7 +121,7 @@ record ConfigSources(Map<String, Object> values, Places places, List<String> war
                 throw e;
             }
             throw new ConfigException(
-                    "%s; line %d holds a no-break space, as text copied from a web page does: type a blank there"
+                    "%s; line %d contains a no-break space, perhaps copied from a web page; replace it with a normal space"
                             .formatted(
                                     e.getMessage(),
                                     text.substring(0, place).chars().filter(c -> c == '\n').count()
@@ -136,7 +134,7 @@ record ConfigSources(Map<String, Object> values, Places places, List<String> war
         YamlText yaml = parsed(source, text);
         if (!(yaml.value() instanceof Map<?, ?> map)) {
             throw new ConfigException(
-                    "invalid config file " + source + ": it does not hold a mapping of keys");
+                    "invalid config file " + source + ": it does not contain a YAML mapping");
         }
         return merged(Json.keyed(map), yaml.places(), yaml.warnings());
     }

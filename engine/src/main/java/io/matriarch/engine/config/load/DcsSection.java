@@ -65,13 +65,13 @@ final class DcsSection {
     private ConfigException none() {
         Set<String> available =
                 plugIns.names().isEmpty() ? new TreeSet<>(Declarations.stores()) : plugIns.names();
-        String meant =
-                misspelt(available).or(this::unknown).orElse("; add the section of your store");
+        String meant = misspelt(available).or(this::unknown).orElse("; add a section for your DCS");
         // Which of them was meant, if any, cannot be told: it has no name but its folder's.
         String unusable =
                 plugIns.unusable().isEmpty()
                         ? ""
-                        : "; cannot be used: " + String.join(", ", plugIns.unusable().values());
+                        : "; these plug-ins cannot be used: "
+                                + String.join(", ", plugIns.unusable().values());
         return new ConfigException(
                 "Can not find suitable configuration of distributed configuration store. Available"
                         + " implementations: "

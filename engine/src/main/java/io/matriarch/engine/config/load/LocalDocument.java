@@ -166,7 +166,7 @@ final class LocalDocument {
 
     private String name() {
         String name =
-                top.text("name").orElseThrow(() -> top.missing("name", "a name of this member"));
+                top.text("name").orElseThrow(() -> top.missing("name", "the name of this member"));
         if (name.equals(RESERVED)) {
             throw new ConfigException(
                     "name", "Node 'name' can't be set to '" + RESERVED + "'; choose another one");
@@ -178,8 +178,7 @@ final class LocalDocument {
         if (!top.section("citus").values().isEmpty()) {
             throw top.refused(
                     "citus",
-                    " is not supported, and without its groups several clusters would share their"
-                            + " keys; remove the section or keep this cluster with the peer");
+                    " is not supported: all Citus groups would share the same keys in the DCS; remove the section, or keep this cluster on Patroni");
         }
     }
 
@@ -192,8 +191,7 @@ final class LocalDocument {
                             "connect_address",
                             " is "
                                     + restapi.connectAddress()
-                                    + ", where other members cannot ask this one; set it to a"
-                                    + " host:port that leads here"));
+                                    + ", which other members cannot connect to; set it to a host:port of this node"));
         }
         return restapi;
     }

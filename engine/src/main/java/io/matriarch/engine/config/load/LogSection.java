@@ -47,7 +47,9 @@ final class LogSection {
         Optional<Object> format = section.allowed("format");
         if (!json && format.filter(List.class::isInstance).isPresent()) {
             warnings.add(
-                    section.told("format", " is a list, which only type json has; write a text"));
+                    section.told(
+                            "format",
+                            " is a list, which requires log.type json; using the default format"));
             format = Optional.empty();
         }
         return new LogConfig.Look(

@@ -49,7 +49,11 @@ final class TagRules {
             YamlSection section, String name, Object value, List<String> warnings) {
         if (PRIORITIES.contains(name) && Words.integer(value).isEmpty()) {
             warnings.add(
-                    told(section, name, value, " is no whole number and counts as 1; correct it"));
+                    told(
+                            section,
+                            name,
+                            value,
+                            " is not an integer and is treated as 1; correct it"));
         }
         if (!FLAGS.contains(name) || !(value instanceof String text) || text.isEmpty()) {
             return value;
@@ -57,15 +61,18 @@ final class TagRules {
         Optional<Boolean> flag = Words.flag(text);
         if (flag.isEmpty()) {
             warnings.add(
-                    told(section, name, value, " is no boolean and counts as on; write on or off"));
+                    told(
+                            section,
+                            name,
+                            value,
+                            " is not a boolean and is treated as on; write on or off"));
         } else if (!flag.get()) {
             warnings.add(
                     told(
                             section,
                             name,
                             value,
-                            " is text and is read as off; write it without quotes, because the"
-                                    + " peer takes any text for on"));
+                            " is a string and is treated as off; write it without quotes, because Patroni treats any string as on"));
         }
         return flag.orElse(true);
     }

@@ -95,7 +95,7 @@ public final class ConfigSchema {
                     Problem.wrong(
                             path,
                             "",
-                            "is not defined. Needed: " + setting.meaning().replace("`", ""),
+                            "is not defined. Required: " + setting.meaning().replace("`", ""),
                             places.nearest(path)));
             return;
         }

@@ -49,7 +49,7 @@ public final class YamlSection {
             return Optional.empty();
         }
         if (!Words.isScalar(value)) {
-            throw wrong(key, "text");
+            throw wrong(key, "a string");
         }
         return Optional.of(value.toString()).filter(text -> !text.isEmpty());
     }
@@ -97,7 +97,7 @@ public final class YamlSection {
             return List.of();
         }
         if (!(value instanceof List<?> items) || !items.stream().allMatch(Words::isScalar)) {
-            throw wrong(key, "a list of texts");
+            throw wrong(key, "a list of strings");
         }
         return items.stream().filter(item -> item != null).map(String::valueOf).toList();
     }
@@ -129,7 +129,7 @@ public final class YamlSection {
         section.values.forEach(
                 (name, value) -> {
                     if (value != null && !Words.isScalar(value)) {
-                        throw section.wrong(name, "text");
+                        throw section.wrong(name, "a string");
                     }
                     if (value != null) {
                         texts.put(name, value.toString());
@@ -210,6 +210,6 @@ public final class YamlSection {
         if (value instanceof Boolean) {
             return "a boolean";
         }
-        return value instanceof Number ? "another number" : "other text";
+        return value instanceof Number ? "an invalid number" : "an invalid string";
     }
 }

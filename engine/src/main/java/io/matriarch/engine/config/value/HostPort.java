@@ -20,10 +20,10 @@ public record HostPort(List<String> hosts, int port) {
     public HostPort {
         hosts = List.copyOf(hosts);
         if (hosts.isEmpty()) {
-            throw new IllegalArgumentException("no host");
+            throw new IllegalArgumentException("host is missing");
         }
         if (port < 0 || port > 65535) {
-            throw new IllegalArgumentException("no such port: " + port);
+            throw new IllegalArgumentException("invalid port: " + port);
         }
     }
 
@@ -55,7 +55,7 @@ public record HostPort(List<String> hosts, int port) {
 
     private static String known(String host, String whole) {
         if (!HOST.matcher(host).matches()) {
-            throw new IllegalArgumentException("\"" + whole + "\" has no usable host");
+            throw new IllegalArgumentException("\"" + whole + "\" has an invalid host");
         }
         return host;
     }
@@ -98,7 +98,7 @@ public record HostPort(List<String> hosts, int port) {
         try {
             return Integer.parseInt(text);
         } catch (NumberFormatException e) {
-            throw new IllegalArgumentException("\"" + whole + "\" has no usable port", e);
+            throw new IllegalArgumentException("\"" + whole + "\" has an invalid port", e);
         }
     }
 

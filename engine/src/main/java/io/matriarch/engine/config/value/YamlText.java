@@ -50,8 +50,7 @@ public record YamlText(Object value, Map<String, String> places, List<String> wa
         } catch (MarkedYAMLException e) {
             throw new ConfigException(sentence(source, e), e);
         } catch (YAMLException e) {
-            throw new ConfigException(
-                    source + " cannot be read as YAML: " + firstLine(e.getMessage()), e);
+            throw new ConfigException(source + ": not valid YAML: " + firstLine(e.getMessage()), e);
         }
     }
 
@@ -118,7 +117,10 @@ public record YamlText(Object value, Map<String, String> places, List<String> wa
                 }
                 if (!seen.add(key.getValue())) {
                     warnings.add(
-                            name + " is there twice; the last one counts (" + place(key) + ")");
+                            name
+                                    + " is set more than once; the last value is used ("
+                                    + place(key)
+                                    + ")");
                 }
                 places.put(name, place(key));
                 visit(name, tuple.getValueNode(), above);

@@ -122,8 +122,7 @@ class PostgresSettingsTest {
                                         "postgresql",
                                         Map.of("parameters", Map.of("Data_Directory", "/x")))))
                 .containsExactly(
-                        "postgresql parameter data_directory is left out: it follows from each"
-                                + " member's own file");
+                        "postgresql parameter data_directory is ignored: it is derived from each member's configuration file");
     }
 
     @Test
@@ -144,7 +143,7 @@ class PostgresSettingsTest {
         assertThat(PostgresSettings.merge(local(""), Map.of("postgresql", lone)).warnings())
                 .singleElement()
                 .asString()
-                .contains("pg_hba_primary stays in force when the role changes");
+                .contains("pg_hba_primary stays in effect when the role changes");
     }
 
     @Test

@@ -54,7 +54,7 @@ class SettingsWithoutEffectTest {
         assertThat(load(line, "").warnings())
                 .singleElement()
                 .asString()
-                .startsWith("this setting has no effect yet: " + path + " (")
+                .startsWith("this setting has no effect: " + path + " (")
                 .contains("a.yml:6");
     }
 
@@ -69,7 +69,7 @@ class SettingsWithoutEffectTest {
         assertThat(load("thread_pool_size: 9\nthread_stack_size: 1048576", "").warnings())
                 .singleElement()
                 .asString()
-                .startsWith("these settings have no effect yet: thread_pool_size (")
+                .startsWith("these settings have no effect: thread_pool_size (")
                 .contains(", thread_stack_size (");
     }
 
@@ -93,7 +93,7 @@ class SettingsWithoutEffectTest {
     }
 
     private static final String NO_DEVICE =
-            "watchdog.mode: required (/dev/none is missing or may not be written)";
+            "watchdog.mode: required (/dev/none does not exist or is not writable)";
 
     @Test
     void whatAClusterWouldBeFoundedWithCountsUntilItHasAConfiguration() throws IOException {
@@ -121,7 +121,7 @@ class SettingsWithoutEffectTest {
         Map<String, Object> document =
                 Map.of("postgresql", Map.of("parameters", Map.of(bad, "a", "x.y", "1")));
         assertThat(ConfigChange.refusal(Map.of(), document).orElseThrow())
-                .contains("\"" + bad + "\" is no name of a parameter");
+                .contains("\"" + bad + "\" is not a valid parameter name");
         assertThat(ConfigChange.refusal(document, document)).isEmpty();
         assertThat(DynamicConfig.settings(document).warnings())
                 .singleElement()

@@ -39,12 +39,12 @@ class StandbyClusterTest {
             quoteCharacter = '`',
             textBlock =
                     """
-                    {"host":"a:5432"}              | standby_cluster.host: "a:5432" is no name
-                    {"host":"10.0.0.1:5432"}       | standby_cluster.host: "10.0.0.1:5432" is no name
-                    {"host":"a b"}                 | standby_cluster.host: "a b" is no name
-                    {"host":"*"}                   | standby_cluster.host: "*" is no name
+                    {"host":"a:5432"}              | standby_cluster.host: "a:5432" is not a valid host name
+                    {"host":"10.0.0.1:5432"}       | standby_cluster.host: "10.0.0.1:5432" is not a valid host name
+                    {"host":"a b"}                 | standby_cluster.host: "a b" is not a valid host name
+                    {"host":"*"}                   | standby_cluster.host: "*" is not a valid host name
                     {"host":"a,b,c","port":"1,2"}  | standby_cluster.port has 2 ports for 3 hosts
-                    {"host":"a","port":"pg"}       | standby_cluster.port: "pg" is no port
+                    {"host":"a","port":"pg"}       | standby_cluster.port: "pg" is not a valid port
                     """)
     void whatNobodyCouldFindIsRefusedAndStillNoPlaceForWrites(String section, String sentence) {
         Map<String, Object> document = Map.of("standby_cluster", Json.object(section));
@@ -69,7 +69,7 @@ class StandbyClusterTest {
         assertThat(DynamicConfig.settings(document).warnings())
                 .singleElement()
                 .asString()
-                .startsWith("standby_cluster names no host, port or restore_command");
+                .startsWith("standby_cluster has no host, port or restore_command");
     }
 
     @Test

@@ -50,8 +50,7 @@ class ConfigCheckTest {
                         """);
         assertThat(told(check))
                 .containsExactly(
-                        "name  is not defined. Needed: name of this member; no other one of the"
-                                + " cluster has it (a.yml)",
+                        "name  is not defined. Required: Name of this member, unique in the cluster. (a.yml)",
                         "log.level loud didn't pass validation: Wrong value, allowed: one of DEBUG,"
                                 + " INFO, WARNING, ERROR, CRITICAL, WARN, FATAL (a.yml:9:3)",
                         "log.file_num -1 didn't pass validation: Wrong value, allowed: whole"
@@ -62,15 +61,15 @@ class ConfigCheckTest {
                         "bootstrap.dcs.postgresql.parameters.max_connections 0 didn't pass"
                                 + " validation: Wrong value, allowed: whole number, 25 or more"
                                 + " (a.yml:14:31)",
-                        "postgresql.data_dir  is not defined. Needed: its data directory"
+                        "postgresql.data_dir  is not defined. Required: PostgreSQL data directory."
                                 + " (a.yml:2:1)",
                         "postgresql.authentication.superuser.password ****** is not a string,"
-                                + " allowed: text (a.yml:6:17)",
+                                + " allowed: string (a.yml:6:17)",
                         "postgresql.pg_ctl_timeout soon is not an integer, allowed: whole number,"
                                 + " 0 or more (s) (a.yml:4:3)",
                         "Can not find suitable configuration of distributed configuration store."
                                 + " Available implementations: consul, etcd, etcd3, exhibitor,"
-                                + " kubernetes, raft, zookeeper; add the section of your store");
+                                + " kubernetes, raft, zookeeper; add a section for your DCS");
         assertThat(check.config()).isEmpty();
     }
 
@@ -121,7 +120,7 @@ class ConfigCheckTest {
         assertThat(loaded.warnings())
                 .hasSize(2)
                 .anyMatch(line -> line.startsWith("log.max_queue_size many is not an integer"))
-                .anyMatch(line -> line.contains("counts as on"));
+                .anyMatch(line -> line.contains("is treated as on"));
     }
 
     @Test

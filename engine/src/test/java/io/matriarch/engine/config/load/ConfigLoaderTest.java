@@ -272,7 +272,7 @@ class ConfigLoaderTest {
         assertThatThrownBy(() -> ConfigLoader.load(Optional.empty(), Map.of(), false))
                 .hasMessageStartingWith("Config is empty.");
         assertThatThrownBy(() -> ConfigLoader.load(Optional.of(directory), Map.of(), false))
-                .hasMessageContaining("holds no .yml or .yaml file");
+                .hasMessageContaining("contains no .yml or .yaml file");
     }
 
     @Test
@@ -325,12 +325,12 @@ class ConfigLoaderTest {
         assertThat(loaded.warnings())
                 .singleElement()
                 .asString()
-                .startsWith("this setting has no effect yet: thread_pool_size (")
-                .endsWith("a.yml:6:1: threads are started as they are needed)");
+                .startsWith("this setting has no effect: thread_pool_size (")
+                .endsWith("a.yml:6:1: Threads are started on demand.)");
         assertThat(load(SMALL.replace("'h:2379'", "'h:2379', version_prefix: /v3")).warnings())
                 .singleElement()
                 .asString()
-                .startsWith("this setting has no effect yet: etcd3.version_prefix (");
+                .startsWith("this setting has no effect: etcd3.version_prefix (");
     }
 
     @Test
@@ -399,7 +399,7 @@ class ConfigLoaderTest {
         // A misspelt section of something else is no store.
         String text = SMALL.replace("etcd3: ", "bootstrp: ");
         assertThatThrownBy(() -> load(text))
-                .hasMessageContaining("; add the section of your store")
+                .hasMessageContaining("; add a section for your DCS")
                 .hasMessageNotContaining("bootstrp");
     }
 
@@ -411,7 +411,7 @@ class ConfigLoaderTest {
                 old,
                 "implementations: etcd3; ",
                 "no DCS plug-in named 'store' (",
-                "; cannot be used: /p/my-repo was built for 2");
+                "; these plug-ins cannot be used: /p/my-repo was built for 2");
     }
 
     @Test
@@ -471,8 +471,7 @@ class ConfigLoaderTest {
                 .singleElement()
                 .asString()
                 .startsWith(
-                        "tags.nofailover: 'off' is text and is read as off; write it without"
-                                + " quotes, because the peer takes any text for on (");
+                        "tags.nofailover: 'off' is a string and is treated as off; write it without quotes, because Patroni treats any string as on (");
     }
 
     @ParameterizedTest
@@ -496,7 +495,7 @@ class ConfigLoaderTest {
         assertThat(load(at("0.0.0.0:8008")).warnings())
                 .singleElement()
                 .asString()
-                .contains("other members cannot ask this one");
+                .contains("other members cannot connect to");
     }
 
     private static String at(String address) {

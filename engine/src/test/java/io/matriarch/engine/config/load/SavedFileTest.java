@@ -62,6 +62,6 @@ class SavedFileTest {
         long line = text.substring(0, text.indexOf("name: ")).lines().count() + 1;
         assertThatThrownBy(() -> load(copied, StandardCharsets.UTF_8))
                 .isInstanceOf(ConfigException.class)
-                .hasMessageContaining("line " + line + " holds a no-break space");
+                .hasMessageContaining("line " + line + " contains a no-break space");
     }
 }

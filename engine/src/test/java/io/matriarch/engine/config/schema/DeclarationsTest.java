@@ -58,8 +58,8 @@ class DeclarationsTest {
         "restapi.allowlist, 'a,b',",
         "postgresql.pg_hba, text, 'is not an array, allowed: list'",
         "watchdog.mode, false,",
-        "log.format, '%(mesage)s', 'didn''t pass validation: there is no mesage, did you mean"
-                + " message?, allowed: text or list'"
+        "log.format, '%(mesage)s', 'didn''t pass validation: unknown field mesage, did you mean"
+                + " message?, allowed: string or list'"
     })
     void aValueIsHeldAgainstItsDeclaration(String path, String value, String objection) {
         assertThat(ValueCheck.objection(Declarations.at(path).orElseThrow().type(), value))

@@ -62,7 +62,7 @@ class YamlTextTest {
                 .containsEntry("a.b", "f.yml:3:3")
                 .containsEntry("c.d", "f.yml:4:5");
         assertThat(text.warnings())
-                .containsExactly("a.b is there twice; the last one counts (f.yml:3:3)");
+                .containsExactly("a.b is set more than once; the last value is used (f.yml:3:3)");
     }
 
     @Test
