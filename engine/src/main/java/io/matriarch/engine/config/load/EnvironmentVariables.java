@@ -174,7 +174,7 @@ final class EnvironmentVariables {
                 "environment variable " + variable + " must be " + wanted + "; correct it");
     }
 
-    private static Map<String, String> paths() {
+    static Map<String, String> paths() {
         Map<String, String> paths = new HashMap<>();
         Declarations.section("").values().stream()
                 .filter(setting -> !setting.type().isSection())
