@@ -15,7 +15,13 @@ class ManualTest {
     private static final String FILE = "/lab/node1.yml";
 
     @ParameterizedTest
-    @ValueSource(strings = {"Before", "There", "Back", "From the section etcd"})
+    @ValueSource(
+            strings = {
+                "Before you start",
+                "Switch to Matriarch",
+                "Roll back to Patroni",
+                "Move from etcd v2 to v3"
+            })
     void commandsOfAMigrationStayInTheLab(String chapter) throws Exception {
         for (Manual.Block block : Manual.chapter("migrating.md", chapter)) {
             for (String line : block.lines()) {

@@ -61,10 +61,10 @@ final class Migration {
             return members.subList(1, 2);
         }
         assertThat(lead).containsIgnoringCase("on each node");
-        if (lead.contains("the leader's last")) {
+        if (lead.contains("the leader last")) {
             String leader = lab.picture().leader().orElseThrow();
             members.sort(Comparator.comparing(leader::equals));
-        } else if (lead.contains("the leader's first")) {
+        } else if (lead.contains("the leader first")) {
             members.sort(Comparator.comparing(member -> !isPrimary(member)));
         }
         return members;

@@ -57,7 +57,8 @@ class MigrationTest {
     void thereAndBack(Store store) throws Exception {
         try (Lab lab = prepare(PLAN.on(store))) {
             lab.start();
-            new Witness(lab).sees("Before", "There", "Back");
+            new Witness(lab)
+                    .sees("Before you start", "Switch to Matriarch", "Roll back to Patroni");
         }
     }
 
@@ -71,7 +72,8 @@ class MigrationTest {
             for (LabMember member : lab.members()) {
                 lab.startDaemon(member);
             }
-            new Witness(lab).sees("From the section etcd", "Before", "There");
+            new Witness(lab)
+                    .sees("Move from etcd v2 to v3", "Before you start", "Switch to Matriarch");
         }
     }
 

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class PackageTest {
     private static final String PAGE = "install.md";
-    private static final String START = "Ten minutes to a cluster";
+    private static final String START = "Set up a three-node cluster";
     private static final String FILE = "/etc/matriarch/matriarch.yml";
     private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final String NETWORK = "192.168.1.1";
@@ -67,7 +67,7 @@ class PackageTest {
     @Test
     void fromTheArchiveToADaemonThatIsKilled() throws Exception {
         List<Manual.Block> page = Manual.chapter(PAGE, START);
-        onEach(Manual.chapter(PAGE, "Without a package manager").get(0));
+        onEach(Manual.chapter(PAGE, "Install from the archive").get(0));
         start(page);
         failover(page);
         Assumptions.assumeTrue(
@@ -145,11 +145,14 @@ class PackageTest {
     /** The page has the first member's; the others change places with it. */
     private void write(int number, String text) throws Exception {
         String file =
-                text.replace("node1", "node" + number)
+                text.replace("#FIXME", "a-password-of-this-test")
+                        .replace("node1", "node" + number)
                         .replace(NETWORK + number, "OWN")
                         .replace(NETWORK + 1, NETWORK + number)
                         .replace("OWN", NETWORK + 1);
         good(machines.type("node" + number, "cat >" + FILE + " <<'END'\n" + file + "END\n"));
+        assertThat(good(machines.type("node" + number, "stat -c %a:%G " + FILE)))
+                .contains("640:postgres");
     }
 
     private void onEach(Manual.Block block) throws Exception {
@@ -204,7 +207,8 @@ class PackageTest {
         List<String> before = new ArrayList<>();
         for (int i = 1; i <= 3; i++) {
             before.add(postmaster("node" + i));
-            assertThat(good(machines.type("node" + i, release))).contains("is still running release");
+            assertThat(good(machines.type("node" + i, release)))
+                    .contains("is still running release");
         }
         awaitWhole("node1");
         good(machines.type("node1", page.get(0).text()));

@@ -4,6 +4,7 @@ import io.matriarch.engine.config.declared.Declarations;
 import io.matriarch.engine.config.declared.Setting;
 import io.matriarch.engine.config.declared.Type.Kind;
 import io.matriarch.engine.config.dynamic.DynamicConfig;
+import io.matriarch.engine.config.value.Secrets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -15,7 +16,7 @@ import java.util.stream.Stream;
 /** A first document of a member: what is known by itself, and a mark for what is not. */
 final class Draft {
     /** Stands where somebody has to fill something in. */
-    static final String OPEN = "#FIXME";
+    static final String OPEN = Secrets.PLACEHOLDER;
 
     static final String REPLICATION = "replicator";
 
@@ -29,14 +30,29 @@ final class Draft {
         document.put("scope", OPEN);
         document.put("name", OwnHost.name().orElse(OPEN));
         document.put("log", usual("log", "type", "level", "traceback_level", "format"));
-        document.put("restapi", addresses(8008));
+        document.put("restapi", restapi());
         if (Declarations.stores().stream().noneMatch(environment::containsKey)) {
             document.put("etcd3", map("hosts", List.of(OPEN)));
         }
-        document.put("bootstrap", map("dcs", firstConfiguration()));
+        document.put("bootstrap", map("dcs", firstConfiguration(), "initdb", initdbOptions()));
         document.put("postgresql", postgresql());
         document.put("tags", map("failover_priority", 1, "sync_priority", 1, "clonefrom", true));
         return DynamicConfig.patch(document, environment);
+    }
+
+    private Map<String, Object> restapi() {
+        Map<String, Object> section = addresses(8008);
+        section.put("authentication", account("admin"));
+        return section;
+    }
+
+    /**
+     * Without the two methods, initdb trusts local connections, and before PostgreSQL 14 it hashes
+     * the superuser's password with MD5.
+     */
+    private static List<Object> initdbOptions() {
+        return List.of(
+                "data-checksums", map("auth-local", "peer"), map("auth-host", "scram-sha-256"));
     }
 
     private static Map<String, Object> firstConfiguration() {
@@ -55,6 +71,7 @@ final class Draft {
         Map<String, Object> section = addresses(5432);
         section.put("data_dir", OPEN);
         section.put("bin_dir", installed());
+        section.put("basebackup", map("checkpoint", "fast"));
         section.put(
                 "authentication",
                 map(

@@ -17,13 +17,14 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is generated passes the own checks. */
+/** What is generated passes validation, apart from the passwords to fill in. */
 class GenerationTest {
     @TempDir private Path directory;
 
     private ConfigCheck checked(Path file) {
         ConfigCheck check = ConfigLoader.check(Optional.of(file), Map.of(), PlugIns.NONE);
-        assertThat(check.problems()).isEmpty();
+        assertThat(check.problems())
+                .allMatch(problem -> problem.text().contains("password is still the placeholder"));
         return check;
     }
 

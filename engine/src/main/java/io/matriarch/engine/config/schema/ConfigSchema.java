@@ -107,6 +107,9 @@ public final class ConfigSchema {
                     kind == Kind.SECRET || kind == Kind.MAPPING || setting.type().isSection();
             String shown = hidden ? Secrets.HIDDEN : Problem.shown(value);
             problems.add(Problem.wrong(path, shown, objection.get(), places.nearest(path)));
+        } else if (setting.type().kind() == Kind.SECRET && Secrets.PLACEHOLDER.equals(value)) {
+            String text = path + " is still the placeholder " + value + "; set your own password";
+            problems.add(new Problem(Grade.ERROR, path, text, places.nearest(path)));
         } else if (value instanceof Map<?, ?> map && !Declarations.section(path).isEmpty()) {
             check(path, Json.keyed(map));
         }

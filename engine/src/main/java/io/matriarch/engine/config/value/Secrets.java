@@ -7,6 +7,9 @@ public final class Secrets {
     /** Printed in place of a secret. */
     public static final String HIDDEN = "******";
 
+    /** Marks a value in a sample configuration that the operator must supply. */
+    public static final String PLACEHOLDER = "#FIXME";
+
     /** In a URL, and in a connection string. */
     private static final Pattern PASSWORD =
             Pattern.compile(
