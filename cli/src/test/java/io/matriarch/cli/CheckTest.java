@@ -63,7 +63,7 @@ class CheckTest {
         CtlRun.Result result = ctl.run("", "check", "store");
         assertThat(result.out())
                 .startsWith(
-                        "Store: memory, keys below /service/demo\nLease: 30 s granted, ttl is 30 s")
+                        "DCS: memory, keys under /service/demo\nLease: 30 s granted, ttl is 30 s")
                 .contains("Writes: median ", " of 20, retry_timeout is 10 s")
                 .endsWith("No problem was found.\n");
         assertThat(result.err()).isEmpty();
@@ -87,10 +87,12 @@ class CheckTest {
             CtlRun.Result result = ctl.calledAs(name).run("", "check", "store", "demo");
             assertThat(result.code()).isEqualTo(1);
             assertThat(result.out())
-                    .contains("Server: s1:1, version 1.2\n", "Server: s2:1, no answer (refused)\n")
-                    .contains("Problem: s2:1 does not answer, so the store bears the loss of fewer")
+                    .contains(
+                            "Server: s1:1, version 1.2\n",
+                            "Server: s2:1, not responding (refused)\n")
+                    .contains("Problem: s2:1 is not responding, so the DCS tolerates fewer further")
                     .contains("Problem: store 1.2 loses data; upgrade it\n")
-                    .contains("Problem: the store keeps a lease for 40 s although ttl is 30 s")
+                    .contains("Problem: the DCS extends the lease to 40 s although ttl is 30 s")
                     .doesNotContain("No problem");
         }
     }

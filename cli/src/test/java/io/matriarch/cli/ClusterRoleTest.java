@@ -101,7 +101,7 @@ class ClusterRoleTest {
                                 + "\"replication_state\":\"streaming\"");
         CtlRun.Result declined = ctl.run("n\n", "promote-cluster", "demo");
         assertThat(declined.err())
-                .startsWith("The cluster that this one follows still answers. ")
+                .startsWith("This cluster still streams from the primary cluster. ")
                 .endsWith("Error: Aborted cluster promotion\n");
         assertThat(declined.code()).isEqualTo(1);
         assertThat(ctl.requests).isEmpty();
@@ -109,8 +109,7 @@ class ClusterRoleTest {
         ctl.key("config", "{\"standby_cluster\":{\"host\":\"10.0.0.8,10.0.0.9\"}}");
         CtlRun.Result refused = ctl.run("y\n", "promote-cluster", "demo");
         assertThat(refused.err())
-                .startsWith(
-                        "Error: The cluster that this one follows takes writes. Demote it first");
+                .startsWith("Error: The primary cluster still accepts writes. Demote it first");
         assertThat(refused.code()).isEqualTo(1);
         assertThat(ctl.requests).isEmpty();
 

@@ -75,9 +75,7 @@ class CtlTest {
             ctl.budget = Duration.ofMillis(500);
             CtlRun.Result result = ctl.run("", "list");
             assertThat(result.code()).isEqualTo(1);
-            assertThat(result.err())
-                    .startsWith("Error: The store gave no answer: ")
-                    .hasLineCount(1);
+            assertThat(result.err()).startsWith("Error: The DCS is unavailable: ").hasLineCount(1);
             assertThat(ctl.run("", "--debug", "list").err()).contains("\tat io.matriarch.");
         }
     }
@@ -130,7 +128,7 @@ class CtlTest {
         assertThat(StoreUrl.parse("[::1]:8500").section().text("host")).hasValue("[::1]:8500");
         assertThat(StoreUrl.parse("etcd3://").section().text("host")).hasValue("localhost:2379");
         assertThatThrownBy(() -> StoreUrl.parse("etcd3://a b:1"))
-                .hasMessage("The store's URL etcd3://a b:1 is not usable");
+                .hasMessage("Invalid DCS URL \"etcd3://a b:1\"");
     }
 
     @Test

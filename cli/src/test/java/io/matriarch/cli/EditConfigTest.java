@@ -209,12 +209,12 @@ class EditConfigTest {
     @Test
     void unusableInputIsOneSentence() throws IOException {
         assertThat(ctl.run("a: [", "edit-config", "--apply", "-").err())
-                .startsWith("Error: The standard input is no usable YAML: ")
+                .startsWith("Error: Standard input is not valid YAML: ")
                 .hasLineCount(1);
         assertThat(ctl.run("- a\n", "edit-config", "--apply", "-").err())
-                .isEqualTo("Error: The standard input must be a YAML mapping\n");
+                .isEqualTo("Error: Standard input must be a YAML mapping\n");
         assertThat(ctl.run("", "edit-config", "--apply", folder.resolve("none").toString()).err())
-                .startsWith("Error: The file ")
+                .startsWith("Error: Could not read file ")
                 .hasLineCount(1);
         ctl.store.delete(CtlRun.scope("demo"), "config");
         assertThat(ctl.run("", "edit-config", "-s", "ttl=40").err())

@@ -45,16 +45,16 @@ class ExplainTest {
         assertThat(result.out())
                 .isEqualTo(
                         """
-                        pg1 leads since 2026-11-23T02:26:52+00:00: the lease is free [rule 713]
+                        pg1 has been the leader since 2026-11-23T02:26:52+00:00: the lease is free [rule 713]
 
                         pg2 would follow.
                         pg1 would stop.
 
-                        pg2 would take over; it lacks 0 bytes of WAL
+                        pg2 would take over; it is missing 0 bytes of WAL
                         pg3 would not take over:
                             pg3 is tagged
                                 -> untag it
-                            but it is old
+                            warning: it is old
                         """);
         assertThat(result.code()).isZero();
         assertThat(ctl.run("", "explain", "demo").out()).isEqualTo(result.out());
@@ -77,7 +77,7 @@ class ExplainTest {
                         .replace("0.3", "12.3"));
         assertThat(ctl.run("", "explain").out())
                 .startsWith(
-                        "The store does not answer. This is what pg1 knew 12 s ago.\npg1 leads");
+                        "The DCS is unreachable. This is the state that pg1 saw 12 s ago.\npg1 has been the leader");
     }
 
     @Test
@@ -85,7 +85,7 @@ class ExplainTest {
         CtlRun.Result result = ctl.run("", "explain", "pg9");
         assertThat(result.err())
                 .isEqualTo(
-                        "Error: Member pg9 does not exist in cluster demo, which has pg1, pg2,"
+                        "Error: Member pg9 does not exist in cluster demo; its members are pg1, pg2,"
                                 + " pg3\n");
         assertThat(result.code()).isEqualTo(1);
     }
@@ -95,8 +95,8 @@ class ExplainTest {
         ctl.answers("GET /explain", 503, "{\"state\": \"running\"}");
         CtlRun.Result result = ctl.run("", "explain");
         assertThat(result.err())
-                .startsWith("pg1: its daemon does not know this question\n")
-                .contains("Error: No member can tell");
+                .startsWith("pg1: its daemon does not support this request\n")
+                .contains("Error: No member answered the request");
         assertThat(result.code()).isEqualTo(1);
     }
 
@@ -116,9 +116,9 @@ class ExplainTest {
                         """
                         2026-11-23 02:26:52.500  pg2: replica -> primary, timeline 2 at 0/405F838
                             2026-11-23 02:26:52.000  promoted self [rule 713]
-                            the store last confirmed its lease at 2026-11-23 02:26:52.000
-                            nobody took writes for 0.3 to 1.2 s; pg1 led before
-                            lost, as far as it knows: 0 bytes of WAL
+                            the leader lease was last renewed at 2026-11-23 02:26:52.000
+                            writes were unavailable for 0.3 to 1.2 s; the previous leader was pg1
+                            data loss known to this member: 0 bytes of WAL
                         """);
     }
 
@@ -133,7 +133,7 @@ class ExplainTest {
                         + MEMBERS);
         CtlRun.Result result = ctl.run("", "switchover", "--candidate", "pg2", "--dry-run");
         assertThat(result.out())
-                .startsWith("Switchover is possible: pg1 would stop\nWhat may be lost: nothing\n")
+                .startsWith("Switchover is possible: pg1 would stop\nPossible data loss: nothing\n")
                 .endsWith("This was a dry run: nothing was changed.\n");
         assertThat(result.code()).isZero();
 

@@ -210,7 +210,7 @@ class GenerateTest {
                     "-f");
             assertThat(misused(ctl, "generate", "keepalived", "--address", "10.0.0.9/24"))
                     .isEqualTo(
-                            "Error: Say on whose host keepalived runs: --member NAME, one of pg1,"
+                            "Error: keepalived requires --member with the name of the member on its host, one of pg1,"
                                     + " pg2, pg3");
             assertThat(
                             refused(
@@ -246,7 +246,7 @@ class GenerateTest {
                             "ExecStart=/opt/matriarch/bin/matriarch run"
                                     + " /etc/matriarch/matriarch.yml");
             assertThat(refused(ctl, "generate", "systemd", "--user", "a:b"))
-                    .isEqualTo("Error: systemd knows no account \"a:b\"");
+                    .isEqualTo("Error: Invalid user name for a systemd unit: \"a:b\"");
         }
         String text = new SystemdUnit(program.toString(), "/etc/my \"file\".yml", "pg").text();
         assertThat(text)
@@ -292,15 +292,15 @@ class GenerateTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "traefik | Nothing can be generated for \"traefik\", only for haproxy, pgbouncer,"
+                "traefik | Cannot generate a configuration for \"traefik\"; choose one of haproxy, pgbouncer,"
                         + " keepalived, nginx, pgpool, systemd",
-                "haproxy --part callback | --part means nothing to haproxy, which takes --port",
-                "nginx --part accounts | nginx has no accounts: it passes connections on as they are",
-                "pgpool --part callback | pgpool has no callback: HAProxy leads it to the primary",
-                "pgbouncer --part accounts | Say whose line it is: --user NAME",
-                "keepalived --member pg1 | Say which address is to be where the primary is:"
+                "haproxy --part callback | --part cannot be used with haproxy, which accepts --port",
+                "nginx --part accounts | nginx has no password file: it forwards connections without authenticating them",
+                "pgpool --part callback | pgpool has no callback script: it connects to the primary through HAProxy",
+                "pgbouncer --part accounts | --part accounts requires --user NAME",
+                "keepalived --member pg1 | keepalived requires the virtual IP address, for example"
                         + " --address 192.168.1.100/24",
-                "pgpool --user x | --user means something to pgpool only with --part accounts",
+                "pgpool --user x | --user applies to pgpool only with --part accounts",
             })
     void whatCannotBeIsOneSentence(String words, String sentence) throws IOException {
         try (CtlRun ctl = new CtlRun().threeMembers()) {
@@ -315,7 +315,7 @@ class GenerateTest {
         try (CtlRun ctl = new CtlRun().threeMembers()) {
             CtlRun.Result result = ctl.run("", "generate", "haproxy", "--port", port);
             assertThat(result.code()).isEqualTo(2);
-            assertThat(result.err()).contains("'" + port + "' is neither a port nor two");
+            assertThat(result.err()).contains("'" + port + "' is not a port, or two");
         }
     }
 
@@ -326,11 +326,10 @@ class GenerateTest {
             assertThat(result.out()).contains("server pg3 ").doesNotContain("pg4");
             assertThat(result.err())
                     .isEqualTo(
-                            "Left out, because they have not said where they are: pg4. Do this"
-                                    + " again when they run.\n");
+                            "Skipped members that have not published their address: pg4. Generate the file again when they are running.\n");
         }
         try (CtlRun ctl = new CtlRun()) {
-            assertThat(refused(ctl, "generate", "haproxy")).contains("by --offline");
+            assertThat(refused(ctl, "generate", "haproxy")).contains("or use --offline");
         }
     }
 
@@ -345,7 +344,7 @@ class GenerateTest {
             Files.writeString(file, "the operator's");
             Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
             assertThat(refused(ctl, "generate", "haproxy", "-o", link.toString()))
-                    .isEqualTo("Error: " + link + " is there already; --force replaces it");
+                    .isEqualTo("Error: " + link + " already exists; use --force to overwrite it");
             assertThat(file).hasContent("the operator's");
 
             generated(ctl, "haproxy", "-o", link.toString(), "--force");
@@ -356,9 +355,11 @@ class GenerateTest {
 
             assertThat(refused(ctl, "generate", "haproxy", "-o", folder + "/none/cfg"))
                     .isEqualTo(
-                            "Error: Cannot write " + folder + "/none/cfg: its folder is not there");
+                            "Error: Could not write "
+                                    + folder
+                                    + "/none/cfg: its directory does not exist");
             assertThat(refused(ctl, "generate", "haproxy", "-o", folder.toString(), "--force"))
-                    .endsWith(" is a directory; name a file in it");
+                    .endsWith(" is a directory; --output needs a file name");
         }
         try (var left = Files.list(folder)) {
             assertThat(left).containsExactlyInAnyOrder(file, link);
@@ -397,8 +398,7 @@ class GenerateTest {
                 "scope: batman\nrestapi: {listen: '10.0.0.1:8008', connect_address: '10.0.0.1:8008'}\n");
         assertThat(configured("-c", file.toString(), "generate", "haproxy", "--offline"))
                 .isEqualTo(
-                        "Error: No member is named; list them in ctl.members of the configuration,"
-                                + " or by --members HOST:PORT,...\n");
+                        "Error: No members are configured; set ctl.members in the configuration file, or use --members HOST:PORT,...\n");
     }
 
     private static String configured(String... words) {

@@ -330,7 +330,7 @@ class ListTest {
         CtlRun.Result result = ctl.run("", "list", "-W");
         Thread.interrupted();
         assertThat(result.out().lines().filter(line -> line.startsWith("+ Cluster"))).hasSize(2);
-        assertThat(result.err()).startsWith("Error: The store gave no answer: ");
+        assertThat(result.err()).startsWith("Error: The DCS is unavailable: ");
     }
 
     @Test

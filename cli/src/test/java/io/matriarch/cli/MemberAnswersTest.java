@@ -73,8 +73,8 @@ class MemberAnswersTest {
         CtlRun.Result result = ctl.calledAs("matriarchctl").run("", "list");
         assertThat(result.err())
                 .startsWith(
-                        "The store gives no answer. This is what the member at http://127.0.0.1:")
-                .contains(" read from it 42 s ago, ")
+                        "The DCS is unreachable. Showing the state that the member at http://127.0.0.1:")
+                .contains(" read 42 s ago, ")
                 .hasLineCount(1);
         // The leader has stopped its writes meanwhile, and says so itself.
         assertThat(result.out()).contains("| pg1 ", "| pg2 ").doesNotContain("Leader");
@@ -108,7 +108,7 @@ class MemberAnswersTest {
                 .answers("GET /patroni", 200, "")
                 .answers("GET /explain", 200, ExplainTest.TOLD);
         silence();
-        assertThat(ctl.run("", "explain").out()).startsWith("pg1 leads since ");
+        assertThat(ctl.run("", "explain").out()).startsWith("pg1 has been the leader since ");
     }
 
     @Test
@@ -118,7 +118,7 @@ class MemberAnswersTest {
         CtlRun.Result result = ctl.run("", "list", "-f", "json");
         assertThat(result.code()).isEqualTo(1);
         assertThat(result.out()).isEmpty();
-        assertThat(result.err()).startsWith("Error: The store gave no answer: ").hasLineCount(1);
+        assertThat(result.err()).startsWith("Error: The DCS is unavailable: ").hasLineCount(1);
     }
 
     @Test
@@ -126,7 +126,7 @@ class MemberAnswersTest {
         ctl.answers(SNAPSHOT, 200, told("/service/demo", true));
         silence();
         assertThat(ctl.run("", "edit-config", "--set", "ttl=25", "--force").err())
-                .startsWith("Error: The store gave no answer: ");
+                .startsWith("Error: The DCS is unavailable: ");
         assertThat(ctl.requests).isEmpty();
     }
 }

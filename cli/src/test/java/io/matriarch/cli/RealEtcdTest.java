@@ -149,7 +149,7 @@ class RealEtcdTest {
         CtlRun.Result listed = ctl("-c", config.toString(), "list");
         assertThat(listed.code()).isEqualTo(1);
         assertThat(listed.out()).isEmpty();
-        assertThat(listed.err()).startsWith("Error: The store gave no answer: ").hasLineCount(1);
+        assertThat(listed.err()).startsWith("Error: The DCS is unavailable: ").hasLineCount(1);
         return Duration.ofNanos(System.nanoTime() - before);
     }
 
@@ -178,7 +178,7 @@ class RealEtcdTest {
         CtlRun.Result checked = ctl("-c", config.toString(), "check", "store");
         assertThat(checked.err()).isEmpty();
         assertThat(checked.out())
-                .startsWith("Store: etcd3, keys below /service/demo\n")
+                .startsWith("DCS: etcd3, keys under /service/demo\n")
                 .contains("Server: http://127.0.0.1:" + port + ", version 3.")
                 .contains("Lease: 30 s granted, ttl is 30 s\n", "Writes: median ");
         // Nothing but what this release is known for.
@@ -195,9 +195,9 @@ class RealEtcdTest {
             assertThat(Duration.ofNanos(System.nanoTime() - before))
                     .isLessThan(Duration.ofSeconds(20));
             assertThat(frozen.out())
-                    .contains(":" + port + ", no answer (")
+                    .contains(":" + port + ", not responding (")
                     .containsOnlyOnce("Problem: ")
-                    .contains("Problem: The store gave no answer: ");
+                    .contains("Problem: The DCS is unavailable: ");
             assertThat(frozen.code()).isEqualTo(1);
         } finally {
             signal("CONT");

@@ -215,7 +215,8 @@ class SwitchoverTest {
                 .endsWith(
                         "Are you sure you want to failover to the asynchronous node pg3? [y/N]: ");
         assertThat(result.err())
-                .contains("Commits did not wait for pg3: what it lacks is lost")
+                .contains(
+                        "Member pg3 is not a synchronous standby: commits that it has not received will be lost")
                 .endsWith("Error: Aborting failover\n");
     }
 

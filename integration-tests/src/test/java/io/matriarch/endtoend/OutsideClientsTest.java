@@ -136,7 +136,7 @@ class OutsideClientsTest {
             assertThat(COURSE.lab().startBeside(command, "refused.log").waitFor()).isEqualTo(1);
             assertThat(done).doesNotExist();
             assertThat(Files.readString(callback.resolveSibling("refused.log")))
-                    .contains("nothing was done, because transactions went on");
+                    .contains("could not pause PgBouncer within 30 s");
             assertThat(routes.writing(pgbouncer.port())).as("others go on").isNotEmpty();
             busy.commit();
         }

@@ -93,7 +93,8 @@ public record ClusterPicture(String cluster, ClusterView view) {
         }
         failsafe().ifPresent(sentence -> lines.add(" Failsafe mode: " + sentence));
         if (isHeldUp()) {
-            lines.add(" Commits wait: synchronous_mode_strict is on and no standby streams");
+            lines.add(
+                    " Commits are blocked: synchronous_mode_strict is on and no standby is streaming");
         }
         HeldWal.of(view.status().optime(), view.status().slots(), settings())
                 .sentences()

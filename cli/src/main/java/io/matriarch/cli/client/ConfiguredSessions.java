@@ -158,12 +158,11 @@ public final class ConfiguredSessions implements Sessions {
                             .toList();
             if (members.isEmpty()) {
                 throw new CtlError(
-                        "No member is named; list them in ctl.members of the configuration, or by"
-                                + " --members HOST:PORT,...");
+                        "No members are configured; set ctl.members in the configuration file, or use --members HOST:PORT,...");
             }
             return members;
         } catch (IllegalArgumentException e) {
-            throw new CtlError("A member cannot be reached as it is named: " + e.getMessage(), e);
+            throw new CtlError("Invalid member address: " + e.getMessage(), e);
         }
     }
 

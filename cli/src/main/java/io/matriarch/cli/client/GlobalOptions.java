@@ -13,33 +13,29 @@ public final class GlobalOptions {
             names = {"-c", "--config-file"},
             paramLabel = "PATH",
             description =
-                    "Configuration file (or the variables MATRIARCHCTL_CONFIG_FILE and"
-                            + " PATRONICTL_CONFIG_FILE).")
+                    "Configuration file (default: MATRIARCHCTL_CONFIG_FILE, then PATRONICTL_CONFIG_FILE, then matriarch/matriarchctl.yaml or patroni/patronictl.yaml in ~/.config).")
     private Path configFile;
 
     @Option(
             names = {"-d", "--dcs-url", "--dcs"},
             paramLabel = "URL",
             description =
-                    "The store, as scheme://host:port/namespace, instead of the one in the file"
-                            + " (or the variable DCS_URL).")
+                    "DCS to use instead of the configured one, as scheme://host:port/namespace (default: DCS_URL).")
     private String dcsUrl;
 
     @Option(
             names = "--members",
             paramLabel = "HOST:PORT,...",
             description =
-                    "REST servers of members, which commands that only read ask before the store;"
-                            + " none if it is empty (or the variable MATRIARCHCTL_MEMBERS, or"
-                            + " ctl.members or restapi in the file).")
+                    "REST API addresses of members to read the cluster state from before trying the DCS. With an empty value, only the DCS is read (default: MATRIARCHCTL_MEMBERS, then ctl.members, then the restapi section).")
     private String members;
 
     @Option(
             names = {"-k", "--insecure"},
-            description = "Do not verify the certificates of REST servers.")
+            description = "Do not verify the TLS certificates of the REST API.")
     private boolean insecure;
 
-    @Option(names = "--debug", description = "Print the trace of an error.")
+    @Option(names = "--debug", description = "Print a stack trace for errors.")
     private boolean debug;
 
     @Option(
@@ -47,9 +43,7 @@ public final class GlobalOptions {
             negatable = true,
             fallbackValue = "true",
             description =
-                    "Exit with 3 when an operation was refused or failed and with 4 when its result"
-                            + " is unknown (or the variables MATRIARCHCTL_STRICT_EXIT and"
-                            + " PATRONICTL_STRICT_EXIT).")
+                    "Exit with 3 if an operation was refused or failed, and with 4 if its result is unknown (default: MATRIARCHCTL_STRICT_EXIT, then PATRONICTL_STRICT_EXIT, then on only if the program is named matriarchctl).")
     private Boolean strictExit;
 
     public Optional<Path> configFile() {

@@ -37,7 +37,7 @@ public final class MemberInsight {
             }
         }
         throw new CtlError(
-                "No member can tell; one with this product's daemon has to run and to be reached");
+                "No member answered the request; it needs a running, reachable Matriarch member");
     }
 
     /** Empty if that member has no answer; the operator is told why. */
@@ -57,7 +57,7 @@ public final class MemberInsight {
             }
             return told;
         } catch (ApiException e) {
-            console.errorLine(member.name() + ": no answer: " + e.getMessage());
+            console.errorLine(member.name() + ": no response: " + e.getMessage());
             return Optional.empty();
         }
     }
@@ -66,7 +66,7 @@ public final class MemberInsight {
     private static String refusal(ApiAnswer answer) {
         boolean unknown = answer.status() == 501 || object(answer.body()).isPresent();
         return unknown
-                ? "its daemon does not know this question"
+                ? "its daemon does not support this request"
                 : answer.status() + " " + answer.body().lines().findFirst().orElse("");
     }
 

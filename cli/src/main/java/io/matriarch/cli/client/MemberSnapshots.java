@@ -59,11 +59,11 @@ public final class MemberSnapshots {
 
         /** For the operator, if it is not fresh. */
         String sentence() {
-            return "The store gives no answer. This is what the member at "
+            return "The DCS is unreachable. Showing the state that the member at "
                     + address
-                    + " read from it "
+                    + " read "
                     + document.age().toSeconds()
-                    + " s ago, with what the members themselves say now.";
+                    + " s ago, updated with the current status of each member.";
         }
     }
 

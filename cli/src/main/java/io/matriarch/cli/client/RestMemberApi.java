@@ -43,7 +43,7 @@ public final class RestMemberApi implements MemberApi {
                                         new ApiException(
                                                 "member "
                                                         + member.name()
-                                                        + " has published no api_url",
+                                                        + " has not published an api_url",
                                                 false,
                                                 null));
         return send(url, method, path, body, limit);

@@ -67,7 +67,7 @@ public record StoreUrl(Section section, Optional<String> namespace) {
                     place.isEmpty() || place.startsWith(":") ? "localhost" + place : place,
                     NO_PORT);
         } catch (IllegalArgumentException e) {
-            throw new CtlError("The store's URL " + shown + " is not usable", e);
+            throw new CtlError("Invalid DCS URL \"" + shown + "\"", e);
         }
     }
 

@@ -11,8 +11,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "check",
         description = {
-            "Check the store: its servers, the lease it grants, how fast it writes, this user's rights.",
-            "Writes below a key of its own, which it removes. Exit code 1 if there is a problem."
+            "Check the DCS: its servers, lease duration, write latency and permissions.",
+            "Writes temporary keys and removes them. Exits with 1 if it finds a problem."
         })
 final class CheckCommand extends CtlCommand {
     /** What there is to check; a word of its own, so that there may be more. */
@@ -20,7 +20,10 @@ final class CheckCommand extends CtlCommand {
         store
     }
 
-    @Parameters(index = "0", paramLabel = "store", description = "What to check: the store.")
+    @Parameters(
+            index = "0",
+            paramLabel = "store",
+            description = "What to check. The only choice is store, which means the DCS.")
     private Subject subject;
 
     @Parameters(

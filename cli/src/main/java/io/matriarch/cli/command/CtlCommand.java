@@ -16,7 +16,7 @@ import picocli.CommandLine.ParentCommand;
 abstract class CtlCommand implements Callable<Integer> {
     @ParentCommand private RootCommand root;
 
-    @Option(names = "--help", usageHelp = true, description = "Show this message.")
+    @Option(names = "--help", usageHelp = true, description = "Show this help and exit.")
     private boolean help;
 
     abstract Verdict act() throws InterruptedException;

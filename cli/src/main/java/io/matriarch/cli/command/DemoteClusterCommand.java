@@ -17,7 +17,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-@Command(name = "demote-cluster", description = "Make a cluster follow another one.")
+@Command(
+        name = "demote-cluster",
+        description =
+                "Turn the cluster into a standby cluster that replicates from another cluster.")
 final class DemoteClusterCommand extends CtlCommand {
     @Mixin private OptionalCluster cluster;
     @Mixin private Force force;
@@ -25,25 +28,25 @@ final class DemoteClusterCommand extends CtlCommand {
     @Option(
             names = "--host",
             paramLabel = "HOSTS",
-            description = "Members of the cluster to follow, with commas.")
+            description = "Hosts of the primary cluster, separated by commas.")
     private String host;
 
     @Option(
             names = "--port",
             paramLabel = "PORTS",
-            description = "One for all of them, or one for each.")
+            description = "PostgreSQL port of these hosts, or one port for each host.")
     private String port;
 
     @Option(
             names = "--restore-command",
             paramLabel = "COMMAND",
-            description = "Fetches WAL from its archive.")
+            description = "Command that fetches WAL from the archive of the primary cluster.")
     private String restoreCommand;
 
     @Option(
             names = "--primary-slot-name",
             paramLabel = "SLOT",
-            description = "A replication slot there.")
+            description = "Replication slot to use on the primary cluster.")
     private String slot;
 
     @Spec private CommandSpec spec;

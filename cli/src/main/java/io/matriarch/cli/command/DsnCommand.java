@@ -11,7 +11,9 @@ import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-@Command(name = "dsn", description = "Print where a member's PostgreSQL is, for libpq.")
+@Command(
+        name = "dsn",
+        description = "Print a libpq connection string for a member (default: the leader).")
 final class DsnCommand extends CtlCommand {
     @Mixin private OptionalCluster cluster;
     @Mixin private OneMember member;

@@ -31,7 +31,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-@Command(name = "edit-config", description = "Change the dynamic configuration.")
+@Command(
+        name = "edit-config",
+        description =
+                "Change the dynamic configuration. Opens an editor unless an option gives the change.")
 final class EditConfigCommand extends CtlCommand {
     private static final String STDIN = "-";
     private static final String POSTGRESQL = "postgresql";
@@ -49,22 +52,27 @@ final class EditConfigCommand extends CtlCommand {
     @Option(
             names = {"-s", "--set"},
             paramLabel = "PATH=VALUE",
-            description = "Set a value; null removes it.")
+            description =
+                    "Change a setting, for example ttl=30. The value null removes it. Can be repeated.")
     private List<String> set = List.of();
 
     @Option(
             names = {"-p", "--pg"},
             paramLabel = "PARAMETER=VALUE",
-            description = "Set a parameter of PostgreSQL; null removes it.")
+            description =
+                    "Change a PostgreSQL parameter. The value null removes it. Can be repeated.")
     private List<String> parameters = List.of();
 
-    @Option(names = "--apply", paramLabel = "FILE", description = "Merge a file in (- = stdin).")
+    @Option(
+            names = "--apply",
+            paramLabel = "FILE",
+            description = "Merge a YAML file into the configuration. Use - for standard input.")
     private String apply;
 
     @Option(
             names = "--replace",
             paramLabel = "FILE",
-            description = "Take a file instead (- = stdin).")
+            description = "Replace the configuration with a YAML file. Use - for standard input.")
     private String replace;
 
     @Override
@@ -142,7 +150,8 @@ final class EditConfigCommand extends CtlCommand {
             console()
                     .warn(
                             surroundings().clock(),
-                            "parameters could not be checked, " + e.getMessage());
+                            "could not check the PostgreSQL parameters on the leader: "
+                                    + e.getMessage());
         }
     }
 
@@ -180,12 +189,12 @@ final class EditConfigCommand extends CtlCommand {
 
     private Map<String, Object> read(String file) {
         if (file.equals(STDIN)) {
-            return YamlText.parseMapping(console().rest(), "The standard input");
+            return YamlText.parseMapping(console().rest(), "Standard input");
         }
         try {
             return YamlText.parseMapping(EncodedText.read(Path.of(file)), "The file " + file);
         } catch (IOException e) {
-            throw new CtlError("The file " + file + " cannot be read", e);
+            throw new CtlError("Could not read file \"" + file + "\": " + CtlError.reason(e), e);
         }
     }
 

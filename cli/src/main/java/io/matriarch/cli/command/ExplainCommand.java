@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "explain",
         customSynopsis = "${COMMAND-FULL-NAME} [OPTIONS] [CLUSTER] [MEMBER]",
-        description = "Tell who leads and why, and why others do not or could not take over.")
+        description = "Explain why a member is the leader, and which members could take over.")
 final class ExplainCommand extends CtlCommand {
     private static final List<String> WHO_COULD =
             List.of("name", "eligible", "first", "missing_bytes", "timeline", "kinds", "reasons");
@@ -36,12 +36,13 @@ final class ExplainCommand extends CtlCommand {
     @Parameters(
             arity = "0..2",
             paramLabel = "[CLUSTER] [MEMBER]",
-            description = "The cluster, and the member that this is about.")
+            description = "Name of the cluster, and the member to explain (default: all members).")
     private List<String> words = List.of();
 
     @Option(
             names = "--history",
-            description = "What the members became in the past, with the evidence.")
+            description =
+                    "Show past role changes and their reasons, from the role-change journals.")
     private boolean history;
 
     @Mixin private OutputFormat format;
@@ -63,7 +64,7 @@ final class ExplainCommand extends CtlCommand {
                                 + member.get()
                                 + " does not exist in cluster "
                                 + session.cluster()
-                                + ", which has "
+                                + "; its members are "
                                 + String.join(", ", view.members().keySet()));
             }
             MemberInsight insight = new MemberInsight(session, console());

@@ -4,7 +4,10 @@ import io.matriarch.cli.terminal.Verdict;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 
-@Command(name = "failover", description = "Make a chosen member the leader.")
+@Command(
+        name = "failover",
+        description =
+                "Promote the named member, even if there is no healthy leader. Can lose commits.")
 final class FailoverCommand extends NewLeaderCommand {
     @Override
     Verdict act() {

@@ -26,7 +26,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "flush",
         customSynopsis = "${COMMAND-FULL-NAME} [OPTIONS] CLUSTER [MEMBERS...] {restart|switchover}",
-        description = "Discard scheduled events.")
+        description = "Cancel a scheduled restart or switchover.")
 final class FlushCommand extends CtlCommand {
     private static final String RESTART = "restart";
     private static final String SWITCHOVER = "switchover";
@@ -36,7 +36,8 @@ final class FlushCommand extends CtlCommand {
     @Parameters(
             arity = "2..*",
             paramLabel = "CLUSTER [MEMBERS...] {restart|switchover}",
-            description = "The cluster, names of members, and what to discard.")
+            description =
+                    "Name of the cluster, names of members (default: all), and what to cancel.")
     private List<String> words = List.of();
 
     @Mixin private RoleChoice role;
@@ -131,10 +132,10 @@ final class FlushCommand extends CtlCommand {
 
     /** Guarded: a request that was made since is not discarded with the old one. */
     private Verdict throughStore(CtlSession session, ClusterView view) {
-        console().errorLine("No member did it, falling back to DCS");
+        console().errorLine("No member could cancel the switchover, falling back to DCS");
         Guard guard = view.failoverVersion().map(Guard::version).orElseGet(Guard::any);
         if (session.store().clearFailover(guard) instanceof Outcome.Refused<?>) {
-            console().line("Failed: the request was changed meanwhile");
+            console().line("Failed: the scheduled switchover was changed concurrently");
             return Verdict.REFUSED;
         }
         console().line("Success: scheduled switchover deleted");

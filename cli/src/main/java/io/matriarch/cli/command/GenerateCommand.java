@@ -31,8 +31,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "generate",
         description =
-                "Write the configuration of a program that leads clients to the primary and to"
-                        + " standbys, or of the service.")
+                "Generate the configuration for a load balancer, connection pooler or virtual IP address, or a systemd unit.")
 final class GenerateCommand extends CtlCommand {
     private static final RoutingPorts BALANCER = new RoutingPorts(5000, 5001);
 
@@ -41,7 +40,7 @@ final class GenerateCommand extends CtlCommand {
 
     private static final RoutingPorts PGPOOL = new RoutingPorts(9999, 10000);
 
-    @Parameters(index = "0", paramLabel = "PROGRAM", description = Routing.WORDS)
+    @Parameters(index = "0", paramLabel = "PROGRAM", description = "One of " + Routing.WORDS + ".")
     private String program;
 
     @Parameters(
@@ -54,17 +53,16 @@ final class GenerateCommand extends CtlCommand {
     @Option(
             names = {"-o", "--output"},
             paramLabel = "FILE",
-            description = "Write it there instead of to standard output.")
+            description = "Write to this file instead of standard output.")
     private Path output;
 
-    @Option(names = "--force", description = "Replace the file if it is there already.")
+    @Option(names = "--force", description = "Overwrite the output file if it exists.")
     private boolean force;
 
     @Option(
             names = "--offline",
             description =
-                    "Ask nobody: the members are those of --members or ctl.members, each with its"
-                            + " PostgreSQL on the same host.")
+                    "Do not contact the cluster. Take the members from --members or ctl.members, and assume that PostgreSQL runs on the same hosts.")
     private boolean offline;
 
     @Option(
@@ -72,16 +70,14 @@ final class GenerateCommand extends CtlCommand {
             paramLabel = "PORT[,PORT]",
             converter = RoutingPorts.Word.class,
             description =
-                    "Where clients connect to (haproxy, nginx: 5000, and the next one for those that"
-                            + " only read; pgbouncer: 6432; pgpool: 9999).")
+                    "Port for clients (default: 5000 for haproxy and nginx, 6432 for pgbouncer, 9999 for pgpool). For haproxy and nginx, the second port is for read-only clients (default: the first port plus 1).")
     private RoutingPorts port;
 
     @Option(
             names = {"-U", "--user"},
             paramLabel = "NAME",
             description =
-                    "systemd: whose PostgreSQL it is (postgres); pgbouncer: who looks up the"
-                            + " passwords of other accounts; with --part accounts: whose line it is.")
+                    "For systemd, the user that runs the daemon (default: postgres). For pgbouncer, the auth_user. With --part accounts, the user whose entry to generate.")
     private String user;
 
     @Option(
@@ -89,32 +85,32 @@ final class GenerateCommand extends CtlCommand {
             paramLabel = "config|callback|accounts",
             converter = Part.Word.class,
             description =
-                    "callback: the script by which pgbouncer and nginx follow the primary;"
-                            + " accounts: a line for pgbouncer's or pgpool's file of passwords, which is"
-                            + " asked for.")
+                    "What to generate: the configuration file (config, the default), the script that points pgbouncer or nginx at the primary (callback), or an entry for the password file of pgbouncer or pgpool (accounts; prompts for the password).")
     private Part part = Part.CONFIG;
 
     @Option(
             names = "--direct",
-            description = "pgbouncer: lead to the primary by the callback, without HAProxy.")
+            description =
+                    "For pgbouncer: connect to the primary without HAProxy. Needs the callback script.")
     private boolean direct;
 
     @Option(
             names = {"-m", "--member"},
             paramLabel = "NAME",
-            description = "keepalived: the member on whose host this runs.")
+            description = "For keepalived: the member on whose host the file will be used.")
     private String member;
 
     @Option(
             names = "--address",
             paramLabel = "ADDRESS/BITS",
-            description = "keepalived: the address that is to be where the primary is.")
+            description = "For keepalived: the virtual IP address and its prefix length.")
     private String address;
 
     @Option(
             names = "--interface",
             paramLabel = "NAME",
-            description = "keepalived: the network interface that gets it (eth0).")
+            description =
+                    "For keepalived: the network interface for the virtual IP address (default: eth0).")
     private String device = "eth0";
 
     @Spec private CommandSpec spec;
@@ -126,9 +122,9 @@ final class GenerateCommand extends CtlCommand {
                         .orElseThrow(
                                 () ->
                                         wrong(
-                                                "Nothing can be generated for "
+                                                "Cannot generate a configuration for "
                                                         + Comments.word(program)
-                                                        + ", only for "
+                                                        + "; choose one of "
                                                         + Routing.WORDS.replace("|", ", ")));
         routing.objection(
                         spec.commandLine().getParseResult().matchedOptions().stream()
@@ -177,7 +173,7 @@ final class GenerateCommand extends CtlCommand {
                             .text();
             case PGPOOL -> {
                 if (user != null) {
-                    throw wrong("--user means something to pgpool only with --part accounts");
+                    throw wrong("--user applies to pgpool only with --part accounts");
                 }
                 yield new PgpoolFile(name(), ports(PGPOOL).writes()).text();
             }
@@ -191,7 +187,10 @@ final class GenerateCommand extends CtlCommand {
                 switch (routing) {
                     case PGBOUNCER -> PrimaryFollower.PGBOUNCER;
                     case NGINX -> PrimaryFollower.NGINX;
-                    default -> throw without(routing, "callback: HAProxy leads it to the primary");
+                    default ->
+                            throw without(
+                                    routing,
+                                    "callback script: it connects to the primary through HAProxy");
                 };
         Routed all = routed();
         return follower.script(all.cluster(), all.members(), ports(PGBOUNCER).writes());
@@ -199,10 +198,11 @@ final class GenerateCommand extends CtlCommand {
 
     private String account(Routing routing) {
         if (routing == Routing.NGINX) {
-            throw without(routing, "accounts: it passes connections on as they are");
+            throw without(
+                    routing, "password file: it forwards connections without authenticating them");
         }
         if (user == null) {
-            throw wrong("Say whose line it is: --user NAME");
+            throw wrong("--part accounts requires --user NAME");
         }
         String password = console().secret("Password");
         return (routing == Routing.PGBOUNCER
@@ -222,13 +222,13 @@ final class GenerateCommand extends CtlCommand {
     private String keepalived() {
         if (address == null) {
             throw wrong(
-                    "Say which address is to be where the primary is: --address 192.168.1.100/24");
+                    "keepalived requires the virtual IP address, for example --address 192.168.1.100/24");
         }
         Routed all = routed();
         List<String> names = all.members().stream().map(RoutedMember::name).toList();
         if (member == null || !names.contains(member)) {
             throw wrong(
-                    "Say on whose host keepalived runs: --member NAME, one of "
+                    "keepalived requires --member with the name of the member on its host, one of "
                             + String.join(", ", names));
         }
         RoutedMember here = all.members().get(names.indexOf(member));
@@ -277,17 +277,16 @@ final class GenerateCommand extends CtlCommand {
                                                     members::add, () -> unknown.add(each.name())));
             if (members.isEmpty()) {
                 throw new CtlError(
-                        "No member of "
+                        "No member of cluster "
                                 + session.cluster()
-                                + " has said where it is; start them, or take those of the"
-                                + " configuration by --offline");
+                                + " has published its address; start the members, or use --offline to take them from the configuration");
             }
             if (!unknown.isEmpty()) {
                 console()
                         .errorLine(
-                                "Left out, because they have not said where they are: "
+                                "Skipped members that have not published their address: "
                                         + String.join(", ", unknown)
-                                        + ". Do this again when they run.");
+                                        + ". Generate the file again when they are running.");
             }
             return new Routed(session.cluster(), members);
         }

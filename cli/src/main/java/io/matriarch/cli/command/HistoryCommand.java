@@ -13,7 +13,7 @@ import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-@Command(name = "history", description = "Show past changes of the leader.")
+@Command(name = "history", description = "Show the history of failovers and switchovers.")
 final class HistoryCommand extends CtlCommand {
     private static final List<String> COLUMNS =
             List.of("TL", "LSN", "Reason", "Timestamp", "New Leader");

@@ -10,19 +10,24 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "list", description = "List the members of clusters.")
+@Command(
+        name = "list",
+        description = "List the members with their role, state and replication lag.")
 final class ListCommand extends CtlCommand {
-    @Parameters(arity = "0..*", paramLabel = "CLUSTERS", description = "Names of clusters.")
+    @Parameters(
+            arity = "0..*",
+            paramLabel = "CLUSTERS",
+            description = "Names of the clusters (default: the configured scope).")
     private List<String> clusters = List.of();
 
     @Option(
             names = {"-e", "--extended"},
-            description = "Show all columns.")
+            description = "Show all columns, including empty ones.")
     private boolean extended;
 
     @Option(
             names = {"-t", "--timestamp"},
-            description = "Print the time first.")
+            description = "Print the current time before the list.")
     private boolean timestamp;
 
     @Mixin private OutputFormat format;

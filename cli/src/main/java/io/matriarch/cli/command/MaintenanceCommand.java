@@ -11,7 +11,7 @@ import picocli.CommandLine.Option;
 abstract class MaintenanceCommand extends CtlCommand {
     @Mixin private OptionalCluster cluster;
 
-    @Option(names = "--wait", description = "Wait until all members know.")
+    @Option(names = "--wait", description = "Wait until all members have applied the change.")
     private boolean wait;
 
     final Verdict pause(boolean pause) throws InterruptedException {

@@ -15,12 +15,13 @@ abstract class NewLeaderCommand extends CtlCommand {
     @Mixin private OptionalCluster cluster;
     @Mixin private Force force;
 
-    @Option(names = "--candidate", paramLabel = "NAME", description = "The member to take over.")
+    @Option(names = "--candidate", paramLabel = "NAME", description = "Member to promote.")
     private String candidate;
 
     @Option(
             names = "--dry-run",
-            description = "Tell what would be done and what may be lost, and change nothing.")
+            description =
+                    "Show what would happen and how much data could be lost. Changes nothing.")
     private boolean dryRun;
 
     final Verdict run(boolean switchover, Optional<String> leader, Optional<String> scheduled) {

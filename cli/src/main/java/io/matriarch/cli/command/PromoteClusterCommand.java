@@ -9,7 +9,9 @@ import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-@Command(name = "promote-cluster", description = "Let a cluster that follows another take writes.")
+@Command(
+        name = "promote-cluster",
+        description = "Promote a standby cluster, so that it accepts writes.")
 final class PromoteClusterCommand extends CtlCommand {
     @Mixin private OptionalCluster cluster;
     @Mixin private Force force;

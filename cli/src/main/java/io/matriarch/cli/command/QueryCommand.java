@@ -18,7 +18,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-@Command(name = "query", description = "Run SQL on a member's PostgreSQL.")
+@Command(name = "query", description = "Run SQL on a member (default: the leader).")
 final class QueryCommand extends CtlCommand {
     private static final String STDIN = "-";
 
@@ -30,39 +30,42 @@ final class QueryCommand extends CtlCommand {
             names = "--format",
             paramLabel = "pretty|tsv|json|yaml|yml",
             converter = OutputFormat.Word.class,
-            description = "Output format (tsv).")
+            description = "Output format (default: tsv).")
     private Format format = Format.TSV;
 
-    @Option(names = "--delimiter", paramLabel = "TEXT", description = "Between columns of tsv.")
+    @Option(
+            names = "--delimiter",
+            paramLabel = "TEXT",
+            description = "Column separator for tsv (default: tab).")
     private String delimiter = "\t";
 
     @Option(
             names = {"-c", "--command"},
             paramLabel = "SQL",
-            description = "What to run.")
+            description = "SQL to run.")
     private String command;
 
     @Option(
             names = {"-f", "--file"},
             paramLabel = "FILE",
-            description = "Run what stands in a file (- = stdin).")
+            description = "Read the SQL from a file. Use - for standard input.")
     private String file;
 
     @Option(
             names = {"-U", "--username"},
             paramLabel = "NAME",
-            description = "Who to connect as (or the variable PGUSER).")
+            description = "Database user (default: PGUSER, then the operating system user).")
     private String username;
 
     @Option(
             names = "--password",
-            description = "Ask for the password; else PGPASSWORD or the password file is used.")
+            description = "Prompt for the password (default: use PGPASSWORD or the password file).")
     private boolean password;
 
     @Option(
             names = {"-d", "--dbname"},
             paramLabel = "NAME",
-            description = "The database (or the variable PGDATABASE); else the user's name.")
+            description = "Database to connect to (default: PGDATABASE, then the user name).")
     private String database;
 
     @Override
@@ -99,7 +102,7 @@ final class QueryCommand extends CtlCommand {
         try {
             return file.equals(STDIN) ? console().rest() : EncodedText.read(Path.of(file));
         } catch (IOException e) {
-            throw new CtlError("The file " + file + " cannot be read", e);
+            throw new CtlError("Could not read file \"" + file + "\": " + CtlError.reason(e), e);
         }
     }
 }

@@ -22,17 +22,22 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-@Command(name = "reinit", description = "Make replicas anew from a copy.")
+@Command(
+        name = "reinit",
+        description =
+                "Reinitialize replicas: delete the data directory and take a new base backup.")
 final class ReinitCommand extends CtlCommand {
     private static final Duration POLL = Duration.ofSeconds(2);
 
     @Mixin private MemberChoice choice;
     @Mixin private Force force;
 
-    @Option(names = "--from-leader", description = "Copy from the leader only.")
+    @Option(
+            names = "--from-leader",
+            description = "Take the base backup from the leader, not from another replica.")
     private boolean fromLeader;
 
-    @Option(names = "--wait", description = "Wait until the copies are made.")
+    @Option(names = "--wait", description = "Wait until the reinitialization has ended.")
     private boolean wait;
 
     @Override

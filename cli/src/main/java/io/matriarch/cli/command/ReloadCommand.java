@@ -16,7 +16,7 @@ import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-@Command(name = "reload", description = "Make members read their local configuration again.")
+@Command(name = "reload", description = "Reload the configuration file on members.")
 final class ReloadCommand extends CtlCommand {
     @Mixin private MemberChoice choice;
     @Mixin private RoleChoice role;

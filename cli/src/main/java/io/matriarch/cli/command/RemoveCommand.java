@@ -14,7 +14,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** There is no option that answers its questions: nobody should remove a cluster in passing. */
-@Command(name = "remove", description = "Remove a cluster from the store.")
+@Command(name = "remove", description = "Delete all keys of a cluster from the DCS.")
 final class RemoveCommand extends CtlCommand {
     private static final String AWARE = "Yes I am aware";
 
@@ -30,7 +30,8 @@ final class RemoveCommand extends CtlCommand {
             new MemberListing(picture).print(console(), format.format(), false);
             confirm(picture.view());
             if (session.store().purge() instanceof Outcome.Refused<?> refused) {
-                throw new CtlError("The store refused to remove the cluster: " + refused.detail());
+                throw new CtlError(
+                        "Could not remove the cluster from the DCS: " + refused.detail());
             }
             tellOfMembers(picture.view());
             return Verdict.DONE;
@@ -71,9 +72,9 @@ final class RemoveCommand extends CtlCommand {
         if (!view.members().isEmpty()) {
             console()
                     .errorLine(
-                            "Removed. Members that still run register again: stop the daemons of "
+                            "Removed. Running members will register again. To prevent that, stop the daemons of "
                                     + String.join(", ", view.members().keySet())
-                                    + " if the cluster is to stay away.");
+                                    + ".");
         }
     }
 }

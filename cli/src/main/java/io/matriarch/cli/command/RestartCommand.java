@@ -32,22 +32,24 @@ final class RestartCommand extends CtlCommand {
     @Mixin private Force force;
     @Mixin private Appointment appointment;
 
-    @Option(names = "--any", description = "Only one member, picked at random.")
+    @Option(
+            names = "--any",
+            description = "Restart only one of the selected members, chosen at random.")
     private boolean any;
 
     @Option(
             names = "--pg-version",
             paramLabel = "VERSION",
-            description = "Only if PostgreSQL is older than this.")
+            description = "Restart only if the running PostgreSQL is older than this version.")
     private String version;
 
-    @Option(names = "--pending", description = "Only if a restart is pending.")
+    @Option(names = "--pending", description = "Restart only members that have a pending restart.")
     private boolean pending;
 
     @Option(
             names = "--timeout",
             paramLabel = "SECONDS",
-            description = "How long PostgreSQL may take to start.")
+            description = "Maximum time for PostgreSQL to start.")
     private String timeout;
 
     @Override

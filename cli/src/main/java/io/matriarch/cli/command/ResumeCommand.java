@@ -3,7 +3,7 @@ package io.matriarch.cli.command;
 import io.matriarch.cli.terminal.Verdict;
 import picocli.CommandLine.Command;
 
-@Command(name = "resume", description = "Go back to automatic failover.")
+@Command(name = "resume", description = "Turn maintenance mode off: enable automatic failover.")
 final class ResumeCommand extends MaintenanceCommand {
     @Override
     Verdict act() throws InterruptedException {

@@ -12,16 +12,16 @@ import picocli.CommandLine.Spec;
 
 /** The tool itself: what precedes the command. */
 @Command(
-        description = "Looks at and steers a cluster.",
+        description = "Inspect and manage a Matriarch cluster.",
         synopsisHeading = "Usage: ",
         synopsisSubcommandLabel = "COMMAND",
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            "0:success; under the name patronictl also a refused or failed operation",
-            "1:an error, a declined confirmation, end of input; check: a problem",
-            "2:wrong usage",
-            "3:strict: refused or failed",
-            "4:strict: result unknown"
+            "0:Success. Without --strict-exit, also in place of 3 and 4.",
+            "1:Error, declined confirmation, end of input at a prompt, or a problem found by check.",
+            "2:Invalid command line.",
+            "3:The operation was refused or failed.",
+            "4:The result is unknown, or the output may be out of date."
         })
 public final class RootCommand implements Callable<Integer> {
     /** In the order of the help. */
@@ -54,7 +54,10 @@ public final class RootCommand implements Callable<Integer> {
 
     @Mixin private GlobalOptions options;
 
-    @CommandLine.Option(names = "--help", usageHelp = true, description = "Show this message.")
+    @CommandLine.Option(
+            names = "--help",
+            usageHelp = true,
+            description = "Show this help and exit.")
     private boolean help;
 
     @Spec private CommandSpec spec;

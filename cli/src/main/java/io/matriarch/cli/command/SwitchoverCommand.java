@@ -7,12 +7,15 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-@Command(name = "switchover", description = "Hand the leader's role to another member.")
+@Command(
+        name = "switchover",
+        description = "Move the leader role to another member without data loss.")
 final class SwitchoverCommand extends NewLeaderCommand {
     @Option(
             names = {"--leader", "--primary"},
             paramLabel = "NAME",
-            description = "The current leader.")
+            description =
+                    "Name of the current leader. The command fails if another member is the leader.")
     private String leader;
 
     @Mixin private Appointment appointment;

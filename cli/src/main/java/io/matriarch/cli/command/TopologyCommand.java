@@ -9,9 +9,12 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "topology", description = "Show who streams from whom.")
+@Command(name = "topology", description = "Show the members as a replication tree.")
 final class TopologyCommand extends CtlCommand {
-    @Parameters(arity = "0..*", paramLabel = "CLUSTERS", description = "Names of clusters.")
+    @Parameters(
+            arity = "0..*",
+            paramLabel = "CLUSTERS",
+            description = "Names of the clusters (default: the configured scope).")
     private List<String> clusters = List.of();
 
     @Mixin private Watching watching;

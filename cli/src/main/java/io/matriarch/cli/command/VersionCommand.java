@@ -15,7 +15,10 @@ import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "version", description = "Show the versions of the tool and of members.")
+@Command(
+        name = "version",
+        description =
+                "Show the version of matriarchctl and, if a cluster is named, of its members.")
 final class VersionCommand extends CtlCommand {
     @Parameters(
             index = "0",
@@ -28,14 +31,17 @@ final class VersionCommand extends CtlCommand {
             index = "1..*",
             arity = "0..*",
             paramLabel = "MEMBERS",
-            description = "Names of members.")
+            description = "Names of the members (default: all).")
     private List<String> names = List.of();
 
     @Override
     Verdict act() {
         String own =
                 surroundings().isStrictByName()
-                        ? Product.version() + " (works as Patroni " + Product.PEER_VERSION + ")"
+                        ? Product.version()
+                                + " (compatible with Patroni "
+                                + Product.PEER_VERSION
+                                + ")"
                         : Product.PEER_VERSION;
         console().line(surroundings().name() + " version " + own);
         if (cluster == null) {

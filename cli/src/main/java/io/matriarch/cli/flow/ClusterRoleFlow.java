@@ -83,7 +83,7 @@ public final class ClusterRoleFlow {
             throw new CtlError(
                     "Cluster is paused, "
                             + turn.noun
-                            + " is not possible; run first: matriarchctl resume "
+                            + " is not possible; first run: matriarchctl resume "
                             + session.cluster());
         }
         console.line("Current cluster topology");
@@ -118,13 +118,10 @@ public final class ClusterRoleFlow {
                 picture.settings().otherSite().filter(site -> site.hosts().size() > 1).isPresent();
         if (writes) {
             throw new CtlError(
-                    "The cluster that this one follows takes writes. Demote it first (if you just"
-                            + " have, try again in some seconds); to let both take writes, and lose"
-                            + " in the end what one of them writes, add --force");
+                    "The primary cluster still accepts writes. Demote it first; if you just did, try again in a few seconds. --force promotes anyway, which causes split-brain and loses the commits of one cluster");
         }
         console.errorLine(
-                "The cluster that this one follows still answers. If it takes writes, demote it"
-                        + " first: else both do, and what one of them writes is lost in the end.");
+                "This cluster still streams from the primary cluster. If that cluster accepts writes, demote it first. Otherwise promotion causes split-brain and loses the commits of one cluster.");
     }
 
     private void confirm() {
@@ -158,7 +155,7 @@ public final class ClusterRoleFlow {
             if (!e.mayHaveArrived()) {
                 throw new CtlError(failed + e.getMessage(), e);
             }
-            console.line("Result unknown, details: no answer, " + e.getMessage());
+            console.line("Result unknown, details: no response, " + e.getMessage());
             return Optional.of(Verdict.UNKNOWN);
         }
     }

@@ -50,7 +50,7 @@ public final class DryRun {
                 (wish.switchover() ? "Switchover" : "Failover")
                         + (possible ? " is possible: " : " is not possible: ")
                         + told.get("what"));
-        console.line("What may be lost: " + told.get("loss"));
+        console.line("Possible data loss: " + told.get("loss"));
         ExplanationText.members(told, Optional.empty()).forEach(console::line);
         console.line("This was a dry run: nothing was changed.");
         return possible ? Verdict.DONE : Verdict.REFUSED;

@@ -178,12 +178,12 @@ public final class FailoverFlow {
 
     private static String risk(ClusterPicture picture, String candidate) {
         OptionalLong lag = picture.lag(candidate);
-        return "Commits did not wait for "
+        return "Member "
                 + candidate
-                + ": what it lacks is lost"
+                + " is not a synchronous standby: commits that it has not received will be lost"
                 + (lag.isPresent()
-                        ? ", at least " + lag.getAsLong() + " bytes of WAL"
-                        : ", and how much that is is not known");
+                        ? " (at least " + lag.getAsLong() + " bytes of WAL)"
+                        : " (amount unknown)");
     }
 
     private Optional<OffsetDateTime> schedule(ClusterPicture picture) {
@@ -237,7 +237,7 @@ public final class FailoverFlow {
         } catch (ApiException e) {
             if (e.mayHaveArrived()) {
                 console.line(
-                        capitalized() + " result unknown, details: no answer, " + e.getMessage());
+                        capitalized() + " result unknown, details: no response, " + e.getMessage());
                 return Verdict.UNKNOWN;
             }
             return throughStore(new FailoverRequest(leader, candidate, at, Optional.empty()), e);
@@ -293,7 +293,7 @@ public final class FailoverFlow {
                         + action
                         + " using Patroni api, falling back to DCS");
         if (session.store().failover(request, Guard.any()) instanceof Outcome.Refused<?> refused) {
-            throw new CtlError("The store refused the request: " + refused.detail());
+            throw new CtlError("Could not write the request to the DCS: " + refused.detail());
         }
         printTable(session.current());
         // The request stands in the store; nobody has acted on it yet.

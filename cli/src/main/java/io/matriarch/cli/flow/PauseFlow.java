@@ -115,9 +115,7 @@ public final class PauseFlow {
         console.line("Success: cluster management is " + (pause ? "paused" : "resumed"));
         if (!pause && hasNoLeader()) {
             console.line(
-                    "No member leads. One that led while the cluster was paused and is cut off may not"
-                            + " know of this and still take writes: until it answers nobody takes over"
-                            + " by itself. When its PostgreSQL is stopped for certain, run:"
+                    "The cluster has no leader. If the former leader is unreachable, it may still be in maintenance mode and accept writes, so there is no automatic failover until it responds. When you are sure that its PostgreSQL is stopped, run:"
                             + " matriarchctl failover --candidate MEMBER");
         }
         return Verdict.DONE;

@@ -82,22 +82,21 @@ public final class StoreCheck {
             throw e.getCause() instanceof RuntimeException told
                     ? told
                     : new CtlError(
-                            "the plug-in of section " + store.section() + " fails: " + e.getCause(),
+                            "DCS backend \"" + store.section() + "\" failed: " + e.getCause(),
                             e.getCause());
         } catch (TimeoutException e) {
             findings.problem(
-                    "the check was given up after "
+                    "the check timed out after "
                             + LONGEST.toSeconds()
-                            + " s, because the plug-in of section "
+                            + " s because DCS backend \""
                             + store.section()
-                            + " does not return by its deadlines (rule D1 of its contract); tell its"
-                            + " author, and do not run a member with it");
+                            + "\" ignores its deadlines (rule D1 of the plug-in contract); report this to its author, and do not run a member with it");
         }
         return findings;
     }
 
     private void check() {
-        findings.line("Store: " + store.section() + ", keys below " + store.cluster().path());
+        findings.line("DCS: " + store.section() + ", keys under " + store.cluster().path());
         boolean answers;
         try (Dcs reader = store.reader(USUAL)) {
             answers = readsCluster(reader);
@@ -149,14 +148,13 @@ public final class StoreCheck {
                             + server.address()
                             + ", "
                             + server.trouble()
-                                    .map(why -> "no answer (" + why + ")")
+                                    .map(why -> "not responding (" + why + ")")
                                     .or(() -> server.version().map(told -> "version " + told))
-                                    .orElse("answers"));
+                                    .orElse("responding"));
             if (answers && server.trouble().isPresent()) {
                 findings.problem(
                         server.address()
-                                + " does not answer, so the store bears the loss of fewer others;"
-                                + " start it, or take it out of the configuration");
+                                + " is not responding, so the DCS tolerates fewer further failures; start the server, or remove it from the configuration");
             }
         }
         report.problems().forEach(findings::problem);
@@ -186,27 +184,25 @@ public final class StoreCheck {
                         + (traits.note().isEmpty() ? "" : " (" + traits.note() + ")"));
         if (outcome instanceof Outcome.Refused<Lease> refused) {
             findings.problem(
-                    "the store refuses a lease that nobody else can hold ("
+                    "the DCS refused a test lease that no other client holds ("
                             + refused.detail()
-                            + "); run the conformance kit on it: matriarch conformance");
+                            + "); test the DCS with the conformance suite: matriarch conformance");
         }
         int difference = granted.compareTo(timing.ttl());
         if (difference > 0) {
             findings.problem(
-                    "the store keeps a lease for "
+                    "the DCS extends the lease to "
                             + seconds(granted)
                             + " although ttl is "
                             + seconds(timing.ttl())
-                            + ", so a failover waits that long; raise ttl to it, or lower the limit"
-                            + " of the store");
+                            + ", so failover takes longer; raise ttl to match, or lower the minimum in the DCS");
         } else if (difference < 0) {
             findings.problem(
-                    "the store keeps a lease for no more than "
+                    "the DCS limits the lease to "
                             + seconds(granted)
                             + " although ttl is "
                             + seconds(timing.ttl())
-                            + ", so a primary stops sooner when the store is silent; lower ttl to it,"
-                            + " or raise the limit of the store");
+                            + ", so the primary stops sooner in a DCS outage; lower ttl to match, or raise the maximum in the DCS");
         }
     }
 
@@ -236,7 +232,7 @@ public final class StoreCheck {
         findings.line(
                 "Writes: median "
                         + millis(median)
-                        + ", worst "
+                        + ", maximum "
                         + millis(worst)
                         + " of "
                         + sorted.size()
@@ -246,12 +242,11 @@ public final class StoreCheck {
             findings.problem(
                     "a write took "
                             + millis(worst)
-                            + ", and a renewal may take "
+                            + ", and a lease renewal can need "
                             + REQUESTS_OF_A_RENEWAL
-                            + " within a retry_timeout of "
+                            + " requests within the retry_timeout of "
                             + seconds(timing.retryTimeout())
-                            + ", so a healthy primary may lose its lease; look for what slows the"
-                            + " store's disks or the network, or raise retry_timeout, and ttl with it");
+                            + ", so a healthy primary may lose its lease; check the disk and network latency of the DCS, or raise retry_timeout and ttl");
         }
     }
 
@@ -260,11 +255,11 @@ public final class StoreCheck {
             member.purge(within(STEP));
         } catch (DcsException e) {
             findings.problem(
-                    "what the check wrote below "
+                    "could not remove the temporary keys under "
                             + own.path()
-                            + " may still be there ("
+                            + " ("
                             + e.getMessage()
-                            + "); it does no harm, remove it by hand");
+                            + "); they are harmless, and you can delete them manually");
         }
     }
 

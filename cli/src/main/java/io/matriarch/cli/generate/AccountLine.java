@@ -15,9 +15,9 @@ public final class AccountLine {
     public static String ofPgpool(String user, String password) {
         if (user.contains(":")) {
             throw new CtlError(
-                    "Pgpool-II ends a name at its first colon, so "
+                    "Cannot write user name "
                             + Comments.word(user)
-                            + " cannot stand in its file");
+                            + " to pool_passwd: it contains a colon");
         }
         return oneLine(user) + ":TEXT" + oneLine(password);
     }
@@ -28,7 +28,7 @@ public final class AccountLine {
 
     private static String oneLine(String text) {
         if (text.matches("(?s).*[\\r\\n\\x00].*")) {
-            throw new CtlError("A name or a password with a line end cannot stand in this file");
+            throw new CtlError("A user name or password in this file cannot contain a line break");
         }
         return text;
     }

@@ -24,10 +24,10 @@ public record GeneratedFile(Path path, String mode) {
      */
     public void write(String text, boolean force) {
         if (Files.exists(path) && !force) {
-            throw new CtlError(path + " is there already; --force replaces it");
+            throw new CtlError(path + " already exists; use --force to overwrite it");
         }
         if (Files.isDirectory(path)) {
-            throw new CtlError(path + " is a directory; name a file in it");
+            throw new CtlError(path + " is a directory; --output needs a file name");
         }
         try {
             // A link stays one.
@@ -38,7 +38,7 @@ public record GeneratedFile(Path path, String mode) {
                 replace(target, text);
             }
         } catch (IOException e) {
-            throw new CtlError("Cannot write " + path + ": " + reason(e), e);
+            throw new CtlError("Could not write " + path + ": " + reason(e), e);
         }
     }
 
@@ -77,13 +77,13 @@ public record GeneratedFile(Path path, String mode) {
     /** The exception's own words are mostly the path and nothing else. */
     private static String reason(IOException thrown) {
         if (thrown instanceof NoSuchFileException) {
-            return "its folder is not there";
+            return "its directory does not exist";
         }
         if (thrown instanceof AccessDeniedException) {
-            return "this account may not write there";
+            return "permission denied";
         }
         return thrown instanceof FileSystemException refused && refused.getReason() != null
                 ? refused.getReason()
-                : thrown.toString();
+                : CtlError.reason(thrown);
     }
 }

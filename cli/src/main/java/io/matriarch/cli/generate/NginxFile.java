@@ -11,15 +11,15 @@ package io.matriarch.cli.generate;
 public record NginxFile(String cluster, int port, int readPort) {
     private static final String TEXT =
             """
-            # NGINX before the PostgreSQL cluster %1$s. Port %2$d leads to the primary, port %3$d to the standbys. Who is what
-            # stands in a file that the script of "matriarchctl generate nginx --part callback" writes. Run that once, with
-            # the word "write", before the first start.
+            # NGINX for the PostgreSQL cluster %1$s. Port %2$d routes to the primary, port %3$d to the standbys.
+            # The upstream servers are in an included file, which the callback script writes. Generate the script with
+            # "matriarchctl generate nginx --part callback", and run it with the argument "write" before you start NGINX.
 
-            # Here packages say where the stream module is.
+            # Loads the stream module if NGINX was installed from packages.
             include /etc/nginx/modules-enabled/*.conf;
             pid /run/nginx.pid;
             worker_processes auto;
-            # When the primary has changed, connections that were made before are ended after this time.
+            # After a change of primary, existing connections are closed after this time.
             worker_shutdown_timeout 1s;
 
             events {
@@ -30,7 +30,7 @@ public record NginxFile(String cluster, int port, int readPort) {
                 include %4$s;
 
                 proxy_connect_timeout 2s;
-                # An idle session is ended after this time.
+                # Idle connections are closed after this time.
                 proxy_timeout 30m;
                 proxy_socket_keepalive on;
 

@@ -14,20 +14,20 @@ import java.util.Optional;
 public record PgbouncerFile(String cluster, int port, Optional<String> user, boolean direct) {
     private static final String BY_HAPROXY =
             """
-            ; PgBouncer before the PostgreSQL cluster %s, behind HAProxy ("matriarchctl generate haproxy").
+            ; PgBouncer for the PostgreSQL cluster %s. It connects through HAProxy ("matriarchctl generate haproxy").
 
             [databases]
-            ; Whatever database a client asks for, HAProxy leads to its primary. If it was given other ports, put them here.
+            ; All databases go to the primary. Change the ports here if HAProxy does not use the default ones.
             * = host=127.0.0.1 port=5000
-            ; A line like this for each database that is also to be read on standbys, under a name of its own:
+            ; To read from standbys, add an alias like this for each database:
             ;app_readonly = host=127.0.0.1 port=5001 dbname=app
             """;
 
     private static final String BY_CALLBACK =
             """
-            ; PgBouncer before the PostgreSQL cluster %s. Where the primary is stands in a file that the script of
-            ; "matriarchctl generate pgbouncer --part callback" writes. Run that once, with the word "write", before the
-            ; first start.
+            ; PgBouncer for the PostgreSQL cluster %s. The address of the primary is in an included file, which the
+            ; callback script writes. Generate the script with "matriarchctl generate pgbouncer --part callback", and
+            ; run it with the argument "write" before you start PgBouncer.
 
             %%include %s
             """;
@@ -38,21 +38,21 @@ public record PgbouncerFile(String cluster, int port, Optional<String> user, boo
             [pgbouncer]
             listen_addr = *
             listen_port = %d
-            ; Whoever runs PgBouncer reaches its console here: psql -h /var/run/postgresql -p %d -U pgbouncer pgbouncer
+            ; Admin console, for the user that runs PgBouncer: psql -h /var/run/postgresql -p %d -U pgbouncer pgbouncer
             unix_socket_dir = /var/run/postgresql
 
-            ; Accounts and their passwords: "matriarchctl generate pgbouncer --part accounts --user NAME" makes a line.
+            ; Users and passwords. Generate an entry with "matriarchctl generate pgbouncer --part accounts --user NAME".
             auth_type = scram-sha-256
             auth_file = /etc/pgbouncer/userlist.txt
             %s
-            ; A server is a client's for one transaction, so that a PAUSE takes no longer than that. "session" is for
-            ; clients that rely on what outlives a transaction: SET, LISTEN, advisory locks, prepared statements.
+            ; With transaction pooling, PAUSE waits only for open transactions. Use "session" if clients need
+            ; session state: SET, LISTEN, advisory locks or prepared statements.
             pool_mode = transaction
             ignore_startup_parameters = extra_float_digits
 
-            ; Without this line clients wait for up to 15 s after each change of the primary.
+            ; With the default, clients wait up to 15 s after each change of primary.
             server_login_retry = 1
-            ; A lost host says nothing more: its connections are given up after some 10 s.
+            ; Close connections to an unreachable host after about 10 s.
             tcp_keepalive = 1
             tcp_keepidle = 5
             tcp_keepintvl = 2
@@ -62,7 +62,7 @@ public record PgbouncerFile(String cluster, int port, Optional<String> user, boo
 
     private static final String LOOKED_UP =
             """
-            ; Those that are not in the file are looked up by this one, which may read pg_shadow and stands in the file.
+            ; This user looks up users that are not in auth_file. It must be in auth_file and able to read pg_shadow.
             auth_user = %s
             """;
 
@@ -80,9 +80,9 @@ public record PgbouncerFile(String cluster, int port, Optional<String> user, boo
     private static String checked(String user) {
         if (!user.equals(user.strip()) || !user.equals(user.replaceAll("\\p{Cntrl}", ""))) {
             throw new CtlError(
-                    "PgBouncer's file has no way to write the user name "
+                    "Cannot write user name "
                             + Comments.word(user)
-                            + ": it begins or ends with a blank or has a line end");
+                            + " to pgbouncer.ini: it starts or ends with a space, or contains a control character");
         }
         return user;
     }

@@ -10,35 +10,35 @@ package io.matriarch.cli.generate;
 public record PgpoolFile(String cluster, int port) {
     private static final String TEXT =
             """
-            # Pgpool-II before the PostgreSQL cluster %s, behind HAProxy ("matriarchctl generate haproxy"), which knows who is
-            # primary. Pgpool-II sends what writes to the one port, and what only reads to the other.
+            # Pgpool-II for the PostgreSQL cluster %s. It connects through HAProxy ("matriarchctl generate haproxy"),
+            # and sends writes to HAProxy's port for the primary and read-only queries to its port for the standbys.
 
             listen_addresses = '*'
             port = %d
 
             backend_clustering_mode = 'streaming_replication'
-            # Writes, and what follows a write in its transaction. If HAProxy was given other ports, put them here.
+            # Writes, and all later statements of their transaction. Change the ports if HAProxy does not use the default ones.
             backend_hostname0 = '127.0.0.1'
             backend_port0 = 5000
             backend_flag0 = 'ALWAYS_PRIMARY|DISALLOW_TO_FAILOVER'
-            # With a weight above 0 the primary has its share of the other queries too.
+            # With a weight above 0, the primary also gets a share of the read-only queries.
             backend_weight0 = 0
-            # All other queries.
+            # Read-only queries.
             backend_hostname1 = '127.0.0.1'
             backend_port1 = 5001
             backend_flag1 = 'DISALLOW_TO_FAILOVER'
             backend_weight1 = 1
             load_balance_mode = on
 
-            # Matriarch promotes, nobody else: Pgpool-II neither looks after the servers nor gives one up.
+            # Matriarch handles failover, so Pgpool-II's own health checks and failover are off.
             failover_command = ''
             failover_on_backend_error = off
             health_check_period = 0
             sr_check_period = 0
             use_watchdog = off
 
-            # Accounts and their passwords, in the folder of this file: "matriarchctl generate pgpool --part accounts --user NAME"
-            # makes a line.
+            # Users and passwords, in the same directory as this file. Generate an entry with
+            # "matriarchctl generate pgpool --part accounts --user NAME".
             pool_passwd = 'pool_passwd'
             """;
 

@@ -44,9 +44,9 @@ public enum Routing {
                         .collect(Collectors.joining(", "));
         return Optional.of(
                         strange
-                                + " means nothing to "
+                                + " cannot be used with "
                                 + word()
-                                + ", which takes "
+                                + ", which accepts "
                                 + String.join(", ", options))
                 .filter(text -> !strange.isEmpty());
     }

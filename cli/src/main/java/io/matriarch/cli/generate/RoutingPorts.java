@@ -36,9 +36,7 @@ public record RoutingPorts(int writes, int reads) {
 
         private static TypeConversionException wrong(String text) {
             return new TypeConversionException(
-                    "'"
-                            + text
-                            + "' is neither a port nor two different ones with a comma between.");
+                    "'" + text + "' is not a port, or two different ports separated by a comma.");
         }
     }
 }

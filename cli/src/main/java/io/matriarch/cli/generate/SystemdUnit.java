@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 public record SystemdUnit(String program, String file, String user) {
     public SystemdUnit {
         if (!user.matches("[A-Za-z0-9_][A-Za-z0-9_.-]*")) {
-            throw new CtlError("systemd knows no account " + Comments.word(user));
+            throw new CtlError("Invalid user name for a systemd unit: " + Comments.word(user));
         }
     }
 
@@ -28,7 +28,7 @@ public record SystemdUnit(String program, String file, String user) {
                     .map(this::here)
                     .collect(Collectors.joining("\n", "", "\n"));
         } catch (IOException e) {
-            throw new UncheckedIOException("the unit in this program's own file", e);
+            throw new UncheckedIOException("could not read the built-in systemd unit", e);
         }
     }
 
@@ -45,7 +45,8 @@ public record SystemdUnit(String program, String file, String user) {
     private static String word(String text) {
         if (!text.equals(text.replaceAll("\\p{Cntrl}", ""))) {
             throw new CtlError(
-                    "A path with a line end cannot stand in a unit: " + Comments.word(text));
+                    "A path in a systemd unit cannot contain a control character: "
+                            + Comments.word(text));
         }
         String plain = text.replace("%", "%%").replace("$", "$$");
         return plain.matches("[^\\s\"'\\\\;]+")

@@ -5,7 +5,11 @@ import picocli.CommandLine.Option;
 
 /** The option that puts an operation off. */
 public final class Appointment {
-    @Option(names = "--scheduled", paramLabel = "TIME", description = "When (ISO 8601) or now.")
+    @Option(
+            names = "--scheduled",
+            paramLabel = "TIME",
+            description =
+                    "When to do it: an ISO 8601 timestamp, or now. The default time zone is the local one.")
     private String scheduled;
 
     /** As the operator typed it. */

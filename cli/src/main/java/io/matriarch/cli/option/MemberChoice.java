@@ -13,7 +13,7 @@ public final class MemberChoice {
             index = "1..*",
             arity = "0..*",
             paramLabel = "MEMBERS",
-            description = "Names of members.")
+            description = "Names of the members.")
     private List<String> names = List.of();
 
     public Optional<String> cluster() {

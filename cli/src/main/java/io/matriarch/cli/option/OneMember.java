@@ -13,13 +13,13 @@ public final class OneMember {
             names = {"-r", "--role"},
             paramLabel = RoleFilter.WORDS,
             converter = RoleFilter.Word.class,
-            description = "A member of this role.")
+            description = "Use a member with this role.")
     private RoleFilter role;
 
     @Option(
             names = {"-m", "--member"},
             paramLabel = "NAME",
-            description = "This member.")
+            description = "Use the member with this name.")
     private String name;
 
     /** Before anything is asked for: the two options name two things. */

@@ -13,7 +13,7 @@ public final class OutputFormat {
             names = {"-f", "--format"},
             paramLabel = "pretty|tsv|json|yaml|yml",
             converter = Word.class,
-            description = "Output format.")
+            description = "Output format (default: pretty).")
     private Format format = Format.PRETTY;
 
     public Format format() {

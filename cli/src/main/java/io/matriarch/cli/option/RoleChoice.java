@@ -8,7 +8,7 @@ public final class RoleChoice {
             names = {"-r", "--role"},
             paramLabel = RoleFilter.WORDS,
             converter = RoleFilter.Word.class,
-            description = "Only members of this role.")
+            description = "Select only members with this role (default: any).")
     private RoleFilter role = RoleFilter.ANY;
 
     public RoleFilter role() {

@@ -21,7 +21,7 @@ public final class Watching {
     @Option(
             names = {"-w", "--watch"},
             paramLabel = "SECONDS",
-            description = "Repeat at this interval.")
+            description = "Repeat at this interval, in seconds.")
     private Double seconds;
 
     /** Each look takes the place of the last one on a terminal. */

@@ -205,7 +205,7 @@ public final class Console {
         try {
             return in.readLine();
         } catch (IOException e) {
-            throw new UncheckedIOException("standard input cannot be read", e);
+            throw new UncheckedIOException("could not read standard input", e);
         }
     }
 
@@ -216,7 +216,7 @@ public final class Console {
             in.transferTo(text);
             return text.toString();
         } catch (IOException e) {
-            throw new UncheckedIOException("standard input cannot be read", e);
+            throw new UncheckedIOException("could not read standard input", e);
         }
     }
 }

@@ -2,6 +2,10 @@ package io.matriarch.cli.terminal;
 
 import io.matriarch.engine.config.value.ConfigException;
 import io.matriarch.spi.DcsException;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.NoSuchFileException;
+import java.util.Objects;
 
 /** Ends the command: {@code Error: message} and exit code 1. The message is one sentence. */
 public final class CtlError extends RuntimeException {
@@ -21,17 +25,30 @@ public final class CtlError extends RuntimeException {
             return thrown.getMessage();
         }
         if (thrown instanceof DcsException.OutcomeUnknown) {
-            return "The store did not answer, so the change may or may not be there: "
+            return "The DCS did not respond, so the change may or may not have been applied: "
                     + thrown.getMessage();
         }
         if (thrown instanceof DcsException.NotApplied) {
-            return "The store gave no answer: "
+            return "The DCS is unavailable: "
                     + thrown.getMessage()
-                    + "; check that it runs and that its address in the configuration is right";
+                    + "; check that it is running and that its address in the configuration is correct";
         }
         if (thrown instanceof DcsException) {
             return thrown.getMessage();
         }
-        return "Unexpected " + thrown + "; --debug shows the trace";
+        return "Unexpected failure: " + message(thrown) + "; use --debug to see the stack trace";
+    }
+
+    /** Why a file operation failed, without the path that most of these exceptions repeat. */
+    public static String reason(IOException thrown) {
+        if (thrown instanceof NoSuchFileException) {
+            return "no such file or directory";
+        }
+        return thrown instanceof AccessDeniedException ? "permission denied" : message(thrown);
+    }
+
+    /** The exception's type is the only information left if it has no message. */
+    private static String message(Exception thrown) {
+        return Objects.requireNonNullElse(thrown.getMessage(), thrown.getClass().getSimpleName());
     }
 }

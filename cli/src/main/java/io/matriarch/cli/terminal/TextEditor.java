@@ -32,7 +32,7 @@ public final class TextEditor {
                 Files.delete(file);
             }
         } catch (IOException e) {
-            throw new CtlError("The editor " + editor + " cannot be used: " + e.getMessage(), e);
+            throw new CtlError("Could not run editor \"" + editor + "\": " + e.getMessage(), e);
         }
     }
 
@@ -49,7 +49,7 @@ public final class TextEditor {
             }
         }
         throw new CtlError(
-                "No editor was found; set EDITOR to the path of one, or use --set, --pg, --apply or"
+                "Could not find an editor; set the environment variable EDITOR, or use --set, --pg, --apply or"
                         + " --replace");
     }
 }

@@ -61,7 +61,7 @@ public final class YamlText {
         try {
             value = parse(text);
         } catch (YAMLException e) {
-            throw new CtlError(source + " is no usable YAML: " + oneLine(e.getMessage()), e);
+            throw new CtlError(source + " is not valid YAML: " + oneLine(e.getMessage()), e);
         }
         if (!(value instanceof Map<?, ?> map)) {
             throw new CtlError(source + " must be a YAML mapping");

@@ -23,9 +23,9 @@ public final class ExplanationText {
         List<String> lines = new ArrayList<>();
         if (Boolean.FALSE.equals(told.get("store_answers"))) {
             lines.add(
-                    "The store does not answer. This is what "
+                    "The DCS is unreachable. This is the state that "
                             + told.get("told_by")
-                            + " knew "
+                            + " saw "
                             + whole(told.get("seconds_old"))
                             + " s ago.");
         }
@@ -49,11 +49,12 @@ public final class ExplanationText {
 
     private String leader() {
         if (!(told.get("leader") instanceof Map<?, ?> leader)) {
-            return "Nobody leads.";
+            return "The cluster has no leader.";
         }
         return leader.get("name")
-                + " leads"
-                + (leader.containsKey("since") ? " since " + leader.get("since") : "")
+                + (leader.containsKey("since")
+                        ? " has been the leader since " + leader.get("since")
+                        : " is the leader")
                 + ": "
                 + leader.get("because")
                 + (leader.containsKey("rule") ? " [rule " + leader.get("rule") + "]" : "");
@@ -75,7 +76,7 @@ public final class ExplanationText {
                     }
                 }
                 Optional.ofNullable(member.get("warning"))
-                        .ifPresent(warning -> lines.add(INDENT + "but " + warning));
+                        .ifPresent(warning -> lines.add(INDENT + "warning: " + warning));
             }
         }
         return lines;
@@ -85,10 +86,10 @@ public final class ExplanationText {
         if (Boolean.TRUE.equals(member.get("first"))) {
             Object missing = member.get("missing_bytes");
             return "would take over"
-                    + (missing == null ? "" : "; it lacks " + missing + " bytes of WAL");
+                    + (missing == null ? "" : "; it is missing " + missing + " bytes of WAL");
         }
         return Boolean.TRUE.equals(member.get("eligible"))
-                ? "could take over, but not first"
+                ? "could take over, but is not the first choice"
                 : "would not take over:";
     }
 

@@ -41,7 +41,7 @@ public final class HistoryText {
     public List<String> lines(List<Map<String, Object>> changes) {
         List<String> lines = new ArrayList<>();
         if (changes.isEmpty()) {
-            lines.add("No change of role is known.");
+            lines.add("No role changes are recorded.");
         }
         for (Map<String, Object> change : changes) {
             lines.add(
@@ -69,25 +69,25 @@ public final class HistoryText {
         if (change.containsKey("lease_proven")) {
             lines.add(
                     INDENT
-                            + "the store last confirmed its lease at "
+                            + "the leader lease was last renewed at "
                             + local(change.get("lease_proven")));
         }
         if (change.containsKey("outage_at_least")) {
             lines.add(
                     INDENT
-                            + "nobody took writes for "
+                            + "writes were unavailable for "
                             + change.get("outage_at_least")
                             + " to "
                             + change.get("outage_at_most")
                             + " s"
                             + (change.containsKey("leader_before")
-                                    ? "; " + change.get("leader_before") + " led before"
+                                    ? "; the previous leader was " + change.get("leader_before")
                                     : ""));
         }
         if (change.containsKey("lost_bytes")) {
             lines.add(
                     INDENT
-                            + "lost, as far as it knows: "
+                            + "data loss known to this member: "
                             + change.get("lost_bytes")
                             + " bytes of WAL");
         }
