@@ -124,8 +124,8 @@ final class OutsidePrograms {
         installed("etcdctl");
         Path file = lab.directory().resolve("leader");
         String commands =
-                block("Readers of the key")
-                        .replace("/service/batman/leader", MemberFile.LEADER_KEY)
+                block("Watch the leader key in etcd")
+                        .replace("/service/demo/leader", MemberFile.LEADER_KEY)
                         .replace("/run/leader", file.toString())
                         // Else it would outlive the shell, which alone ends with this process.
                         .replace("etcdctl watch", "exec etcdctl watch");
