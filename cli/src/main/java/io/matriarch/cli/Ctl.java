@@ -23,9 +23,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine;
 import picocli.CommandLine.Help.Ansi;
-import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.UnmatchedArgumentException;
 
 /** The program. */
 public final class Ctl {
@@ -119,26 +117,8 @@ public final class Ctl {
         console.errorLine(
                 "Try '" + command.getCommandSpec().qualifiedName() + " --help' for help.");
         console.errorLine("");
-        console.errorLine("Error: " + reason(wrong));
+        console.errorLine("Error: " + UsageErrors.message(wrong));
         return USAGE;
-    }
-
-    private static String reason(ParameterException wrong) {
-        if (wrong instanceof UnmatchedArgumentException unmatched) {
-            String word = unmatched.getUnmatched().get(0);
-            if (unmatched.isUnknownOption()) {
-                return "No such option: " + word;
-            }
-            return wrong.getCommandLine().getSubcommands().isEmpty()
-                    ? "Got unexpected extra argument (" + word + ")"
-                    : "No such command '" + word + "'.";
-        }
-        if (wrong instanceof MissingParameterException missing
-                && !missing.getMissing().isEmpty()
-                && missing.getMissing().get(0).isPositional()) {
-            return "Missing argument '" + missing.getMissing().get(0).paramLabel() + "'.";
-        }
-        return wrong.getMessage();
     }
 
     private static int failed(RootCommand root, Console console, Exception thrown) {

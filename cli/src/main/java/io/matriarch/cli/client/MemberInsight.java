@@ -67,7 +67,7 @@ public final class MemberInsight {
         boolean unknown = answer.status() == 501 || object(answer.body()).isPresent();
         return unknown
                 ? "its daemon does not support this request"
-                : answer.status() + " " + answer.body().lines().findFirst().orElse("");
+                : answer.status() + " " + answer.text().lines().findFirst().orElse("");
     }
 
     private static Optional<Map<String, Object>> object(String text) {

@@ -34,7 +34,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "edit-config",
         description =
-                "Change the dynamic configuration. Opens an editor unless an option gives the change.")
+                "Change the dynamic configuration. Opens an editor unless an option"
+                        + " gives the change.")
 final class EditConfigCommand extends CtlCommand {
     private static final String STDIN = "-";
     private static final String POSTGRESQL = "postgresql";
@@ -53,7 +54,8 @@ final class EditConfigCommand extends CtlCommand {
             names = {"-s", "--set"},
             paramLabel = "PATH=VALUE",
             description =
-                    "Change a setting, for example ttl=30. The value null removes it. Can be repeated.")
+                    "Change a setting, for example ttl=30. The value null removes it."
+                            + " Can be repeated.")
     private List<String> set = List.of();
 
     @Option(
@@ -144,7 +146,7 @@ final class EditConfigCommand extends CtlCommand {
                                     Optional.of(after),
                                     PATIENCE);
             if (answer.status() == UNUSABLE) {
-                throw new CtlError(problems(answer.body()));
+                throw new CtlError(problems(answer.text()));
             }
         } catch (ApiException e) {
             console()
@@ -156,7 +158,7 @@ final class EditConfigCommand extends CtlCommand {
     }
 
     private static String problems(String body) {
-        return Json.value(body) instanceof List<?> all
+        return body.startsWith("[") && Json.value(body) instanceof List<?> all
                 ? all.stream()
                         .map(each -> each instanceof Map<?, ?> map ? "" + map.get("problem") : "")
                         .collect(Collectors.joining("\n"))

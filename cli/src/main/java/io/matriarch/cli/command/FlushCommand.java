@@ -9,6 +9,7 @@ import io.matriarch.cli.flow.MemberRequests;
 import io.matriarch.cli.flow.MemberSelection;
 import io.matriarch.cli.option.Force;
 import io.matriarch.cli.option.RoleChoice;
+import io.matriarch.cli.terminal.Suggestion;
 import io.matriarch.cli.terminal.Verdict;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Member;
@@ -51,7 +52,8 @@ final class FlushCommand extends CtlCommand {
                     spec.commandLine(),
                     "Invalid value for '{restart|switchover}': '"
                             + target
-                            + "' is not one of 'restart', 'switchover'.");
+                            + "' is not one of 'restart', 'switchover'."
+                            + Suggestion.of(target, List.of(RESTART, SWITCHOVER)).orElse(""));
         }
         try (CtlSession session = open(Optional.of(words.get(0)))) {
             return target.equals(RESTART)
@@ -106,11 +108,11 @@ final class FlushCommand extends CtlCommand {
                                         Optional.empty(),
                                         MemberApi.SHORT);
                 if (answer.status() == 200) {
-                    console().line("Success: " + answer.body());
+                    console().line("Success: " + answer.text());
                     return Verdict.DONE;
                 }
                 if (answer.status() == 404) {
-                    console().line("Failed: " + answer.body());
+                    console().line("Failed: " + answer.text());
                     return Verdict.REFUSED;
                 }
                 console()
@@ -120,7 +122,7 @@ final class FlushCommand extends CtlCommand {
                                         + ", status_code="
                                         + answer.status()
                                         + ", ("
-                                        + answer.body()
+                                        + answer.text()
                                         + ")");
                 RefusedLogin.explain(console(), answer);
             } catch (ApiException e) {

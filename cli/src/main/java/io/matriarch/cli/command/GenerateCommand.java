@@ -16,6 +16,7 @@ import io.matriarch.cli.generate.Routing;
 import io.matriarch.cli.generate.RoutingPorts;
 import io.matriarch.cli.generate.SystemdUnit;
 import io.matriarch.cli.terminal.CtlError;
+import io.matriarch.cli.terminal.Suggestion;
 import io.matriarch.cli.terminal.Verdict;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -31,7 +32,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "generate",
         description =
-                "Generate the configuration for a load balancer, connection pooler or virtual IP address, or a systemd unit.")
+                "Generate the configuration for a load balancer, connection pooler or"
+                        + " virtual IP address, or a systemd unit.")
 final class GenerateCommand extends CtlCommand {
     private static final RoutingPorts BALANCER = new RoutingPorts(5000, 5001);
 
@@ -40,14 +42,17 @@ final class GenerateCommand extends CtlCommand {
 
     private static final RoutingPorts PGPOOL = new RoutingPorts(9999, 10000);
 
-    @Parameters(index = "0", paramLabel = "PROGRAM", description = "One of " + Routing.WORDS + ".")
+    @Parameters(
+            index = "0",
+            paramLabel = "PROGRAM",
+            description = "One of haproxy, pgbouncer, keepalived, nginx, pgpool or systemd.")
     private String program;
 
     @Parameters(
             index = "1",
             arity = "0..1",
             paramLabel = "CLUSTER",
-            description = "Name of the cluster.")
+            description = "Name of the cluster (default: the configured scope).")
     private String cluster;
 
     @Option(
@@ -62,7 +67,8 @@ final class GenerateCommand extends CtlCommand {
     @Option(
             names = "--offline",
             description =
-                    "Do not contact the cluster. Take the members from --members or ctl.members, and assume that PostgreSQL runs on the same hosts.")
+                    "Do not contact the cluster. Take the members from --members or"
+                            + " ctl.members, and assume that PostgreSQL runs on the same hosts.")
     private boolean offline;
 
     @Option(
@@ -70,14 +76,18 @@ final class GenerateCommand extends CtlCommand {
             paramLabel = "PORT[,PORT]",
             converter = RoutingPorts.Word.class,
             description =
-                    "Port for clients (default: 5000 for haproxy and nginx, 6432 for pgbouncer, 9999 for pgpool). For haproxy and nginx, the second port is for read-only clients (default: the first port plus 1).")
+                    "Port for clients (default: 5000 for haproxy and nginx, 6432 for"
+                            + " pgbouncer, 9999 for pgpool). For haproxy and nginx, the second"
+                            + " port is for read-only clients (default: the first port plus 1).")
     private RoutingPorts port;
 
     @Option(
             names = {"-U", "--user"},
             paramLabel = "NAME",
             description =
-                    "For systemd, the user that runs the daemon (default: postgres). For pgbouncer, the auth_user. With --part accounts, the user whose entry to generate.")
+                    "For systemd, the user that runs the daemon (default: postgres)."
+                            + " For pgbouncer, the auth_user. With --part accounts, the user"
+                            + " whose entry to generate.")
     private String user;
 
     @Option(
@@ -85,13 +95,17 @@ final class GenerateCommand extends CtlCommand {
             paramLabel = "config|callback|accounts",
             converter = Part.Word.class,
             description =
-                    "What to generate: the configuration file (config, the default), the script that points pgbouncer or nginx at the primary (callback), or an entry for the password file of pgbouncer or pgpool (accounts; prompts for the password).")
+                    "What to generate: the configuration file (config, the default),"
+                            + " the script that points pgbouncer or nginx at the primary"
+                            + " (callback), or an entry for the password file of pgbouncer or"
+                            + " pgpool (accounts; prompts for the password).")
     private Part part = Part.CONFIG;
 
     @Option(
             names = "--direct",
             description =
-                    "For pgbouncer: connect to the primary without HAProxy. Needs the callback script.")
+                    "For pgbouncer: connect to the primary without HAProxy. Needs the"
+                            + " callback script.")
     private boolean direct;
 
     @Option(
@@ -110,22 +124,15 @@ final class GenerateCommand extends CtlCommand {
             names = "--interface",
             paramLabel = "NAME",
             description =
-                    "For keepalived: the network interface for the virtual IP address (default: eth0).")
+                    "For keepalived: the network interface for the virtual IP address"
+                            + " (default: eth0).")
     private String device = "eth0";
 
     @Spec private CommandSpec spec;
 
     @Override
     Verdict act() {
-        Routing routing =
-                Routing.named(program)
-                        .orElseThrow(
-                                () ->
-                                        wrong(
-                                                "Cannot generate a configuration for "
-                                                        + Comments.word(program)
-                                                        + "; choose one of "
-                                                        + Routing.WORDS.replace("|", ", ")));
+        Routing routing = Routing.named(program).orElseThrow(this::unknownProgram);
         routing.objection(
                         spec.commandLine().getParseResult().matchedOptions().stream()
                                 .map(option -> option.longestName())
@@ -146,6 +153,16 @@ final class GenerateCommand extends CtlCommand {
             new GeneratedFile(output, part.mode()).write(text, force);
         }
         return Verdict.DONE;
+    }
+
+    private ParameterException unknownProgram() {
+        List<String> known = List.of(Routing.WORDS.split("\\|"));
+        return wrong(
+                "Cannot generate a configuration for "
+                        + Comments.word(program)
+                        + "; choose one of "
+                        + String.join(", ", known)
+                        + Suggestion.of(program, known).map(hint -> "." + hint).orElse(""));
     }
 
     private ParameterException wrong(String sentence) {
@@ -222,7 +239,8 @@ final class GenerateCommand extends CtlCommand {
     private String keepalived() {
         if (address == null) {
             throw wrong(
-                    "keepalived requires the virtual IP address, for example --address 192.168.1.100/24");
+                    "keepalived requires the virtual IP address, for example --address"
+                            + " 192.168.1.100/24");
         }
         Routed all = routed();
         List<String> names = all.members().stream().map(RoutedMember::name).toList();
@@ -279,7 +297,8 @@ final class GenerateCommand extends CtlCommand {
                 throw new CtlError(
                         "No member of cluster "
                                 + session.cluster()
-                                + " has published its address; start the members, or use --offline to take them from the configuration");
+                                + " has published its address; start the members, or use"
+                                + " --offline to take them from the configuration");
             }
             if (!unknown.isEmpty()) {
                 console()

@@ -62,17 +62,35 @@ final class VersionCommand extends CtlCommand {
 
     private record Line(String text, Verdict verdict) {}
 
-    private static Line answer(CtlSession session, Member member) {
+    private Line answer(CtlSession session, Member member) {
         try {
             ApiAnswer answer =
                     session.api()
                             .send(member, "GET", "/patroni", Optional.empty(), MemberApi.SHORT);
+            if (!answer.body().stripLeading().startsWith("{")) {
+                return failure(
+                        member, "status code=" + answer.status() + ", (" + answer.text() + ")");
+            }
+            Map<String, Object> status = Json.object(answer.body());
             return new Line(
-                    member.name() + ": " + versions(Json.object(answer.body())), Verdict.DONE);
+                    member.name() + ": " + versions(status) + matriarchVersion(status),
+                    Verdict.DONE);
         } catch (ApiException | IllegalArgumentException e) {
-            return new Line(
-                    member.name() + ": failed to get version: " + e.getMessage(), Verdict.REFUSED);
+            return failure(member, e.getMessage());
         }
+    }
+
+    private static Line failure(Member member, String reason) {
+        return new Line(member.name() + ": failed to get version: " + reason, Verdict.REFUSED);
+    }
+
+    /** Comes last, so that the other fields keep their positions. Left out under Patroni's name. */
+    private String matriarchVersion(Map<String, Object> status) {
+        return surroundings().isStrictByName()
+                        && status.get("matriarch") instanceof Map<?, ?> own
+                        && own.get("version") instanceof String version
+                ? " (Matriarch " + version + ")"
+                : "";
     }
 
     private Verdict show(Line line) {

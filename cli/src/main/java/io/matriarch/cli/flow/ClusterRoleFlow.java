@@ -118,10 +118,14 @@ public final class ClusterRoleFlow {
                 picture.settings().otherSite().filter(site -> site.hosts().size() > 1).isPresent();
         if (writes) {
             throw new CtlError(
-                    "The primary cluster still accepts writes. Demote it first; if you just did, try again in a few seconds. --force promotes anyway, which causes split-brain and loses the commits of one cluster");
+                    "The primary cluster still accepts writes. Demote it first; if you"
+                            + " just did, try again in a few seconds. --force promotes anyway,"
+                            + " which causes split-brain and loses the commits of one cluster");
         }
         console.errorLine(
-                "This cluster still streams from the primary cluster. If that cluster accepts writes, demote it first. Otherwise promotion causes split-brain and loses the commits of one cluster.");
+                "This cluster still streams from the primary cluster. If that cluster"
+                        + " accepts writes, demote it first. Otherwise promotion causes"
+                        + " split-brain and loses the commits of one cluster.");
     }
 
     private void confirm() {
@@ -149,7 +153,7 @@ public final class ClusterRoleFlow {
                             + "/config PATCH status code="
                             + answer.status()
                             + ", ("
-                            + answer.body()
+                            + answer.text()
                             + ")");
         } catch (ApiException e) {
             if (!e.mayHaveArrived()) {

@@ -260,7 +260,7 @@ public final class FailoverFlow {
 
     private Verdict report(ApiAnswer answer) {
         if (answer.status() == 200 || answer.status() == 202) {
-            console.line(OperatorTime.stamp(surroundings.clock()) + " " + answer.body());
+            console.line(OperatorTime.stamp(surroundings.clock()) + " " + answer.text());
             printTable(session.current());
             return Verdict.DONE;
         }
@@ -271,7 +271,7 @@ public final class FailoverFlow {
                         + ", details: "
                         + answer.status()
                         + ", "
-                        + answer.body());
+                        + answer.text());
         RefusedLogin.explain(console, answer);
         return unknown ? Verdict.UNKNOWN : Verdict.REFUSED;
     }

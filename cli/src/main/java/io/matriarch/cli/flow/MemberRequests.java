@@ -72,7 +72,7 @@ public final class MemberRequests {
                                 + ", status code="
                                 + answer.status()
                                 + ", ("
-                                + answer.body()
+                                + answer.text()
                                 + ")");
         RefusedLogin.explain(console, answer);
         return verdict;

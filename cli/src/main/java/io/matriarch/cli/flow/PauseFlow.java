@@ -47,7 +47,7 @@ public final class PauseFlow {
                             + " cluster management status code="
                             + answer.status()
                             + ", ("
-                            + answer.body()
+                            + answer.text()
                             + ")");
             RefusedLogin.explain(console, answer);
             return Verdict.REFUSED;
@@ -115,7 +115,10 @@ public final class PauseFlow {
         console.line("Success: cluster management is " + (pause ? "paused" : "resumed"));
         if (!pause && hasNoLeader()) {
             console.line(
-                    "The cluster has no leader. If the former leader is unreachable, it may still be in maintenance mode and accept writes, so there is no automatic failover until it responds. When you are sure that its PostgreSQL is stopped, run:"
+                    "The cluster has no leader. If the former leader is unreachable, it"
+                            + " may still be in maintenance mode and accept writes, so there is"
+                            + " no automatic failover until it responds. When you are sure that"
+                            + " its PostgreSQL is stopped, run:"
                             + " matriarchctl failover --candidate MEMBER");
         }
         return Verdict.DONE;

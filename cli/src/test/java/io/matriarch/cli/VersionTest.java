@@ -1,0 +1,38 @@
+package io.matriarch.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
+
+/** {@code version} tells Matriarch members from Patroni members. */
+class VersionTest {
+    private static final String PATRONI =
+            "\"server_version\": 150018, \"patroni\": {\"version\": \"4.1.4\"}";
+    private static final String MATRIARCH = PATRONI + ", \"matriarch\": {\"version\": \"7.8.9\"}";
+
+    @Test
+    void matriarchVersionIsAppended() throws IOException {
+        assertThat(output("matriarchctl", MATRIARCH))
+                .endsWith("\npg1: Patroni 4.1.4 PostgreSQL 15.18 (Matriarch 7.8.9)\n");
+    }
+
+    @Test
+    void patroniMemberHasNoSuffix() throws IOException {
+        assertThat(output("matriarchctl", PATRONI))
+                .endsWith("\npg1: Patroni 4.1.4 PostgreSQL 15.18\n");
+    }
+
+    @Test
+    void outputUnderPatronictlsNameIsUnchanged() throws IOException {
+        assertThat(output("patronictl", MATRIARCH))
+                .isEqualTo("patronictl version 4.1.4\n\npg1: Patroni 4.1.4 PostgreSQL 15.18\n");
+    }
+
+    private static String output(String program, String fields) throws IOException {
+        try (CtlRun ctl = new CtlRun().threeMembers().calledAs(program)) {
+            ctl.answers("GET /patroni", 200, "{" + fields + "}");
+            return ctl.run("", "version", "demo", "pg1").out();
+        }
+    }
+}
