@@ -77,7 +77,8 @@ class ExplainTest {
                         .replace("0.3", "12.3"));
         assertThat(ctl.run("", "explain").out())
                 .startsWith(
-                        "The DCS is unreachable. This is the state that pg1 saw 12 s ago.\npg1 has been the leader");
+                        "The DCS is unreachable. This is the state that pg1 saw 12 s"
+                                + " ago.\npg1 has been the leader");
     }
 
     @Test
@@ -85,7 +86,8 @@ class ExplainTest {
         CtlRun.Result result = ctl.run("", "explain", "pg9");
         assertThat(result.err())
                 .isEqualTo(
-                        "Error: Member pg9 does not exist in cluster demo; its members are pg1, pg2,"
+                        "Error: Member pg9 does not exist in cluster demo; its members"
+                                + " are pg1, pg2,"
                                 + " pg3\n");
         assertThat(result.code()).isEqualTo(1);
     }

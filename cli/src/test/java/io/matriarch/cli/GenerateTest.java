@@ -210,7 +210,8 @@ class GenerateTest {
                     "-f");
             assertThat(misused(ctl, "generate", "keepalived", "--address", "10.0.0.9/24"))
                     .isEqualTo(
-                            "Error: keepalived requires --member with the name of the member on its host, one of pg1,"
+                            "Error: keepalived requires --member with the name of the"
+                                    + " member on its host, one of pg1,"
                                     + " pg2, pg3");
             assertThat(
                             refused(
@@ -326,7 +327,8 @@ class GenerateTest {
             assertThat(result.out()).contains("server pg3 ").doesNotContain("pg4");
             assertThat(result.err())
                     .isEqualTo(
-                            "Skipped members that have not published their address: pg4. Generate the file again when they are running.\n");
+                            "Skipped members that have not published their address:"
+                                    + " pg4. Generate the file again when they are running.\n");
         }
         try (CtlRun ctl = new CtlRun()) {
             assertThat(refused(ctl, "generate", "haproxy")).contains("or use --offline");
@@ -398,7 +400,8 @@ class GenerateTest {
                 "scope: batman\nrestapi: {listen: '10.0.0.1:8008', connect_address: '10.0.0.1:8008'}\n");
         assertThat(configured("-c", file.toString(), "generate", "haproxy", "--offline"))
                 .isEqualTo(
-                        "Error: No members are configured; set ctl.members in the configuration file, or use --members HOST:PORT,...\n");
+                        "Error: No members are configured; set ctl.members in the"
+                                + " configuration file, or use --members HOST:PORT,...\n");
     }
 
     private static String configured(String... words) {

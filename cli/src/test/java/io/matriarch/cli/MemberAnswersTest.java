@@ -73,7 +73,8 @@ class MemberAnswersTest {
         CtlRun.Result result = ctl.calledAs("matriarchctl").run("", "list");
         assertThat(result.err())
                 .startsWith(
-                        "The DCS is unreachable. Showing the state that the member at http://127.0.0.1:")
+                        "The DCS is unreachable. Showing the state that the member at"
+                                + " http://127.0.0.1:")
                 .contains(" read 42 s ago, ")
                 .hasLineCount(1);
         // The leader has stopped its writes meanwhile, and says so itself.

@@ -216,7 +216,8 @@ class SwitchoverTest {
                         "Are you sure you want to failover to the asynchronous node pg3? [y/N]: ");
         assertThat(result.err())
                 .contains(
-                        "Member pg3 is not a synchronous standby: commits that it has not received will be lost")
+                        "Member pg3 is not a synchronous standby: commits that it has"
+                                + " not received will be lost")
                 .endsWith("Error: Aborting failover\n");
     }
 

@@ -94,7 +94,8 @@ public record ClusterPicture(String cluster, ClusterView view) {
         failsafe().ifPresent(sentence -> lines.add(" Failsafe mode: " + sentence));
         if (isHeldUp()) {
             lines.add(
-                    " Commits are blocked: synchronous_mode_strict is on and no standby is streaming");
+                    " Commits are blocked: synchronous_mode_strict is on and no standby"
+                            + " is streaming");
         }
         HeldWal.of(view.status().optime(), view.status().slots(), settings())
                 .sentences()

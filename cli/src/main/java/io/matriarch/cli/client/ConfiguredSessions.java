@@ -158,7 +158,8 @@ public final class ConfiguredSessions implements Sessions {
                             .toList();
             if (members.isEmpty()) {
                 throw new CtlError(
-                        "No members are configured; set ctl.members in the configuration file, or use --members HOST:PORT,...");
+                        "No members are configured; set ctl.members in the"
+                                + " configuration file, or use --members HOST:PORT,...");
             }
             return members;
         } catch (IllegalArgumentException e) {

@@ -13,21 +13,27 @@ public final class GlobalOptions {
             names = {"-c", "--config-file"},
             paramLabel = "PATH",
             description =
-                    "Configuration file (default: MATRIARCHCTL_CONFIG_FILE, then PATRONICTL_CONFIG_FILE, then matriarch/matriarchctl.yaml or patroni/patronictl.yaml in ~/.config).")
+                    "Configuration file (default: MATRIARCHCTL_CONFIG_FILE, then"
+                            + " PATRONICTL_CONFIG_FILE, then matriarch/matriarchctl.yaml or"
+                            + " patroni/patronictl.yaml in ~/.config).")
     private Path configFile;
 
     @Option(
             names = {"-d", "--dcs-url", "--dcs"},
             paramLabel = "URL",
             description =
-                    "DCS to use instead of the configured one, as scheme://host:port/namespace (default: DCS_URL).")
+                    "DCS to use instead of the configured one, as"
+                            + " scheme://host:port/namespace (default: DCS_URL).")
     private String dcsUrl;
 
     @Option(
             names = "--members",
             paramLabel = "HOST:PORT,...",
             description =
-                    "REST API addresses of members to read the cluster state from before trying the DCS. With an empty value, only the DCS is read (default: MATRIARCHCTL_MEMBERS, then ctl.members, then the restapi section).")
+                    "REST API addresses of members to read the cluster state from"
+                            + " before trying the DCS. With an empty value, only the DCS is read"
+                            + " (default: MATRIARCHCTL_MEMBERS, then ctl.members, then the"
+                            + " restapi section).")
     private String members;
 
     @Option(
@@ -43,7 +49,10 @@ public final class GlobalOptions {
             negatable = true,
             fallbackValue = "true",
             description =
-                    "Exit with 3 if an operation was refused or failed, and with 4 if its result is unknown (default: MATRIARCHCTL_STRICT_EXIT, then PATRONICTL_STRICT_EXIT, then on only if the program is named matriarchctl).")
+                    "Exit with 3 if an operation was refused or failed, and with 4 if"
+                            + " its result is unknown (default: MATRIARCHCTL_STRICT_EXIT, then"
+                            + " PATRONICTL_STRICT_EXIT, then on only if the program is named"
+                            + " matriarchctl).")
     private Boolean strictExit;
 
     public Optional<Path> configFile() {

@@ -9,7 +9,8 @@ public final class RefusedLogin {
     public static void explain(Console console, ApiAnswer answer) {
         if (answer.status() == 401) {
             console.errorLine(
-                    "The REST API requires a valid user name and password: set ctl.authentication (or"
+                    "The REST API requires a valid user name and password: set"
+                            + " ctl.authentication (or"
                             + " restapi.authentication) in the configuration file.");
         }
     }

@@ -30,7 +30,7 @@ final class CheckCommand extends CtlCommand {
             index = "1",
             arity = "0..1",
             paramLabel = "CLUSTER",
-            description = "Name of the cluster.")
+            description = "Name of the cluster (default: the configured scope).")
     private String cluster;
 
     @Override

@@ -72,7 +72,8 @@ final class RemoveCommand extends CtlCommand {
         if (!view.members().isEmpty()) {
             console()
                     .errorLine(
-                            "Removed. Running members will register again. To prevent that, stop the daemons of "
+                            "Removed. Running members will register again. To prevent"
+                                    + " that, stop the daemons of "
                                     + String.join(", ", view.members().keySet())
                                     + ".");
         }

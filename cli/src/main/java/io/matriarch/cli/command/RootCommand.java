@@ -17,8 +17,10 @@ import picocli.CommandLine.Spec;
         synopsisSubcommandLabel = "COMMAND",
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
-            "0:Success. Without --strict-exit, also in place of 3 and 4.",
-            "1:Error, declined confirmation, end of input at a prompt, or a problem found by check.",
+            "0:Success. With --no-strict-exit, or under the name patronictl, also used"
+                    + " in place of 3 and 4.",
+            "1:Error, declined confirmation, end of input at a prompt, or a problem"
+                    + " found by check.",
             "2:Invalid command line.",
             "3:The operation was refused or failed.",
             "4:The result is unknown, or the output may be out of date."

@@ -15,7 +15,8 @@ final class SwitchoverCommand extends NewLeaderCommand {
             names = {"--leader", "--primary"},
             paramLabel = "NAME",
             description =
-                    "Name of the current leader. The command fails if another member is the leader.")
+                    "Name of the current leader. The command fails if another member is"
+                            + " the leader.")
     private String leader;
 
     @Mixin private Appointment appointment;

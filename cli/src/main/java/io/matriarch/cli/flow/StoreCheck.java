@@ -90,7 +90,9 @@ public final class StoreCheck {
                             + LONGEST.toSeconds()
                             + " s because DCS backend \""
                             + store.section()
-                            + "\" ignores its deadlines (rule D1 of the plug-in contract); report this to its author, and do not run a member with it");
+                            + "\" ignores its deadlines (rule D1 of the plug-in"
+                            + " contract); report this to its author, and do not run a"
+                            + " member with it");
         }
         return findings;
     }
@@ -154,7 +156,9 @@ public final class StoreCheck {
             if (answers && server.trouble().isPresent()) {
                 findings.problem(
                         server.address()
-                                + " is not responding, so the DCS tolerates fewer further failures; start the server, or remove it from the configuration");
+                                + " is not responding, so the DCS tolerates fewer further"
+                                + " failures; start the server, or remove it from the"
+                                + " configuration");
             }
         }
         report.problems().forEach(findings::problem);
@@ -195,14 +199,16 @@ public final class StoreCheck {
                             + seconds(granted)
                             + " although ttl is "
                             + seconds(timing.ttl())
-                            + ", so failover takes longer; raise ttl to match, or lower the minimum in the DCS");
+                            + ", so failover takes longer; raise ttl to match, or lower"
+                            + " the minimum in the DCS");
         } else if (difference < 0) {
             findings.problem(
                     "the DCS limits the lease to "
                             + seconds(granted)
                             + " although ttl is "
                             + seconds(timing.ttl())
-                            + ", so the primary stops sooner in a DCS outage; lower ttl to match, or raise the maximum in the DCS");
+                            + ", so the primary stops sooner in a DCS outage; lower ttl"
+                            + " to match, or raise the maximum in the DCS");
         }
     }
 
@@ -246,7 +252,9 @@ public final class StoreCheck {
                             + REQUESTS_OF_A_RENEWAL
                             + " requests within the retry_timeout of "
                             + seconds(timing.retryTimeout())
-                            + ", so a healthy primary may lose its lease; check the disk and network latency of the DCS, or raise retry_timeout and ttl");
+                            + ", so a healthy primary may lose its lease; check the disk"
+                            + " and network latency of the DCS, or raise retry_timeout"
+                            + " and ttl");
         }
     }
 

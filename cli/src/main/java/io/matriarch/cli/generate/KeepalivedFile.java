@@ -83,7 +83,8 @@ public record KeepalivedFile(
         if (!NUMBERS.matcher(numbers).matches()
                 || !(bits.isEmpty() || BITS.matcher(bits).matches())) {
             throw new CtlError(
-                    "--address must be an IP address with a prefix length, such as 192.168.1.100/24, not "
+                    "--address must be an IP address with a prefix length, such as"
+                            + " 192.168.1.100/24, not "
                             + Comments.word(address));
         }
         if (!DEVICE.matcher(device).matches()) {

@@ -82,7 +82,8 @@ public record PgbouncerFile(String cluster, int port, Optional<String> user, boo
             throw new CtlError(
                     "Cannot write user name "
                             + Comments.word(user)
-                            + " to pgbouncer.ini: it starts or ends with a space, or contains a control character");
+                            + " to pgbouncer.ini: it starts or ends with a space, or"
+                            + " contains a control character");
         }
         return user;
     }

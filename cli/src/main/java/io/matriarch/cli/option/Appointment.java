@@ -9,7 +9,8 @@ public final class Appointment {
             names = "--scheduled",
             paramLabel = "TIME",
             description =
-                    "When to do it: an ISO 8601 timestamp, or now. The default time zone is the local one.")
+                    "When to do it: an ISO 8601 timestamp, or now. The default time"
+                            + " zone is the local one.")
     private String scheduled;
 
     /** As the operator typed it. */

@@ -13,7 +13,9 @@ public final class MemberChoice {
             index = "1..*",
             arity = "0..*",
             paramLabel = "MEMBERS",
-            description = "Names of the members.")
+            description =
+                    "Names of the members. Without names, restart and reload apply to"
+                            + " all members, and reinit prompts for one.")
     private List<String> names = List.of();
 
     public Optional<String> cluster() {

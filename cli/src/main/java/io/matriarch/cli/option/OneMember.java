@@ -11,9 +11,11 @@ import picocli.CommandLine.Option;
 public final class OneMember {
     @Option(
             names = {"-r", "--role"},
-            paramLabel = RoleFilter.WORDS,
+            paramLabel = "ROLE",
             converter = RoleFilter.Word.class,
-            description = "Use a member with this role.")
+            description =
+                    "Use a member with this role: leader, primary, standby-leader,"
+                            + " replica, standby or any.")
     private RoleFilter role;
 
     @Option(

@@ -6,9 +6,11 @@ import picocli.CommandLine.Option;
 public final class RoleChoice {
     @Option(
             names = {"-r", "--role"},
-            paramLabel = RoleFilter.WORDS,
+            paramLabel = "ROLE",
             converter = RoleFilter.Word.class,
-            description = "Select only members with this role (default: any).")
+            description =
+                    "Select only members with this role: leader, primary,"
+                            + " standby-leader, replica, standby or any (the default).")
     private RoleFilter role = RoleFilter.ANY;
 
     public RoleFilter role() {

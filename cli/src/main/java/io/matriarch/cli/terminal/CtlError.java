@@ -31,7 +31,8 @@ public final class CtlError extends RuntimeException {
         if (thrown instanceof DcsException.NotApplied) {
             return "The DCS is unavailable: "
                     + thrown.getMessage()
-                    + "; check that it is running and that its address in the configuration is correct";
+                    + "; check that it is running and that its address in the"
+                    + " configuration is correct";
         }
         if (thrown instanceof DcsException) {
             return thrown.getMessage();

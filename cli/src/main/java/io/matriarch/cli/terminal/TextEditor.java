@@ -49,7 +49,8 @@ public final class TextEditor {
             }
         }
         throw new CtlError(
-                "Could not find an editor; set the environment variable EDITOR, or use --set, --pg, --apply or"
+                "Could not find an editor; set the environment variable EDITOR, or use"
+                        + " --set, --pg, --apply or"
                         + " --replace");
     }
 }
