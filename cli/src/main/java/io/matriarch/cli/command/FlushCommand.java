@@ -9,6 +9,7 @@ import io.matriarch.cli.flow.MemberRequests;
 import io.matriarch.cli.flow.MemberSelection;
 import io.matriarch.cli.option.Force;
 import io.matriarch.cli.option.RoleChoice;
+import io.matriarch.cli.terminal.Suggestion;
 import io.matriarch.cli.terminal.Verdict;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Member;
@@ -26,7 +27,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "flush",
         customSynopsis = "${COMMAND-FULL-NAME} [OPTIONS] CLUSTER [MEMBERS...] {restart|switchover}",
-        description = "Discard scheduled events.")
+        description = "Cancel a scheduled restart or switchover.")
 final class FlushCommand extends CtlCommand {
     private static final String RESTART = "restart";
     private static final String SWITCHOVER = "switchover";
@@ -36,7 +37,8 @@ final class FlushCommand extends CtlCommand {
     @Parameters(
             arity = "2..*",
             paramLabel = "CLUSTER [MEMBERS...] {restart|switchover}",
-            description = "The cluster, names of members, and what to discard.")
+            description =
+                    "Name of the cluster, names of members (default: all), and what to cancel.")
     private List<String> words = List.of();
 
     @Mixin private RoleChoice role;
@@ -50,7 +52,8 @@ final class FlushCommand extends CtlCommand {
                     spec.commandLine(),
                     "Invalid value for '{restart|switchover}': '"
                             + target
-                            + "' is not one of 'restart', 'switchover'.");
+                            + "' is not one of 'restart', 'switchover'."
+                            + Suggestion.of(target, List.of(RESTART, SWITCHOVER)).orElse(""));
         }
         try (CtlSession session = open(Optional.of(words.get(0)))) {
             return target.equals(RESTART)
@@ -105,11 +108,11 @@ final class FlushCommand extends CtlCommand {
                                         Optional.empty(),
                                         MemberApi.SHORT);
                 if (answer.status() == 200) {
-                    console().line("Success: " + answer.body());
+                    console().line("Success: " + answer.text());
                     return Verdict.DONE;
                 }
                 if (answer.status() == 404) {
-                    console().line("Failed: " + answer.body());
+                    console().line("Failed: " + answer.text());
                     return Verdict.REFUSED;
                 }
                 console()
@@ -119,7 +122,7 @@ final class FlushCommand extends CtlCommand {
                                         + ", status_code="
                                         + answer.status()
                                         + ", ("
-                                        + answer.body()
+                                        + answer.text()
                                         + ")");
                 RefusedLogin.explain(console(), answer);
             } catch (ApiException e) {
@@ -131,10 +134,10 @@ final class FlushCommand extends CtlCommand {
 
     /** Guarded: a request that was made since is not discarded with the old one. */
     private Verdict throughStore(CtlSession session, ClusterView view) {
-        console().errorLine("No member did it, falling back to DCS");
+        console().errorLine("No member could cancel the switchover, falling back to DCS");
         Guard guard = view.failoverVersion().map(Guard::version).orElseGet(Guard::any);
         if (session.store().clearFailover(guard) instanceof Outcome.Refused<?>) {
-            console().line("Failed: the request was changed meanwhile");
+            console().line("Failed: the scheduled switchover was changed concurrently");
             return Verdict.REFUSED;
         }
         console().line("Success: scheduled switchover deleted");

@@ -11,15 +11,17 @@ import picocli.CommandLine.Option;
 public final class OneMember {
     @Option(
             names = {"-r", "--role"},
-            paramLabel = RoleFilter.WORDS,
+            paramLabel = "ROLE",
             converter = RoleFilter.Word.class,
-            description = "A member of this role.")
+            description =
+                    "Use a member with this role: leader, primary, standby-leader,"
+                            + " replica, standby or any.")
     private RoleFilter role;
 
     @Option(
             names = {"-m", "--member"},
             paramLabel = "NAME",
-            description = "This member.")
+            description = "Use the member with this name.")
     private String name;
 
     /** Before anything is asked for: the two options name two things. */
