@@ -11,33 +11,36 @@ final class Arguments {
             arity = "0..1",
             paramLabel = "FILE",
             description =
-                    "YAML file, or directory of them; the environment alone if missing. Of"
-                            + " --generate-...: the file that is written.")
+                    "Configuration file (YAML), or a directory of such files. If omitted, only"
+                            + " environment variables are read. With --generate-config or"
+                            + " --generate-sample-config: the file to write.")
     Optional<Path> file = Optional.empty();
 
-    @Option(names = "--strict", description = "Unknown configuration keys are errors.")
+    @Option(names = "--strict", description = "Treat unknown configuration keys as errors.")
     boolean strict;
 
     @Option(
             names = "--validate-config",
-            description = "Check the configuration, print all that is wrong with it, and end.")
+            description = "Check the configuration, print all problems, and exit.")
     boolean validate;
 
     @Option(
             names = "--validate-dcs-config",
-            description = "The same for a dynamic configuration, in YAML or JSON.")
+            description =
+                    "Check FILE as a dynamic configuration (YAML or JSON), print all problems, and"
+                            + " exit.")
     boolean validateDynamic;
 
     @Option(
             names = {"-i", "--ignore-listen-port"},
-            description = "Validate without trying the ports at which the member will listen.")
+            description = "With --validate-config: do not check that the listen ports are free.")
     boolean ignoreListenPort;
 
     @Option(
             names = "--offline",
             description =
-                    "Validate the file alone: no ports, programs, directories, certificates or"
-                            + " stores.")
+                    "With --validate-config: check only the file, not ports, programs, directories,"
+                            + " certificates or the DCS.")
     boolean offline;
 
     @Option(
@@ -47,40 +50,42 @@ final class Arguments {
 
     @Option(
             names = "--sources",
-            description = "With --validate-config: print each value with the place it is from.")
+            description = "With --validate-config: print each value and where it was set.")
     boolean sources;
 
     @Option(
             names = "--format",
             paramLabel = "text|json",
-            description = "With --validate-config: how problems are printed.")
+            description = "With --validate-config: the output format (default: text).")
     Format format = Format.text;
 
     @Option(
             names = "--generate-sample-config",
-            description = "Write a configuration for a new cluster, and end.")
+            description = "Write a sample configuration for a new cluster, and exit.")
     boolean generateSample;
 
     @Option(
             names = "--generate-config",
-            description = "Write a configuration for the PostgreSQL that runs here, and end.")
+            description =
+                    "Write a configuration for a PostgreSQL server that is running on this host,"
+                            + " and exit.")
     boolean generate;
 
     @Option(
             names = "--dsn",
-            description = "With --generate-config: connection string of that PostgreSQL.")
+            description = "With --generate-config: the connection string of the server.")
     String dsn = "";
 
     /** One sentence, if they do not go together. */
     Optional<String> misuse() {
         if (!validate && !validateDynamic && (print || sources)) {
-            return Optional.of("--print and --sources need --validate-config");
+            return Optional.of("--print and --sources require --validate-config");
         }
         if (format == Format.json && (print || sources)) {
-            return Optional.of("--print and --sources do not go with --format json");
+            return Optional.of("--print and --sources cannot be used with --format json");
         }
         return validateDynamic && file.isEmpty()
-                ? Optional.of("--validate-dcs-config needs a FILE")
+                ? Optional.of("--validate-dcs-config requires a FILE")
                 : Optional.empty();
     }
 

@@ -24,8 +24,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "conformance",
         description =
-                "Tests a store against the rules of the contract, in a random namespace that is removed"
-                        + " at the end. Takes some minutes.",
+                "Run the conformance suite against a live DCS, in a random namespace that is"
+                        + " removed afterwards. This takes a few minutes.",
         mixinStandardHelpOptions = true,
         versionProvider = Main.Versions.class)
 final class Conformance implements Callable<Integer> {
@@ -35,44 +35,47 @@ final class Conformance implements Callable<Integer> {
             names = {"-c", "--config"},
             required = true,
             paramLabel = "FILE",
-            description = "YAML file with the section of the store, a member's or the tool's")
+            description = "Configuration file of a member or of matriarchctl, with a DCS section.")
     private Path file;
 
     @Option(
             names = "--namespace",
             paramLabel = "PATH",
-            description = "The folder of the random namespaces (default: /conformance)")
+            description =
+                    "DCS path under which the random namespaces are created (default:"
+                            + " /conformance).")
     private Optional<String> namespace = Optional.empty();
 
     @Option(
             names = "--ttl",
             paramLabel = "SECONDS",
-            description = "The ttl of leases (default: 3, or the shortest that the store grants)")
+            description = "The ttl of leases (default: 3, or the shortest that the DCS allows).")
     private Optional<Integer> ttl = Optional.empty();
 
     @Option(
             names = "--rules",
             paramLabel = "ID,...",
-            description = "Only these rules, for example L1,L2 (default: all)")
+            description = "Test only these rules, for example L1,L2 (default: all).")
     private Optional<String> rules = Optional.empty();
 
     @Option(
             names = "--histories",
             paramLabel = "N",
-            description = "How many random histories are played (default: 12)")
+            description = "Number of random operation sequences (histories) to run (default: 12).")
     private Optional<Integer> histories = Optional.empty();
 
     @Option(
             names = "--seed",
             paramLabel = "N",
-            description = "The seed of the first history (default: random)")
+            description = "Seed of the first history (default: random).")
     private Optional<Long> seed = Optional.empty();
 
     @Option(
             names = "--reports",
-            paramLabel = "FOLDER",
+            paramLabel = "DIRECTORY",
             defaultValue = "conformance-reports",
-            description = "Where NAME.md and NAME.json are written (default: ${DEFAULT-VALUE})")
+            description =
+                    "Directory for the reports NAME.md and NAME.json (default: ${DEFAULT-VALUE}).")
     private Path reports;
 
     @Override
@@ -89,8 +92,9 @@ final class Conformance implements Callable<Integer> {
                             .orElseThrow(
                                     () ->
                                             new ConfigException(
-                                                    "the kit is part of a distribution; start it"
-                                                            + " by bin/matriarch of one"));
+                                                    "could not find the conformance suite; run"
+                                                            + " bin/matriarch from a Matriarch"
+                                                            + " distribution"));
             ConformanceKit kit = ConformanceKit.in(home);
             hushed();
             set("conformance.histories", histories);

@@ -3,6 +3,7 @@ package io.matriarch.daemon;
 import io.matriarch.daemon.check.MachineCheck;
 import io.matriarch.daemon.check.Validation;
 import io.matriarch.daemon.generate.Generation;
+import io.matriarch.daemon.logging.ErrorText;
 import io.matriarch.daemon.logging.Logs;
 import io.matriarch.daemon.wiring.LocalFile;
 import io.matriarch.daemon.wiring.MemberProcess;
@@ -39,7 +40,9 @@ import picocli.CommandLine.Parameters;
  */
 @Command(
         name = "matriarch",
-        description = "Runs one member of a PostgreSQL cluster.",
+        description =
+                "High availability and automatic failover for PostgreSQL. Runs one member of a"
+                        + " cluster.",
         mixinStandardHelpOptions = true,
         versionProvider = Main.Versions.class,
         subcommands = {Main.Run.class, Main.Witness.class, Conformance.class})
@@ -49,7 +52,7 @@ public final class Main implements Callable<Integer> {
     /** {@code matriarch run FILE}. */
     @Command(
             name = "run",
-            description = "Runs one member until it is told to end.",
+            description = "Run one member in the foreground. This is the default command.",
             mixinStandardHelpOptions = true,
             versionProvider = Main.Versions.class)
     static final class Run implements Callable<Integer> {
@@ -66,16 +69,16 @@ public final class Main implements Callable<Integer> {
     /** {@code matriarch witness FILE}. */
     @Command(
             name = "witness",
-            description =
-                    "Runs a member of the embedded store without PostgreSQL, until it is told to"
-                            + " end.",
+            description = "Run a witness: an embedded Raft voter without PostgreSQL.",
             mixinStandardHelpOptions = true,
             versionProvider = Main.Versions.class)
     static final class Witness implements Callable<Integer> {
         @Parameters(
                 arity = "0..1",
                 paramLabel = "FILE",
-                description = "YAML file with a section raft; the environment alone if missing")
+                description =
+                        "Configuration file (YAML) with a raft section. If omitted, only"
+                                + " environment variables are read.")
         private Optional<Path> file = Optional.empty();
 
         @Override
@@ -218,8 +221,7 @@ public final class Main implements Callable<Integer> {
             }
             new Validation(given.strict, false, false, false)
                     .tell(check, List.of(), System.out, System.err);
-            throw new ConfigException(
-                    "the configuration cannot be used; correct what is named above", e);
+            throw new ConfigException("invalid configuration; correct the errors listed above", e);
         }
     }
 
@@ -247,7 +249,7 @@ public final class Main implements Callable<Integer> {
         try {
             return running.run();
         } catch (ConfigException | DcsException.Misconfigured | StartFailure e) {
-            LoggerFactory.getLogger(Main.class).debug("the daemon cannot go on", e);
+            LoggerFactory.getLogger(Main.class).debug("stack trace of the fatal error", e);
             Logs.drain();
             return sentence(e.getMessage(), System.err);
         }
@@ -266,8 +268,8 @@ public final class Main implements Callable<Integer> {
     private static void handleEnd(Runnable stop) throws StartFailure {
         if (!(Signals.handle("TERM", stop) & Signals.handle("INT", stop))) {
             throw new StartFailure(
-                    "this Java runtime cannot handle signals; use one with the module"
-                            + " jdk.unsupported");
+                    "this Java runtime cannot handle signals; use a runtime that includes the"
+                            + " module jdk.unsupported");
         }
     }
 
@@ -287,11 +289,11 @@ public final class Main implements Callable<Integer> {
             Object user = Files.getAttribute(Path.of("/proc/self"), "unix:uid");
             if (Integer.valueOf(0).equals(user)) {
                 throw new StartFailure(
-                        "it must not run as root, because PostgreSQL refuses to; run it as the"
-                                + " user that owns the data directory");
+                        "the daemon must not run as root, because PostgreSQL does not allow it; run"
+                                + " the daemon as the user that owns the data directory");
             }
         } catch (IOException e) {
-            throw new StartFailure("the own user cannot be found out: " + e.getMessage(), e);
+            throw new StartFailure("could not determine the current user: " + ErrorText.of(e), e);
         }
     }
 }

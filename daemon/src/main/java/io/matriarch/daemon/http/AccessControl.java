@@ -107,7 +107,7 @@ final class AccessControl {
         try {
             return HostPort.ofUrl(url, 0).asciiHost();
         } catch (IllegalArgumentException e) {
-            LOG.debug("the address {} of a member lets nobody in", url, e);
+            LOG.debug("ignoring invalid member address {} for the allowlist", url, e);
             return "";
         }
     }
@@ -119,8 +119,7 @@ final class AccessControl {
         try {
             return Network.parse(item.trim());
         } catch (UnknownHostException | IllegalArgumentException e) {
-            LOG.warn(
-                    "{} in the allowlist of the REST API cannot be used: {}", item, e.getMessage());
+            LOG.warn("ignoring entry \"{}\" of restapi.allowlist: {}", item, e.getMessage());
             return List.of();
         }
     }

@@ -21,12 +21,11 @@ record CipherList(List<String> suites, List<String> ignored) {
     private static final Set<String> WITHOUT_SUITES =
             Set.of(
                     ("LOW EXP EXPORT EXPORT40 EXPORT56 PSK kPSK aPSK kECDHEPSK kDHEPSK kRSAPSK SRP"
-                                    + " aSRP kSRP CAMELLIA CAMELLIA128 CAMELLIA256 ARIA ARIA128"
-                                    + " ARIA256 ARIAGCM SEED IDEA RC2 RC4 MD5 DES GOST GOST94 GOST89MAC"
-                                    + " aGOST aGOST01 kGOST KRB5 AESCCM AESCCM8 SSLv2 aDH kDHr kDHd"
-                                    + " kECDHr kECDHe aECDH kDSS eNULL NULL COMPLEMENTOFALL"
-                                    + " COMPLEMENTOFDEFAULT aNULL ADH AECDH 3DES DSS aDSS kDH kECDH"
-                                    + " MEDIUM")
+                                    + " aSRP kSRP CAMELLIA CAMELLIA128 CAMELLIA256 ARIA ARIA128 ARIA256"
+                                    + " ARIAGCM SEED IDEA RC2 RC4 MD5 DES GOST GOST94 GOST89MAC aGOST aGOST01"
+                                    + " kGOST KRB5 AESCCM AESCCM8 SSLv2 aDH kDHr kDHd kECDHr kECDHe aECDH kDSS"
+                                    + " eNULL NULL COMPLEMENTOFALL COMPLEMENTOFDEFAULT aNULL ADH AECDH 3DES"
+                                    + " DSS aDSS kDH kECDH MEDIUM")
                             .split(" "));
 
     /**
@@ -52,8 +51,8 @@ record CipherList(List<String> suites, List<String> ignored) {
             throw new IllegalArgumentException(
                     "restapi.ciphers '"
                             + text
-                            + "' selects no cipher that this Java runtime has; change the list or"
-                            + " remove it");
+                            + "' selects no cipher that this Java runtime supports; change the list"
+                            + " or remove it");
         }
         choice.chosen.forEach(suite -> always.add(suite.name));
         return new CipherList(List.copyOf(always), List.copyOf(choice.ignored));
@@ -126,8 +125,8 @@ record CipherList(List<String> suites, List<String> ignored) {
         static final Set<String> WORDS =
                 Set.of(
                         ("ALL DEFAULT HIGH ECDHE EECDH kECDHE kEECDH ECDH DHE EDH kDHE kEDH DH RSA"
-                                        + " kRSA aRSA ECDSA aECDSA AES AES128 AES256 AESGCM CHACHA20"
-                                        + " SHA SHA1 SHA256 SHA384 TLSv1.2 TLSv1 TLSv1.0 SSLv3")
+                                        + " kRSA aRSA ECDSA aECDSA AES AES128 AES256 AESGCM CHACHA20 SHA SHA1"
+                                        + " SHA256 SHA384 TLSv1.2 TLSv1 TLSv1.0 SSLv3")
                                 .split(" "));
 
         static Suite of(String name) {

@@ -74,7 +74,7 @@ final class ExchangeHandler implements HttpHandler {
                         },
                         (failed, error) -> {
                             limit.remove();
-                            LOG.debug("a request's body could not be read", error);
+                            LOG.debug("could not read the body of a REST API request", error);
                             failed.setPersistent(false);
                             send(failed, Response.page(TOO_LARGE));
                         });
@@ -99,7 +99,7 @@ final class ExchangeHandler implements HttpHandler {
         try {
             connection.close();
         } catch (IOException e) {
-            LOG.debug("a connection did not close cleanly", e);
+            LOG.debug("could not close a REST API connection", e);
         }
     }
 
@@ -123,7 +123,7 @@ final class ExchangeHandler implements HttpHandler {
         if (failure == null) {
             send(exchange, response);
         } else {
-            LOG.error("a request could not be answered", failure);
+            LOG.error("unexpected error in a REST API request", failure);
             send(exchange, Response.text(500, "internal error"));
         }
     }

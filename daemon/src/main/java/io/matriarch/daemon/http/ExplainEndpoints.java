@@ -130,7 +130,7 @@ final class ExplainEndpoints {
                             false,
                             refusal.get().body(),
                             OptionalLong.of(0),
-                            "nothing, because nothing is done",
+                            "nothing, because the request would be refused",
                             List.of());
             return CompletableFuture.completedFuture(
                     Response.json(refusal.get().status(), ExplanationDocument.of(refused)));
@@ -158,14 +158,14 @@ final class ExplainEndpoints {
         if (cause instanceof TimeoutException) {
             return Response.text(
                     503,
-                    "this member's decisions hang: it has not answered for "
+                    "the HA loop of this member has not responded for "
                             + PATIENCE_SECONDS
-                            + " seconds; see its log");
+                            + " seconds; see the member's log");
         }
         if (cause instanceof IllegalStateException) {
             return Response.text(503, cause.getMessage());
         }
-        LOG.error("a question could not be answered", cause);
-        return Response.text(500, "the question could not be answered; see the log");
+        LOG.error("unexpected error in an explain or dry-run request", cause);
+        return Response.text(500, "internal error; see the member's log");
     }
 }

@@ -1,5 +1,6 @@
 package io.matriarch.daemon.http;
 
+import io.matriarch.daemon.logging.ErrorText;
 import io.matriarch.engine.config.RestApiConfig;
 import io.matriarch.engine.config.value.HostPort;
 import java.io.IOException;
@@ -52,7 +53,7 @@ record ListenState(
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("every Java runtime has SHA-256", e);
         } catch (IOException e) {
-            throw new IOException("cannot read " + file + ": " + e.getMessage(), e);
+            throw new IOException("could not read " + file + ": " + ErrorText.of(e), e);
         }
     }
 

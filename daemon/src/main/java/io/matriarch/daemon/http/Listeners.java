@@ -66,7 +66,8 @@ final class Listeners {
         } catch (InvocationTargetException e) {
             throw new IOException(e.getCause());
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("this is not the XNIO that Matriarch was built on", e);
+            throw new IllegalStateException(
+                    "the XNIO library is not the version that Matriarch was built with", e);
         }
     }
 

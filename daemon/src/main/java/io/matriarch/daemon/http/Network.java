@@ -32,7 +32,7 @@ record Network(InetAddress address, int bits) {
         // ::ffff:10.0.0.0/104 is 10.0.0.0/8 in another spelling.
         int own = size == 32 && host.contains(":") ? bits - 96 : bits;
         if (own < 0 || own > size) {
-            throw new IllegalArgumentException(text + " has an unusable number of bits");
+            throw new IllegalArgumentException(text + " has an invalid prefix length");
         }
         return List.of(new Network(address, own));
     }

@@ -148,7 +148,9 @@ public final class RestServer implements DcsListener, AutoCloseable {
             }
             use(next);
         } catch (IOException | IllegalArgumentException e) {
-            LOG.error("the REST API keeps its old configuration: {}", e.getMessage());
+            LOG.error(
+                    "could not reload the REST API configuration, keeping the old one: {}",
+                    e.getMessage());
         }
     }
 
@@ -165,7 +167,7 @@ public final class RestServer implements DcsListener, AutoCloseable {
             throw e;
         }
         listening = state;
-        LOG.info("the REST API listens at {} with its new configuration", next.listen());
+        LOG.info("the REST API is listening on {} with its new configuration", next.listen());
     }
 
     /** Tells requests that wait for the store, and those that do not ask it. */

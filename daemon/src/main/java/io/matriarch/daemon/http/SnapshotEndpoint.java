@@ -40,7 +40,7 @@ final class SnapshotEndpoint {
         return threads.answer(() -> answer(true, Duration.ZERO, store.snapshot()))
                 .toCompletableFuture()
                 .completeOnTimeout(
-                        Response.text(503, "the store gives no answer"),
+                        Response.text(503, "the DCS did not respond in time"),
                         PATIENCE.toMillis(),
                         TimeUnit.MILLISECONDS)
                 .thenApply(response -> response.status() == 200 ? response : remembered(response));

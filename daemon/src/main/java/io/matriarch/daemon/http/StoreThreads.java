@@ -61,10 +61,10 @@ final class StoreThreads implements AutoCloseable {
 
     private Response refused() {
         if (workers.isShutdown()) {
-            return Response.text(503, "the daemon is ending");
+            return Response.text(503, "the daemon is shutting down");
         }
-        LOG.warn("a request was refused, because {} others wait for the store", WAITING);
-        return Response.text(503, "too many requests wait for the store");
+        LOG.warn("refused a REST API request because {} others are waiting for the DCS", WAITING);
+        return Response.text(503, "too many requests are waiting for the DCS");
     }
 
     /** Runs the work when the event comes, or after the time if it does not. */
@@ -92,11 +92,11 @@ final class StoreThreads implements AutoCloseable {
 
     private static Response failed(Throwable failure) {
         if (failure instanceof DcsException) {
-            LOG.debug("the store gave no answer to a request", failure);
-            return Response.text(503, "the store gave no answer: " + failure.getMessage());
+            LOG.debug("DCS request failed during a REST API request", failure);
+            return Response.text(503, "DCS request failed: " + failure.getMessage());
         }
-        LOG.error("a request could not be answered", failure);
-        return Response.text(500, "the request could not be answered; see the log");
+        LOG.error("unexpected error in a REST API request", failure);
+        return Response.text(500, "internal error; see the member's log");
     }
 
     private static ThreadFactory daemon(String name) {

@@ -125,9 +125,9 @@ final class SwitchoverEndpoints {
                 control.wake();
                 return Optional.empty();
             }
-            LOG.warn("the request was not written, because another one was faster");
+            LOG.warn("could not write the failover key: another request changed it first");
         } catch (DcsException e) {
-            LOG.warn("the request was not written: {}", e.getMessage());
+            LOG.warn("could not write the failover key: {}", e.getMessage());
         }
         return Optional.of(Response.of(SwitchoverChecks.notWritten()));
     }
@@ -153,7 +153,7 @@ final class SwitchoverEndpoints {
         try {
             return Optional.of(store.read());
         } catch (DcsException e) {
-            LOG.debug("the store did not answer while a switchover is watched", e);
+            LOG.debug("could not read the DCS while waiting for a switchover or failover", e);
             return Optional.empty();
         }
     }

@@ -88,7 +88,7 @@ final class UndertowServer implements HttpServer {
         } catch (IOException e) {
             stopListening();
             throw new IOException(
-                    "the REST API cannot listen at "
+                    "the REST API could not listen on "
                             + config.listen()
                             + ": "
                             + reason(e)
@@ -99,7 +99,7 @@ final class UndertowServer implements HttpServer {
             throw e;
         }
         listeners.forEach(AcceptingChannel::resumeAccepts);
-        LOG.debug("the REST API listens at {}", config.listen());
+        LOG.debug("the REST API is listening on {}", config.listen());
     }
 
     private AcceptingChannel<?> open(String host, RestApiConfig config) throws IOException {
@@ -160,9 +160,7 @@ final class UndertowServer implements HttpServer {
     }
 
     private static void warn(String item) {
-        LOG.warn(
-                "restapi.ciphers: '{}' is no cipher or word that is known here, it is ignored",
-                item);
+        LOG.warn("restapi.ciphers: ignoring unknown cipher or keyword '{}'", item);
     }
 
     private static int millis(Duration time) {
@@ -186,7 +184,7 @@ final class UndertowServer implements HttpServer {
     @Override
     public synchronized InetSocketAddress address() {
         if (listeners.isEmpty()) {
-            throw new IllegalStateException("the REST API does not listen");
+            throw new IllegalStateException("the REST API is not listening");
         }
         return listeners.get(0).getLocalAddress(InetSocketAddress.class);
     }

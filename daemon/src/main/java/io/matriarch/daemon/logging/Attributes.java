@@ -61,7 +61,7 @@ final class Attributes {
             case "module" -> file.replaceFirst("\\.\\w+$", "");
             case "pathname" ->
                     caller.getClassName().replaceFirst("[^.]*$", "").replace('.', '/') + file;
-            default -> throw new IllegalArgumentException("no record has a " + name);
+            default -> throw new IllegalArgumentException("unknown log record attribute: " + name);
         };
     }
 

@@ -57,8 +57,8 @@ public final class JournalFile implements Journal, AutoCloseable {
                         text -> line(Map.of("note", text)),
                         why ->
                                 LOG.warn(
-                                        "the journal {} takes no lines, which are lost until it"
-                                                + " does: {}",
+                                        "could not write to the role-change journal \"{}\": {};"
+                                                + " entries are lost until it is writable again",
                                         places.get(0).path,
                                         why));
         Thread reader = new Thread(this::readAll, "journal-reader");
@@ -107,9 +107,12 @@ public final class JournalFile implements Journal, AutoCloseable {
                     .flatMap(line -> RoleChangeCodec.parse(line).stream())
                     .toList();
         } catch (NoSuchFileException e) {
-            LOG.debug("there is no {} yet", file);
+            LOG.debug("role-change journal \"{}\" does not exist yet", file);
         } catch (IOException e) {
-            LOG.warn("{} cannot be read, and what it tells is not shown: {}", file, e.toString());
+            LOG.warn(
+                    "could not read the role-change journal \"{}\": {}; its entries are not shown",
+                    file,
+                    ErrorText.of(e));
         }
         return List.of();
     }
@@ -151,7 +154,7 @@ public final class JournalFile implements Journal, AutoCloseable {
                     place.write(line);
                     return;
                 } catch (IOException e) {
-                    why.add(e.toString());
+                    why.add(ErrorText.of(e));
                 }
             }
             throw new IOException(String.join("; ", why));

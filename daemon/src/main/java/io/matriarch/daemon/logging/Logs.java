@@ -181,11 +181,12 @@ public final class Logs {
                         why ->
                                 StandardStreams.ERROR.put(
                                         voice.apply(
-                                                "the log file "
+                                                "could not write to log file \""
                                                         + file
-                                                        + " takes no lines, which are lost until it"
-                                                        + " does: "
-                                                        + why)));
+                                                        + "\": "
+                                                        + why
+                                                        + "; lines are lost until it is writable"
+                                                        + " again")));
         outlet.holdAtMost(config.mostWaiting());
         return new LineAppender(layout, outlet, () -> outlet.close(SWITCH));
     }

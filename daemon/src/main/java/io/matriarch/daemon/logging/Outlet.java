@@ -154,7 +154,7 @@ final class Outlet {
                 } catch (RuntimeException | Error e) {
                     // The top of this thread: one bad line must not end the log.
                     refused++;
-                    why = e.toString();
+                    why = ErrorText.of(e);
                 }
                 used.addAndGet(-line.cost());
                 line.then().run();
@@ -204,14 +204,12 @@ final class Outlet {
 
     private String notice(long lines) {
         return lines
-                + (lines == 1 ? " line" : " lines")
-                + " of this log were lost here, because "
-                + (why.isEmpty()
-                        ? "nobody took them in time"
-                        : "they could not be written: " + why);
+                + (lines == 1 ? " line of this log was" : " lines of this log were")
+                + " lost here, because "
+                + (why.isEmpty() ? "the log destination was too slow" : "writing failed: " + why);
     }
 
     private static String reason(IOException e) {
-        return e.getMessage() == null ? e.toString() : e.getMessage();
+        return ErrorText.of(e);
     }
 }

@@ -95,7 +95,7 @@ final class RolledFile implements Outlet.Sink {
             Files.setPosixFilePermissions(file, wanted);
         } catch (IOException e) {
             // Not for this the log is given up: it may be a file of another user.
-            LOG.warn("{} keeps its access rights, and not log.mode: {}", file, e.toString());
+            LOG.warn("could not apply log.mode to file \"{}\": {}", file, ErrorText.of(e));
         }
     }
 

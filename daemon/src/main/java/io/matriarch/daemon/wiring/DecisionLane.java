@@ -43,7 +43,7 @@ public final class DecisionLane implements Scheduler, AutoCloseable {
         try {
             thread.execute(logged(task));
         } catch (RejectedExecutionException e) {
-            LOG.debug("the daemon is ending: a late event is dropped", e);
+            LOG.debug("dropped an event because the daemon is shutting down", e);
         }
     }
 
@@ -54,7 +54,7 @@ public final class DecisionLane implements Scheduler, AutoCloseable {
                     thread.schedule(logged(task), delay.toNanos(), TimeUnit.NANOSECONDS);
             return () -> pending.cancel(false);
         } catch (RejectedExecutionException e) {
-            LOG.debug("the daemon is ending: a timer is dropped", e);
+            LOG.debug("dropped a timer because the daemon is shutting down", e);
             return () -> {};
         }
     }
@@ -66,7 +66,7 @@ public final class DecisionLane implements Scheduler, AutoCloseable {
                 task.run();
                 onlooker.run();
             } catch (RuntimeException | Error e) {
-                LOG.error("a decision failed unexpectedly", e);
+                LOG.error("unexpected error in the HA loop", e);
             }
         };
     }

@@ -1,5 +1,6 @@
 package io.matriarch.daemon.wiring;
 
+import io.matriarch.daemon.logging.ErrorText;
 import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.PostgresPort;
 import java.time.Duration;
@@ -29,13 +30,14 @@ final class Farewell {
             CompletableFuture<LocalState> state = new CompletableFuture<>();
             postgres.observe(state::complete);
             if (state.get(LOOK.toSeconds(), TimeUnit.SECONDS).postmasterAlive()) {
-                LOG.warn("PostgreSQL keeps running although the daemon ends");
+                LOG.warn("PostgreSQL keeps running although the daemon is exiting");
             }
         } catch (ExecutionException | TimeoutException e) {
-            LOG.warn("whether PostgreSQL still runs is not known: {}", e.toString());
+            LOG.warn(
+                    "could not determine whether PostgreSQL is still running: {}", ErrorText.of(e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            LOG.warn("interrupted: whether PostgreSQL still runs is not known");
+            LOG.warn("could not determine whether PostgreSQL is still running: interrupted");
         }
     }
 }

@@ -68,7 +68,7 @@ public final class LocalFile implements MemberOptions.Source {
             throw new ConfigException("restapi.listen is not set; a member needs a REST API");
         }
         if (config.postgresql().isEmpty()) {
-            throw new ConfigException("there is no section postgresql; a member needs one");
+            throw new ConfigException("the postgresql section is missing; a member needs one");
         }
         return config;
     }
@@ -123,7 +123,9 @@ public final class LocalFile implements MemberOptions.Source {
             ConfigChange.warnings(dynamic).forEach(LOG::warn);
             LocalConfig next = complete(loaded.config());
             if (!next.name().equals(before.name()) || !next.scope().equals(before.scope())) {
-                LOG.warn("name, scope and namespace change only when the daemon is restarted");
+                LOG.warn(
+                        "name, scope and namespace cannot be changed without restarting the"
+                                + " daemon");
                 next = renamed(next, before);
             }
             refuseToMove(before, next);
@@ -146,7 +148,8 @@ public final class LocalFile implements MemberOptions.Source {
             throw new ConfigException(
                     "postgresql.data_dir cannot change while PostgreSQL runs in "
                             + old
-                            + "; stop the daemon, move the data, start it again");
+                            + "; stop the daemon, move the data directory, and start the daemon"
+                            + " again");
         }
     }
 

@@ -1,6 +1,7 @@
 package io.matriarch.daemon.wiring;
 
 import io.matriarch.daemon.http.RestServer;
+import io.matriarch.daemon.logging.ErrorText;
 import io.matriarch.daemon.logging.JournalFile;
 import io.matriarch.daemon.logging.Logs;
 import io.matriarch.engine.codec.ClusterStore;
@@ -105,15 +106,15 @@ public final class MemberProcess {
     private void tellOfServer() {
         if (running.isEmpty() && serverRuns()) {
             LOG.warn(
-                    "PostgreSQL keeps running in {} without this daemon: unless another daemon"
-                            + " watches it, it is not stopped when another member becomes primary",
+                    "PostgreSQL keeps running in {} without this daemon; unless another daemon"
+                            + " manages it, it will not be stopped when another member becomes primary",
                     local.postgresql(Map.of()).dataDir());
         }
     }
 
     private int runOpened() throws StartFailure {
         LocalConfig config = local.config();
-        LOG.info("Matriarch {} starts member {}", Product.version(), config.name());
+        LOG.info("starting Matriarch {} as member {}", Product.version(), config.name());
         client = RestClient.ofMember(config.ctl());
         RestAddress.check(local.restapi());
         Settings first =
@@ -148,7 +149,7 @@ public final class MemberProcess {
         } catch (NoSuchFileException e) {
             return false;
         } catch (IOException | UncheckedIOException | NumberFormatException e) {
-            LOG.warn("{} cannot be read: {}", lock, e.toString());
+            LOG.warn("could not read file \"{}\": {}", lock, ErrorText.of(e));
             return false;
         }
     }
@@ -211,7 +212,7 @@ public final class MemberProcess {
             Ended end = member.ended().toCompletableFuture().get();
             if (end.code() == 0) {
                 LOG.info(
-                        "the member has ended{}",
+                        "the member has shut down{}",
                         end.message().isEmpty() ? "" : ": " + end.message());
                 return 0;
             }
@@ -221,7 +222,8 @@ public final class MemberProcess {
             Thread.currentThread().interrupt();
             throw new StartFailure("the daemon was interrupted", e);
         } catch (ExecutionException e) {
-            throw new StartFailure("the member ended unexpectedly: " + e.getCause(), e.getCause());
+            throw new StartFailure(
+                    "the member stopped unexpectedly: " + ErrorText.of(e), e.getCause());
         }
     }
 
@@ -251,7 +253,7 @@ public final class MemberProcess {
     /** Ends the member in good order; a second call changes nothing. */
     public synchronized void stop() {
         if (stopped.getCount() > 0) {
-            LOG.info("the daemon was told to end");
+            LOG.info("received shutdown request");
             stopped.countDown();
             manager.stopping();
             running.ifPresent(this::end);
@@ -270,7 +272,10 @@ public final class MemberProcess {
         try {
             client = RestClient.ofMember(local.config().ctl());
         } catch (IllegalArgumentException e) {
-            LOG.error("calls to other members keep their old settings: {}", e.getMessage());
+            LOG.error(
+                    "could not reload the settings for requests to other members, keeping the old"
+                            + " ones: {}",
+                    e.getMessage());
         }
         store.ifPresent(section -> section.reload(local.config().dcs()));
         running.ifPresent(
@@ -292,7 +297,7 @@ public final class MemberProcess {
                 thing.close();
             } catch (Exception e) {
                 // The end of the process: one thing that does not close must not keep the others.
-                LOG.warn("{} did not close cleanly", thing.getClass().getSimpleName(), e);
+                LOG.warn("could not release a resource during shutdown", e);
             }
         }
     }

@@ -1,5 +1,6 @@
 package io.matriarch.daemon.wiring;
 
+import io.matriarch.daemon.logging.ErrorText;
 import io.matriarch.engine.model.Explanation.Leadership;
 import io.matriarch.engine.model.FailoverRequest;
 import io.matriarch.engine.model.Rehearsal;
@@ -53,7 +54,8 @@ final class Practice {
     }
 
     private static CompletionStage<Rehearsal> nobody() {
-        return CompletableFuture.failedFuture(new IllegalStateException("nobody leads"));
+        return CompletableFuture.failedFuture(
+                new IllegalStateException("the cluster has no leader"));
     }
 
     private void ended(Throwable failure) {
@@ -61,7 +63,7 @@ final class Practice {
             left--;
         } else {
             // This member does not see the cluster yet, or nobody leads it.
-            LOG.debug("no practice: {}", failure.toString());
+            LOG.debug("skipped the warm-up dry run of a switchover: {}", ErrorText.of(failure));
         }
         if (left > 0) {
             begin();

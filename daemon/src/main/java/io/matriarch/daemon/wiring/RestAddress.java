@@ -23,7 +23,7 @@ final class RestAddress {
         Optional<String> obstacle = ListenAddress.obstacle(config.listen());
         if (obstacle.isPresent()) {
             throw new StartFailure(
-                    "the REST API cannot listen at "
+                    "the REST API could not listen on "
                             + config.listen()
                             + ": "
                             + obstacle.get()

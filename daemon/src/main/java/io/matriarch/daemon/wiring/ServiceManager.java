@@ -1,5 +1,6 @@
 package io.matriarch.daemon.wiring;
 
+import io.matriarch.daemon.logging.ErrorText;
 import io.matriarch.engine.port.Scheduler;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -51,8 +52,9 @@ final class ServiceManager implements AutoCloseable {
         }
         if (program.filter(Files::isExecutable).isEmpty()) {
             LOG.warn(
-                    "systemd waits to hear that the service has started, and cannot be told because"
-                            + " {} is missing; say Type=exec in the unit, without WatchdogSec",
+                    "cannot notify systemd that the service has started: {} is missing or not"
+                            + " executable; restore it, or set Type=exec and remove WatchdogSec in the"
+                            + " unit",
                     program.map(Path::toString).orElse("bin/matriarch-notify"));
             return new ServiceManager(Optional.empty(), Optional.empty());
         }
@@ -64,7 +66,7 @@ final class ServiceManager implements AutoCloseable {
         try {
             return new ServiceManager(Optional.of(builder.start()), pulse(environment));
         } catch (IOException e) {
-            LOG.warn("systemd cannot be told how the service is: {}", e.getMessage());
+            LOG.warn("could not start the program that notifies systemd: {}", e.getMessage());
             return new ServiceManager(Optional.empty(), Optional.empty());
         }
     }
@@ -106,7 +108,7 @@ final class ServiceManager implements AutoCloseable {
             to.write((state + "\n").getBytes(StandardCharsets.US_ASCII));
             to.flush();
         } catch (IOException e) {
-            LOG.debug("systemd is not told {}: {}", state, e.toString());
+            LOG.debug("could not send {} to systemd: {}", state, ErrorText.of(e));
         }
     }
 
@@ -121,7 +123,7 @@ final class ServiceManager implements AutoCloseable {
         try {
             process.getOutputStream().close();
         } catch (IOException e) {
-            LOG.debug("the way to systemd does not close: {}", e.toString());
+            LOG.debug("could not close the pipe for systemd notifications: {}", ErrorText.of(e));
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.matriarch.daemon.wiring;
 
+import io.matriarch.daemon.logging.ErrorText;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import org.slf4j.Logger;
@@ -44,7 +45,7 @@ public final class Signals {
             signalType.getMethod("handle", signalType, handlerType).invoke(null, signal, handler);
             return true;
         } catch (ReflectiveOperationException e) {
-            LOG.warn("this Java runtime cannot handle SIG{}: {}", name, e.toString());
+            LOG.warn("this Java runtime cannot handle SIG{}: {}", name, ErrorText.of(e));
             return false;
         }
     }

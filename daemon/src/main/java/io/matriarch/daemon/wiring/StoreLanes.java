@@ -82,7 +82,9 @@ public final class StoreLanes implements StorePort, AutoCloseable {
                                 once.accept(
                                         new StoreAnswer.Failed<>(
                                                 StoreAnswer.Kind.OUTCOME_UNKNOWN,
-                                                "no answer within " + budget.toMillis() + " ms")));
+                                                "no response within "
+                                                        + budget.toMillis()
+                                                        + " ms")));
         try {
             lanes.get(lane)
                     .execute(
@@ -92,14 +94,15 @@ public final class StoreLanes implements StorePort, AutoCloseable {
                                 scheduler.execute(() -> once.accept(answer));
                             });
         } catch (RejectedExecutionException e) {
-            LOG.debug("the daemon is ending: a call to the store is dropped", e);
+            LOG.debug("dropped a DCS request because the daemon is shutting down", e);
         }
     }
 
     private <T> StoreAnswer<T> answer(BiFunction<Dcs, Deadline, T> call, Deadline deadline) {
         if (deadline.passed()) {
             return new StoreAnswer.Failed<>(
-                    StoreAnswer.Kind.NOT_APPLIED, "the store was busy until the deadline");
+                    StoreAnswer.Kind.NOT_APPLIED,
+                    "the request timed out while waiting for earlier DCS requests");
         }
         try {
             return new StoreAnswer.Answered<>(call.apply(dcs, deadline));
@@ -111,7 +114,7 @@ public final class StoreLanes implements StorePort, AutoCloseable {
             return failed(StoreAnswer.Kind.OUTCOME_UNKNOWN, e);
         } catch (RuntimeException | Error e) {
             // The top of this thread. What a broken backend did before it failed is not known.
-            LOG.error("a call to the store failed unexpectedly", e);
+            LOG.error("unexpected error in a DCS request", e);
             return failed(StoreAnswer.Kind.OUTCOME_UNKNOWN, e);
         } finally {
             onlooker.run();
@@ -119,7 +122,7 @@ public final class StoreLanes implements StorePort, AutoCloseable {
     }
 
     private static <T> StoreAnswer<T> failed(StoreAnswer.Kind kind, Throwable failure) {
-        LOG.debug("the store gave no answer", failure);
+        LOG.debug("DCS request failed", failure);
         return new StoreAnswer.Failed<>(kind, String.valueOf(failure.getMessage()));
     }
 

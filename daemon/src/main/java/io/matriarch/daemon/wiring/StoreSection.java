@@ -32,8 +32,7 @@ final class StoreSection {
     synchronized void reload(Section wanted) {
         if (!wanted.name().equals(inForce.name())) {
             LOG.warn(
-                    "the store is the one of section {} until the daemon is restarted, although the"
-                            + " section is {} now",
+                    "the DCS cannot be changed from {} to {} without restarting the daemon",
                     inForce.name(),
                     wanted.name());
             return;
@@ -44,10 +43,14 @@ final class StoreSection {
         try {
             apply(wanted);
         } catch (DcsException e) {
-            LOG.error("the settings of the store stay as they were: {}", e.getMessage());
+            LOG.error(
+                    "could not reload the DCS settings, keeping the old ones: {}", e.getMessage());
         } catch (RuntimeException e) {
             // A defect of a plug-in must not keep the rest of the file from being applied.
-            LOG.error("the settings of the store stay as they were: its plug-in failed", e);
+            LOG.error(
+                    "could not reload the DCS settings, keeping the old ones: unexpected error in"
+                            + " the DCS backend",
+                    e);
         }
     }
 
@@ -57,10 +60,10 @@ final class StoreSection {
         applied.removeAll(waiting);
         inForce = inForce.with(applied, wanted);
         if (!applied.isEmpty()) {
-            LOG.info("{} changed and is in use from now on", named(applied));
+            LOG.info("applied the change of {}", named(applied));
         }
         if (!waiting.isEmpty()) {
-            LOG.warn("{} changed and waits for a restart of the daemon", named(waiting));
+            LOG.warn("the change of {} requires a restart of the daemon", named(waiting));
         }
     }
 

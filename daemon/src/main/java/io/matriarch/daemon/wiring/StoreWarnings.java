@@ -1,5 +1,6 @@
 package io.matriarch.daemon.wiring;
 
+import io.matriarch.daemon.logging.ErrorText;
 import io.matriarch.spi.Dcs;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.Deadline;
@@ -45,12 +46,12 @@ final class StoreWarnings implements AutoCloseable {
     void run() {
         try {
             while (!closed.await(pause.toMillis(), TimeUnit.MILLISECONDS) && !told()) {
-                LOG.debug("no server of the store has answered who it is");
+                LOG.debug("no DCS server has reported its version yet");
             }
         } catch (InterruptedException e) {
-            LOG.debug("the store is not asked for its version any more", e);
+            LOG.debug("the DCS version check was interrupted", e);
         } catch (RuntimeException e) {
-            LOG.warn("the store's plug-in cannot tell of its servers: {}", e.toString());
+            LOG.warn("could not check the DCS servers: {}", ErrorText.of(e));
         }
     }
 
@@ -60,7 +61,7 @@ final class StoreWarnings implements AutoCloseable {
         try {
             report = dcs.report(Deadline.after(ticker, PATIENCE));
         } catch (DcsException e) {
-            LOG.debug("the store gives no report", e);
+            LOG.debug("could not get the status of the DCS servers", e);
             return false;
         }
         boolean silent =

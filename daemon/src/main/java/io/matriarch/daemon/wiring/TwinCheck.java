@@ -64,7 +64,7 @@ final class TwinCheck {
                 throw new StartFailure(
                         "Can't start; there is already a node named '" + name + "' running");
             } catch (Unreachable e) {
-                LOG.debug("nobody answers under this name", e);
+                LOG.debug("no other daemon responded at the address in this member's key", e);
             }
         }
         return stopped.getCount() > 0;
@@ -76,12 +76,12 @@ final class TwinCheck {
                 return Optional.of(store.read());
             } catch (DcsException.NotApplied | DcsException.OutcomeUnknown e) {
                 LOG.warn(
-                        "Can not get cluster from dcs: {}; trying again every {} seconds",
+                        "Can not get cluster from dcs: {}; retrying every {} seconds",
                         e.getMessage(),
                         BETWEEN.toSeconds());
             }
             if (serverRuns.getAsBoolean()) {
-                LOG.warn("PostgreSQL runs here already: going on to watch it without the store");
+                LOG.warn("PostgreSQL is already running; managing it without waiting for the DCS");
                 return Optional.empty();
             }
             waits.run();
@@ -91,7 +91,7 @@ final class TwinCheck {
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new StartFailure("the start was interrupted", e);
+                throw new StartFailure("startup was interrupted", e);
             }
         }
         return Optional.empty();

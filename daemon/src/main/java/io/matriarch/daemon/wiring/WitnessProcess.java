@@ -48,10 +48,9 @@ public final class WitnessProcess {
         this.providers = providers;
         if (!config.dcs().name().equals(STORE)) {
             throw new ConfigException(
-                    "a witness is a member of the embedded store, but the store is "
+                    "a witness requires embedded Raft, but the configured DCS is "
                             + config.dcs().name()
-                            + "; give it a file with a section "
-                            + STORE);
+                            + "; use a configuration file with a raft section");
         }
     }
 
@@ -76,9 +75,9 @@ public final class WitnessProcess {
                         Ticker.system());
         Dcs witness = providers.open(store, hint -> {});
         try {
-            LOG.info("the witness runs");
+            LOG.info("the witness is running");
             stopped.await();
-            LOG.info("the witness was told to end");
+            LOG.info("the witness received a shutdown request");
             return 0;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -74,7 +74,7 @@ class CipherListTest {
         assertThatThrownBy(() -> CipherList.of("ALL:!ALL", SUPPORTED))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage(
-                        "restapi.ciphers 'ALL:!ALL' selects no cipher that this Java runtime has;"
-                                + " change the list or remove it");
+                        "restapi.ciphers 'ALL:!ALL' selects no cipher that this Java runtime"
+                                + " supports; change the list or remove it");
     }
 }

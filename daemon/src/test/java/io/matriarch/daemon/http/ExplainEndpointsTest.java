@@ -95,7 +95,8 @@ class ExplainEndpointsTest {
 
     @Test
     void aMemberWhoseDecisionsHangSaysSo() {
-        assertThat(api.call("GET", "/explain")).startsWith("503 this member's decisions hang");
+        assertThat(api.call("GET", "/explain"))
+                .startsWith("503 the HA loop of this member has not responded");
     }
 
     @ParameterizedTest
@@ -128,7 +129,7 @@ class ExplainEndpointsTest {
         assertThat(api.call("POST", "/switchover?dry_run=true", "{\"leader\": \"pg2\"}"))
                 .isEqualTo(
                         "412 {\"possible\": false, \"what\": \"leader name does not match\","
-                                + " \"loss\": \"nothing, because nothing is done\","
+                                + " \"loss\": \"nothing, because the request would be refused\","
                                 + " \"bytes_at_risk\": 0, \"members\": []}");
         assertThat(api.call("POST", "/failover?dry_run=true", "{\"leader\": \"\"}"))
                 .startsWith("400 {\"possible\": false, \"what\": \"Failover could be performed");

@@ -345,7 +345,7 @@ class RestServerTest {
         api.memory.setAllGates(MemoryGate.State.SILENT);
         api.store.changed();
         api.budget = Duration.ofMillis(200);
-        assertThat(api.call("GET", "/cluster")).startsWith("503 the store gave no answer: ");
+        assertThat(api.call("GET", "/cluster")).startsWith("503 DCS request failed: ");
         api.budget = Duration.ofMinutes(1);
         List<CompletableFuture<String>> stuck =
                 java.util.stream.IntStream.range(0, 20)
@@ -357,8 +357,7 @@ class RestServerTest {
         assertThat(stuck).noneMatch(CompletableFuture::isDone);
         api.memory.setAllGates(MemoryGate.State.REFUSING);
         for (CompletableFuture<String> answer : stuck) {
-            assertThat(answer.get(20, TimeUnit.SECONDS))
-                    .startsWith("503 the store gave no answer: ");
+            assertThat(answer.get(20, TimeUnit.SECONDS)).startsWith("503 DCS request failed: ");
         }
     }
 
@@ -378,7 +377,7 @@ class RestServerTest {
         settings.port = api.port();
         assertThatThrownBy(() -> new Api(settings.config()))
                 .isInstanceOf(IOException.class)
-                .hasMessageStartingWith("the REST API cannot listen at 127.0.0.1:" + api.port())
+                .hasMessageStartingWith("the REST API could not listen on 127.0.0.1:" + api.port())
                 .hasMessageContaining("in use");
     }
 

@@ -33,7 +33,8 @@ class TlsTest {
             for (int i = 0; i < 5; i++) {
                 String out =
                         certificates.openssl(
-                                "s_client -quiet -ign_eof -verify_return_error -CAfile ca.pem -connect 127.0.0.1:"
+                                "s_client -quiet -ign_eof -verify_return_error -CAfile ca.pem"
+                                        + " -connect 127.0.0.1:"
                                         + api.port(),
                                 "GET /primary HTTP/1.0\r\n\r\n",
                                 false);
@@ -157,7 +158,8 @@ class TlsTest {
                 "pkcs8 -topk8 -nocrypt -in server.key -out other.key",
                 "rsa -traditional -in server.key -out other.key",
                 "pkcs8 -topk8 -v2 aes-256-cbc -passout pass:secret -in server.key -out other.key",
-                "pkcs8 -topk8 -v2 aes-128-cbc -v2prf hmacWithSHA1 -passout pass:secret -in server.key -out other.key"
+                "pkcs8 -topk8 -v2 aes-128-cbc -v2prf hmacWithSHA1 -passout pass:secret -in"
+                        + " server.key -out other.key"
             })
     void readsEveryFormOfRsaKey(String conversion) throws Exception {
         Certificates certificates = Certificates.in(dir);
@@ -233,7 +235,7 @@ class TlsTest {
         settings.key = settings.ca;
         assertThatThrownBy(() -> new Api(settings.config()))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessage(certificates.file("ca.pem") + " holds no private key in PEM form");
+                .hasMessage(certificates.file("ca.pem") + " contains no PEM private key");
         certificates.openssl(
                 "pkcs8 -topk8 -v2 aes-256-cbc -passout pass:secret -in server.key -out other.key");
         settings.key = Optional.of(certificates.file("other.key").toString());

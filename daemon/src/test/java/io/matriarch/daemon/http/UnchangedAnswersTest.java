@@ -75,11 +75,14 @@ class UnchangedAnswersTest {
             quoteCharacter = '~',
             value = {
                 "leader | pg2 | \"name\": \"pg2\", \"role\": \"leader\"",
-                "members/pg3 | {\"state\":\"stopped\"} | \"role\": \"replica\", \"state\": \"stopped\"",
+                "members/pg3 | {\"state\":\"stopped\"} | \"role\": \"replica\", \"state\":"
+                        + " \"stopped\"",
                 "members/pg4 | {\"state\":\"running\"} | \"name\": \"pg4\"",
                 "config | {\"pause\":true} | \"pause\": true",
-                "failover | {\"leader\":\"pg1\",\"scheduled_at\":\"2100-01-01T00:00:00+00:00\"} | scheduled_switchover",
-                "status | {\"optime\":9000000000,\"slots\":{\"x\":1}} | \"wal_held_by_slots\": {\"x\":",
+                "failover | {\"leader\":\"pg1\",\"scheduled_at\":\"2100-01-01T00:00:00+00:00\"} |"
+                        + " scheduled_switchover",
+                "status | {\"optime\":9000000000,\"slots\":{\"x\":1}} | \"wal_held_by_slots\":"
+                        + " {\"x\":",
                 "sync | {\"leader\":\"pg1\",\"sync_standby\":\"pg2\"} | \"role\": \"sync_standby\""
             })
     void theClusterIsWrittenAnewWithEachChange(String key, String text, String shown) {
@@ -118,6 +121,6 @@ class UnchangedAnswersTest {
         api.memory.setAllGates(io.matriarch.conformance.memory.MemoryGate.State.SILENT);
         api.budget = Duration.ofMillis(100);
         api.store.changed();
-        assertThat(body(cluster.cluster(REQUEST))).startsWith("the store gave no answer: ");
+        assertThat(body(cluster.cluster(REQUEST))).startsWith("DCS request failed: ");
     }
 }

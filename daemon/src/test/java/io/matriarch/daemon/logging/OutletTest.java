@@ -37,7 +37,7 @@ class OutletTest {
         assertThat(outlet.drain(LIMIT)).isTrue();
         List<String> notices = written.stream().filter(l -> l.contains("were lost")).toList();
         assertThat(notices).hasSize(1);
-        assertThat(notices.get(0)).contains("nobody took them in time");
+        assertThat(notices.get(0)).contains("the log destination was too slow");
         int lost = Integer.parseInt(notices.get(0).split(" ")[0]);
         assertThat(lost).isPositive().isEqualTo(MANY - (written.size() - 1));
         assertThat(written.get(0)).isEqualTo("line 0");
@@ -86,7 +86,7 @@ class OutletTest {
         assertThat(outlet.drain(LIMIT)).isTrue();
         assertThat(written)
                 .containsExactly(
-                        "2 lines of this log were lost here, because they could not be written: No"
+                        "2 lines of this log were lost here, because writing failed: No"
                                 + " space left on device",
                         "three");
         assertThat(troubles).containsExactly("No space left on device");

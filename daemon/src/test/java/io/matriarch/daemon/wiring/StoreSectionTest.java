@@ -52,11 +52,11 @@ class StoreSectionTest {
         store.reload(section("host", "b", "token", "two"));
         assertThat(heard.lines())
                 .containsExactly(
-                        "INFO consul.token changed and is in use from now on",
-                        "WARN consul.host changed and waits for a restart of the daemon");
+                        "INFO applied the change of consul.token",
+                        "WARN the change of consul.host requires a restart of the daemon");
         store.reload(section("host", "b", "token", "two"));
         assertThat(heard.lines())
-                .containsExactly("WARN consul.host changed and waits for a restart of the daemon");
+                .containsExactly("WARN the change of consul.host requires a restart of the daemon");
         store.reload(section("host", "a", "token", "two"));
         assertThat(heard.lines()).isEmpty();
         assertThat(asked).containsExactly(Set.of("host", "token"), Set.of("host"));
@@ -67,8 +67,8 @@ class StoreSectionTest {
         store().reload(new Section("etcd3", Map.of("host", "a")));
         assertThat(heard.lines())
                 .containsExactly(
-                        "WARN the store is the one of section consul until the daemon is restarted,"
-                                + " although the section is etcd3 now");
+                        "WARN the DCS cannot be changed from consul to etcd3 without restarting the"
+                                + " daemon");
         assertThat(asked).isEmpty();
     }
 
@@ -83,7 +83,8 @@ class StoreSectionTest {
         store.reload(section("host", "a", "token", "two"));
         assertThat(heard.lines())
                 .containsExactly(
-                        "ERROR the settings of the store stay as they were: consul.token is bad");
+                        "ERROR could not reload the DCS settings, keeping the old ones:"
+                                + " consul.token is bad");
         store.reload(section("host", "a", "token", "two"));
         assertThat(asked).containsExactly(Set.of("token"), Set.of("token"));
     }
@@ -98,6 +99,7 @@ class StoreSectionTest {
         store.reload(section("host", "b"));
         assertThat(heard.lines())
                 .containsExactly(
-                        "ERROR the settings of the store stay as they were: its plug-in failed");
+                        "ERROR could not reload the DCS settings, keeping the old ones: unexpected"
+                                + " error in the DCS backend");
     }
 }

@@ -44,9 +44,9 @@ public final class MemberMetrics {
 
     /** Adds the metrics whose names begin with {@code matriarch_}. */
     public void write(MemberReport report, MetricsText text) {
-        text.gauge("matriarch_version", "Always 1; the label tells the version.")
+        text.gauge("matriarch_version", "Always 1. The version label is the Matriarch version.")
                 .sample(1, "version", Product.version());
-        text.gauge("matriarch_rule", "Number of the rule that the last decision followed.")
+        text.gauge("matriarch_rule", "Number of the rule that the HA loop applied last.")
                 .sample(report.rule());
         writeDelay(report, text);
         roles.write(text);
@@ -62,8 +62,8 @@ public final class MemberMetrics {
         MetricsText.Family delay =
                 text.gauge(
                         "matriarch_loop_delay_seconds",
-                        "By how much the loop is late with its next look at everything; what the"
-                                + " other metrics say of the cluster is as old as its last one.");
+                        "Seconds by which the next HA loop cycle is overdue. Metrics about the"
+                                + " cluster are only as recent as the last cycle.");
         if (report.local().isPresent()) {
             long late = scheduler.nanos() - report.nextRun();
             delay.sample(Duration.ofNanos(Math.max(0, late)));
@@ -74,8 +74,8 @@ public final class MemberMetrics {
         MetricsText.Family family =
                 text.gauge(
                         "matriarch_takeover_timestamp_seconds",
-                        "When the last failover or switchover took each of its steps, as this"
-                                + " member saw it; 0 while that step has not been seen.");
+                        "Epoch seconds at which this member saw each step of the last failover or"
+                                + " switchover, 0 if it has not seen the step.");
         Map<Takeovers.Step, Instant> steps = takeovers.steps();
         for (Takeovers.Step step : Takeovers.Step.values()) {
             family.sample(
@@ -86,13 +86,15 @@ public final class MemberMetrics {
     }
 
     private void writeLease(MemberReport report, MetricsText text) {
-        text.gauge("matriarch_lease_seconds", "How long a lease lasts unless it is renewed.")
+        text.gauge(
+                        "matriarch_lease_seconds",
+                        "Seconds after which the leader lease expires unless it is renewed.")
                 .sample(calls.traits().effectiveTtl());
         MetricsText.Family margin =
                 text.gauge(
                         "matriarch_lease_margin_seconds",
-                        "What was left of the lease when it was last renewed; only from who holds"
-                                + " it.");
+                        "Seconds that were left on the leader lease at its last renewal. Reported"
+                                + " by the leader only.");
         if (report.holdsLease()) {
             calls.margin().ifPresent(margin::sample);
         }
@@ -102,8 +104,8 @@ public final class MemberMetrics {
         MetricsText.Family family =
                 text.gauge(
                         "matriarch_failsafe_holds",
-                        "Value is 1 if writes go on without the store, or would as far as this"
-                                + " member can tell; the label tells why, or why not. Only while"
+                        "Value is 1 if this member expects writes to continue during a DCS outage,"
+                                + " 0 otherwise. The because label gives the reason. Reported only if"
                                 + " failsafe_mode is on.");
         if (failsafe.isOn()) {
             family.sample(failsafe.holds() ? 1 : 0, "because", failsafe.sentence());
@@ -115,8 +117,8 @@ public final class MemberMetrics {
         MetricsText.Family lag =
                 text.gauge(
                         "matriarch_replay_lag_bytes",
-                        "How much of the WAL that its upstream told of a standby has not replayed;"
-                                + " only from a standby that streams.");
+                        "Bytes of WAL that the upstream server has reported and this standby has"
+                                + " not replayed. Reported by streaming standbys only.");
         report.local()
                 .flatMap(LocalState::status)
                 .filter(PostgresStatus::inRecovery)

@@ -34,8 +34,8 @@ final class RoleChanges {
         MetricsText.Family changes =
                 text.counter(
                         "matriarch_role_changes_total",
-                        "How often PostgreSQL here took another role, by the new one, since this"
-                                + " daemon started.");
+                        "Role changes of this member's PostgreSQL since the daemon started, by new"
+                                + " role.");
         for (Role role : ROLES) {
             changes.sample(counts.get(ROLES.indexOf(role)), "role", role.text());
         }

@@ -168,8 +168,9 @@ final class StoreCalls implements StorePort {
         MetricsText.Family calls =
                 text.counter(
                         "matriarch_store_calls_total",
-                        "Calls to the store by what came of them. No answer is failed if nothing"
-                                + " was changed, and unknown if the call may have taken effect.");
+                        "DCS requests by outcome: applied, refused (a condition was not met),"
+                                + " failed (nothing was changed) or unknown (the request may have taken"
+                                + " effect).");
         tallies.forEach(
                 (lane, tally) -> {
                     for (Result result : Result.values()) {
@@ -184,7 +185,8 @@ final class StoreCalls implements StorePort {
         MetricsText.Family durations =
                 text.histogram(
                         "matriarch_store_call_duration_seconds",
-                        "How long calls to the store take: those for the lease, and all others.");
+                        "Latency of DCS requests in seconds. The lane label is lease for requests"
+                                + " about the leader lease, view for all others.");
         tallies.forEach(
                 (lane, tally) ->
                         durations.series(

@@ -18,17 +18,17 @@ record ApiAddress(String scheme, HostPort place) {
         int end = Math.max(0, url.indexOf("://"));
         String scheme = url.substring(0, end).toLowerCase(java.util.Locale.ROOT);
         if (!scheme.equals("http") && !scheme.equals("https")) {
-            throw new URISyntaxException(url, "not an address of a REST API");
+            throw new URISyntaxException(url, "the URL must begin with http:// or https://");
         }
         try {
             HostPort place = HostPort.ofUrl(url, scheme.equals("http") ? 80 : 443);
             if (place.host().equals("*")) {
-                throw new URISyntaxException(url, "every address is none to call");
+                throw new URISyntaxException(url, "cannot connect to a wildcard address");
             }
             place.asciiHost();
             return new ApiAddress(scheme, place);
         } catch (IllegalArgumentException e) {
-            URISyntaxException wrong = new URISyntaxException(url, "no host and port");
+            URISyntaxException wrong = new URISyntaxException(url, "invalid host or port");
             wrong.initCause(e);
             throw wrong;
         }

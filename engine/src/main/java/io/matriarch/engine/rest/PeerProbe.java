@@ -52,7 +52,8 @@ public final class PeerProbe implements PeerPort {
                 .thenApply(PeerProbe::word)
                 .exceptionally(
                         failure -> {
-                            LOG.debug("no answer from {}", apiUrl, failure);
+                            LOG.debug(
+                                    "no response to the failsafe request from {}", apiUrl, failure);
                             return Word.NONE;
                         })
                 .thenAccept(word -> scheduler.execute(() -> to.accept(word)));
@@ -79,7 +80,7 @@ public final class PeerProbe implements PeerPort {
         return answer.status() == FAILSAFE_OFF
                 ? Word.refusal("has failsafe_mode off")
                 : Word.refusal(
-                        "answers: "
+                        "responded with "
                                 + answer.status()
                                 + " "
                                 + answer.body().lines().findFirst().orElse(""));
@@ -102,7 +103,7 @@ public final class PeerProbe implements PeerPort {
                 .thenApply(PeerProbe::status)
                 .exceptionally(
                         failure -> {
-                            LOG.debug("{} did not answer", member.name(), failure);
+                            LOG.debug("member {} did not respond", member.name(), failure);
                             return Optional.empty();
                         });
     }
@@ -116,7 +117,7 @@ public final class PeerProbe implements PeerPort {
             return member.apiUrl().isPresent()
                     && !ApiAddress.of(member.apiUrl().get()).scheme().isEmpty();
         } catch (URISyntaxException e) {
-            LOG.debug("{} publishes an address that is none", member.name(), e);
+            LOG.debug("member {} has an invalid REST API address", member.name(), e);
             return false;
         }
     }
@@ -128,9 +129,9 @@ public final class PeerProbe implements PeerPort {
                 .ifPresent(
                         url ->
                                 LOG.warn(
-                                        "{} cannot be asked what it has, because its address {} is"
-                                                + " none; correct restapi.connect_address in its"
-                                                + " configuration",
+                                        "cannot get the WAL position of member {}: its REST API"
+                                                + " address {} is invalid; correct"
+                                                + " restapi.connect_address in its configuration",
                                         member.name(),
                                         url));
     }

@@ -51,12 +51,12 @@ public final class Pem {
                 }
             }
             if (certificates.isEmpty()) {
-                throw new IllegalArgumentException(file + " holds no certificate in PEM form");
+                throw new IllegalArgumentException(file + " contains no PEM certificate");
             }
             return certificates;
         } catch (GeneralSecurityException e) {
             throw new IllegalArgumentException(
-                    "cannot read a certificate of " + file + ": " + e.getMessage(), e);
+                    "could not read a certificate from " + file + ": " + e.getMessage(), e);
         }
     }
 
@@ -79,9 +79,9 @@ public final class Pem {
             }
         } catch (GeneralSecurityException | IOException e) {
             throw new IllegalArgumentException(
-                    "cannot read the private key of " + file + ": " + e.getMessage(), e);
+                    "could not read the private key from " + file + ": " + e.getMessage(), e);
         }
-        throw new IllegalArgumentException(file + " holds no private key in PEM form");
+        throw new IllegalArgumentException(file + " contains no PEM private key");
     }
 
     /** A key store, in memory, with one key and its chain. */
@@ -95,7 +95,10 @@ public final class Pem {
             return store;
         } catch (GeneralSecurityException | IOException e) {
             throw new IllegalArgumentException(
-                    "the key of " + keyFile + " cannot be used with the certificate of " + certFile,
+                    "the private key in "
+                            + keyFile
+                            + " cannot be used with the certificate in "
+                            + certFile,
                     e);
         }
     }
@@ -112,7 +115,7 @@ public final class Pem {
             return store;
         } catch (GeneralSecurityException | IOException e) {
             throw new IllegalArgumentException(
-                    "the certificates of " + file + " cannot be used as authorities", e);
+                    "the certificates in " + file + " cannot be used as CA certificates", e);
         }
     }
 
@@ -120,8 +123,8 @@ public final class Pem {
         if (block.encryptedOldStyle()) {
             throw new IllegalArgumentException(
                     file
-                            + " holds a private key encrypted in the old OpenSSL style; convert it"
-                            + " with openssl pkcs8 -topk8");
+                            + " contains a private key encrypted in the old OpenSSL style; convert"
+                            + " it with openssl pkcs8 -topk8");
         }
         return block.bytes();
     }
@@ -131,7 +134,8 @@ public final class Pem {
         if (password.isEmpty()) {
             throw new IllegalArgumentException(
                     file
-                            + " holds an encrypted private key, but no keyfile_password is configured");
+                            + " contains an encrypted private key, but no keyfile_password is"
+                            + " configured");
         }
         EncryptedPrivateKeyInfo info = new EncryptedPrivateKeyInfo(der);
         // For PBES2 the algorithm's usable name is only found in its parameters.
@@ -159,8 +163,7 @@ public final class Pem {
                 continue;
             }
         }
-        throw new IllegalArgumentException(
-                file + " holds a private key of a kind that is not supported");
+        throw new IllegalArgumentException(file + " contains a private key of an unsupported type");
     }
 
     private static List<Block> blocks(Path file) {
@@ -168,7 +171,7 @@ public final class Pem {
         try {
             text = Files.readString(file, StandardCharsets.ISO_8859_1);
         } catch (IOException e) {
-            throw new IllegalArgumentException("cannot read " + file + ": " + reason(e), e);
+            throw new IllegalArgumentException("could not read " + file + ": " + reason(e), e);
         }
         List<Block> blocks = new ArrayList<>();
         Matcher matcher = BLOCK.matcher(text);
@@ -187,7 +190,7 @@ public final class Pem {
 
     private static String reason(IOException e) {
         return e instanceof java.nio.file.NoSuchFileException
-                ? "there is no such file"
+                ? "no such file or directory"
                 : e instanceof java.nio.file.AccessDeniedException
                         ? "permission denied"
                         : String.valueOf(e.getMessage());

@@ -146,7 +146,7 @@ public final class RestClient {
             to = ApiAddress.of(url);
         } catch (URISyntaxException e) {
             return CompletableFuture.failedFuture(
-                    new Unreachable("\"" + url + "\" is no usable address", e));
+                    new Unreachable("\"" + url + "\" is not a valid REST API address", e));
         }
         Exchange exchange = new Exchange();
         return begin(to, path, exchange, uri -> request(method, uri, body, budget))
@@ -170,7 +170,8 @@ public final class RestClient {
 
         synchronized <T> CompletableFuture<T> begin(Supplier<CompletableFuture<T>> sending) {
             if (givenUp) {
-                return CompletableFuture.failedFuture(new TimeoutException("given up before"));
+                return CompletableFuture.failedFuture(
+                        new TimeoutException("timed out before the request was sent"));
             }
             CompletableFuture<T> sent = sending.get();
             begun = Optional.of(sent);
@@ -231,10 +232,12 @@ public final class RestClient {
             if (e.getCause() instanceof Unreachable unreachable) {
                 throw unreachable;
             }
-            throw new Unreachable(url + " could not be called: " + e.getCause(), e.getCause());
+            throw new Unreachable(
+                    "could not send a request to " + url + ": " + e.getCause().getMessage(),
+                    e.getCause());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new Unreachable("the call of " + url + " was interrupted", e);
+            throw new Unreachable("the request to " + url + " was interrupted", e);
         }
     }
 
@@ -273,10 +276,10 @@ public final class RestClient {
                         || cause instanceof java.net.http.HttpTimeoutException;
         String why =
                 late
-                        ? "no answer within " + budget.toMillis() + " ms"
+                        ? "no response within " + budget.toMillis() + " ms"
                         : cause instanceof UnknownHostException
                                         || cause.getCause() instanceof UnresolvedAddressException
-                                ? "no name service knows this host"
+                                ? "could not resolve the host name"
                                 : cause instanceof java.net.ConnectException
                                         ? "connection refused"
                                         : cause.getMessage() == null

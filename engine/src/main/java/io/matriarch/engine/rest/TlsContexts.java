@@ -103,7 +103,7 @@ public final class TlsContexts {
             return factory.getKeyManagers();
         } catch (GeneralSecurityException e) {
             throw new IllegalArgumentException(
-                    "the private key cannot be used: " + e.getMessage(), e);
+                    "could not use the private key: " + e.getMessage(), e);
         }
     }
 
@@ -116,7 +116,7 @@ public final class TlsContexts {
             return factory.getTrustManagers();
         } catch (GeneralSecurityException e) {
             throw new IllegalArgumentException(
-                    "the authorities cannot be used: " + e.getMessage(), e);
+                    "could not use the CA certificates: " + e.getMessage(), e);
         }
     }
 
@@ -126,7 +126,7 @@ public final class TlsContexts {
             context.init(keys, trust, null);
             return context;
         } catch (GeneralSecurityException e) {
-            throw new IllegalArgumentException("TLS cannot be set up: " + e.getMessage(), e);
+            throw new IllegalArgumentException("could not set up TLS: " + e.getMessage(), e);
         }
     }
 
@@ -165,7 +165,7 @@ public final class TlsContexts {
         @Override
         public void checkClientTrusted(X509Certificate[] certificates, String type)
                 throws CertificateException {
-            throw new CertificateException("this end is a client");
+            throw new CertificateException("a TLS client cannot verify client certificates");
         }
 
         @Override

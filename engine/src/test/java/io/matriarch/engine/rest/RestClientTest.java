@@ -66,7 +66,7 @@ class RestClientTest {
                     .hasMessage(
                             "http://127.0.0.1:"
                                     + peer.port()
-                                    + " is not reachable: no answer within 300 ms");
+                                    + " is not reachable: no response within 300 ms");
             return System.nanoTime() - start;
         }
     }
@@ -82,7 +82,7 @@ class RestClientTest {
                 .hasMessage("http://127.0.0.1:" + port + " is not reachable: connection refused");
         assertThatThrownBy(() -> client.get("nonsense", "/", BUDGET))
                 .isInstanceOf(Unreachable.class)
-                .hasMessage("\"nonsense\" is no usable address");
+                .hasMessage("\"nonsense\" is not a valid REST API address");
         assertThatThrownBy(() -> client.get("ftp://127.0.0.1/x", "/", BUDGET))
                 .isInstanceOf(Unreachable.class);
     }
@@ -92,8 +92,9 @@ class RestClientTest {
         PeerProbe probe = new PeerProbe(new Direct(), () -> client);
         try (Peer peer =
                 new Peer(
-                        "HTTP/1.0 200 OK\r\n\r\n{\"state\": \"running\", \"role\": \"replica\","
-                                + " \"xlog\": {\"received_location\": 17, \"replayed_location\": 5},"
+                        "HTTP/1.0 200 OK\r\n\r\n"
+                                + "{\"state\": \"running\", \"role\": \"replica\", \"xlog\":"
+                                + " {\"received_location\": 17, \"replayed_location\": 5},"
                                 + " \"timeline\": 3, \"tags\": {\"nofailover\": true}}",
                         true)) {
             PeerStatus status = probe(probe, at(peer.url())).orElseThrow();
@@ -129,8 +130,8 @@ class RestClientTest {
         assertThatThrownBy(() -> client.get("http://no_such.invalid:8008/x", "/", BUDGET))
                 .isInstanceOf(Unreachable.class)
                 .hasMessage(
-                        "http://no_such.invalid:8008 is not reachable: no name service knows this"
-                                + " host");
+                        "http://no_such.invalid:8008 is not reachable: could not resolve the host"
+                                + " name");
         PeerProbe probe = new PeerProbe(new Direct(), () -> client);
         for (String url : new String[] {"http://db_one:8008/patroni", "https://[::1]:1/x"}) {
             assertThat(probe.isAskable(at(url))).as(url).isTrue();
