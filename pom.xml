@@ -53,6 +53,7 @@
     <assertj.version>3.27.6</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
     <archunit.version>1.5.0</archunit.version>
+    <json-schema-validator.version>2.0.8</json-schema-validator.version>
     <testcontainers.version>2.0.2</testcontainers.version>
     <!-- Tags of JUnit tests: quick = no tag; "slow" takes a minute; "real" needs servers; "long" is unbounded. -->
     <tests.groups/>

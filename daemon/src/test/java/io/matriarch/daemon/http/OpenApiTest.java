@@ -1,0 +1,306 @@
+package io.matriarch.daemon.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.matriarch.conformance.memory.MemoryGate;
+import io.matriarch.engine.codec.Json;
+import io.matriarch.engine.config.dynamic.DynamicConfig;
+import io.matriarch.engine.model.MemberState;
+import io.matriarch.engine.model.Reason;
+import io.matriarch.engine.model.Role;
+import io.matriarch.engine.port.MemberControl.Reply;
+import io.matriarch.engine.rest.RequestTarget;
+import java.io.IOException;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Sends HTTP requests to the REST server and validates the responses against openapi.yaml. */
+class OpenApiTest {
+    private static final String FUTURE = "'2100-01-01T00:00Z'";
+    private static final String PAST = "'2000-01-01T00:00Z'";
+
+    private final Set<String> succeeded = new TreeSet<>();
+    private final Set<String> fieldsSeen = new TreeSet<>();
+    private OpenApiFile file;
+    private Api api;
+
+    @BeforeEach
+    void open() throws IOException {
+        file = new OpenApiFile();
+        api = new Api();
+        SampleStates.fillDcs(api);
+    }
+
+    @AfterEach
+    void close() {
+        api.close();
+    }
+
+    @Test
+    void fileHasExactlyTheRoutesOfTheCode() throws IOException {
+        assertThat(file.operations()).isEqualTo(RouteList.of(api));
+    }
+
+    @Test
+    void everyOperationAndFieldMatchesRealResponses() {
+        healthChecks();
+        status();
+        configuration();
+        dryRuns();
+        leaderChanges();
+        restarts();
+        failsafe();
+        assertThat(succeeded).as("operations that succeeded").isEqualTo(file.operations());
+        assertThat(fieldsSeen).as("fields sent or received").containsAll(file.fields());
+    }
+
+    private void healthChecks() {
+        List<Runnable> states =
+                List.of(
+                        () -> SampleStates.replica(api, Map.of()),
+                        () -> SampleStates.replica(api, Map.of("synchronous_mode", "on")),
+                        () -> SampleStates.replica(api, Map.of("synchronous_mode", "quorum")),
+                        () -> SampleStates.standbyLeader(api),
+                        () -> SampleStates.cloning(api),
+                        () -> api.member.report = Optional.empty());
+        for (Runnable state : states) {
+            state.run();
+            for (String operation : file.operations()) {
+                if (operation.startsWith("HEAD ")) {
+                    String path = operation.substring("HEAD ".length());
+                    int status = send("GET " + path, null);
+                    expect(status, "HEAD " + path, null);
+                    expect(status, "OPTIONS " + path, null);
+                }
+            }
+        }
+    }
+
+    private void status() {
+        SampleStates.explain(api.member.insight);
+        for (String path : List.of("patroni", "cluster", "history", "metrics", "snapshot")) {
+            expect(200, "GET /" + path, null);
+        }
+        expect(200, "GET /explain", null);
+        expect(200, "GET /explain?history", null);
+        api.member.view = Optional.empty();
+        expect(200, "GET /patroni", null);
+        api.seen();
+    }
+
+    private void configuration() {
+        String invalid = "{'ttl': 'abc'}";
+        expect(200, "GET /config", null);
+        for (String operation : List.of("PATCH /config", "PUT /config", "POST /config-check")) {
+            expect(200, operation, "{'ttl': 40}");
+            expect(200, operation + "?force=true", "{'ttl': 50}");
+            expect(422, operation, invalid);
+            expect(400, operation, "{");
+        }
+        expect(202, "POST /reload", null);
+        api.memory.delete(Api.SCOPE, "config");
+        api.seen();
+        expect(502, "GET /config", null);
+        expect(503, "PATCH /config", "{'ttl': 40}");
+    }
+
+    private void dryRuns() {
+        for (String request :
+                List.of(
+                        "POST /explain",
+                        "POST /explain?failover",
+                        "POST /switchover?dry_run=true",
+                        "POST /failover?dry_run=true")) {
+            expect(200, request, "{'leader': 'pg1', 'member': 'pg2'}");
+            expect(400, request, "{");
+            expect(400, request, "{'leader': 'pg1', 'candidate': 'pg1'}");
+            expect(412, request, "{'leader': 'pg3', 'candidate': 'pg2'}");
+            expect(422, request, "{'leader': 'pg1', 'member': 'pg2', 'scheduled_at': 'soon'}");
+        }
+    }
+
+    private void leaderChanges() {
+        String names = "{'leader': 'pg1', 'candidate': 'pg2'";
+        for (String request : List.of("POST /switchover", "POST /failover")) {
+            api.member.onWake = () -> {};
+            expect(400, request, "{'leader': 'pg1', 'candidate': 'pg1'}");
+            expect(412, request, "{'leader': 'pg3', 'candidate': 'pg2'}");
+            expect(422, request, names + ", 'scheduled_at': " + PAST + "}");
+            expect(202, request, names + ", 'scheduled_at': " + FUTURE + "}");
+            expect(200, "GET /cluster", null);
+            expect(200, "DELETE /switchover", null);
+            expect(404, "DELETE /switchover", null);
+            api.member.onWake = () -> api.put("failover", "{}");
+            expect(503, request, names + "}");
+            api.member.onWake = () -> api.put("leader", "pg2").put("failover", "{}");
+            expect(200, request, names + "}");
+            api.put("leader", "pg1");
+        }
+    }
+
+    private void restarts() {
+        api.member.restart.complete(new Reply(200, "restarted successfully"));
+        expect(200, "POST /restart", null);
+        expect(200, "POST /restart", "{'role': 'primary', 'postgres_version': '17.2'}");
+        expect(200, "POST /restart", "{'restart_pending': true, 'timeout': 60}");
+        expect(202, "POST /restart", "{'schedule': " + FUTURE + "}");
+        expect(400, "POST /restart", "{'unknown': 1}");
+        expect(422, "POST /restart", "{'schedule': " + PAST + "}");
+        expect(404, "DELETE /restart", null);
+        api.member.restartPlanned = true;
+        expect(200, "DELETE /restart", null);
+        expect(200, "POST /reinitialize", "{'force': true, 'from_leader': true}");
+        expect(400, "POST /reinitialize", "{");
+        api.member.settings = DynamicConfig.settings(Map.of("pause", true)).settings();
+        expect(500, "POST /restart", "{'schedule': " + FUTURE + "}");
+    }
+
+    private void failsafe() {
+        String leader = "{'name': 'pg2', 'conn_url': 'a', 'api_url': 'b', 'slots': {'pg1': 5}}";
+        expect(502, "GET /failsafe", null);
+        expect(502, "POST /failsafe", leader);
+        api.member.settings = DynamicConfig.settings(Map.of("failsafe_mode", true)).settings();
+        api.put("failsafe", "{\"pg1\":\"http://127.0.0.1:8008/patroni\"}").seen();
+        expect(200, "GET /failsafe", null);
+        expect(200, "POST /failsafe", leader);
+        expect(400, "POST /failsafe", "{'name': 5}");
+        api.member.failsafe = CompletableFuture.completedFuture(new Reply(500, "refused"));
+        expect(500, "POST /failsafe", leader);
+    }
+
+    @Test
+    void dcsOutageIsDocumented() {
+        api.member.view = Optional.empty();
+        api.memory.setAllGates(MemoryGate.State.REFUSING);
+        api.store.changed();
+        api.budget = Duration.ofMillis(200);
+        for (String path : List.of("/cluster", "/config", "/snapshot")) {
+            expect(503, "GET " + path, null);
+        }
+        for (String operation :
+                List.of(
+                        "PATCH /config",
+                        "PUT /config",
+                        "POST /config-check",
+                        "POST /explain",
+                        "POST /switchover",
+                        "POST /failover",
+                        "DELETE /switchover")) {
+            expect(503, operation, "{'leader': 'pg1'}");
+        }
+    }
+
+    @Test
+    void everyOperationThatChangesSomethingDocumentsItsAccessErrors() {
+        Api.Settings settings = new Api.Settings();
+        settings.username = Optional.of("admin");
+        settings.password = Optional.of("secret");
+        List<String> protectedOperations =
+                file.operations().stream()
+                        .filter(operation -> !operation.matches("(GET|HEAD|OPTIONS) .*"))
+                        .toList();
+        api.server.reload(settings.config());
+        protectedOperations.forEach(operation -> expect(401, operation, null));
+        settings.allowlist = List.of("192.0.2.0/24");
+        api.server.reload(settings.config());
+        protectedOperations.forEach(operation -> expect(403, operation, null));
+    }
+
+    /** The example that opens rest-api.md, and the other parameters of health checks. */
+    @Test
+    void healthCheckParametersWorkAsDocumented() {
+        SampleStates.replica(api, Map.of());
+        expect(200, "GET /replica?lag=" + SampleStates.REPLAY_LAG, null);
+        expect(503, "GET /replica?lag=" + (SampleStates.REPLAY_LAG - 1), null);
+        expect(200, "GET /replica?lag=16MB", null);
+        expect(503, "GET /replica?lag=1MB", null);
+        expect(200, "GET /replica?lag=1mb", null);
+        expect(200, "GET /replica?replication_state=streaming&tag_zone=a", null);
+        expect(503, "GET /replica?tag_zone=b", null);
+        expect(503, "GET /readiness", null);
+        expect(200, "GET /readiness?lag=1MB&mode=write", null);
+    }
+
+    @Test
+    void enumerationsHaveAllValuesOfTheCode() {
+        assertThat(file.enumValues("Status/properties/state"))
+                .containsAll(Arrays.stream(MemberState.values()).map(MemberState::text).toList());
+        assertThat(file.enumValues("Status/properties/role"))
+                .containsAll(Arrays.stream(Role.values()).map(Role::text).toList());
+        assertThat(file.enumValues("Candidate/properties/kinds/items"))
+                .containsAll(
+                        Arrays.stream(Reason.Kind.values())
+                                .map(kind -> kind.name().toLowerCase(Locale.ROOT))
+                                .toList());
+    }
+
+    @Test
+    void validationRejectsWhatIsNotDocumented() {
+        String get = "GET /cluster";
+        String json = "application/json";
+        String body = api.send("GET", "/cluster", null, Map.of()).body();
+        String extraField = body.replace("\"name\":", "\"surprise\": 1, \"name\":");
+        String wrongType = body.replace("\"port\": 5432", "\"port\": \"5432\"");
+        file.checkResponse(get, 200, json, body);
+        assertThatThrownBy(() -> file.checkResponse(get, 200, json, extraField))
+                .hasMessageContaining("property 'surprise'");
+        assertThatThrownBy(() -> file.checkResponse(get, 200, json, wrongType))
+                .hasMessageContaining("integer expected");
+        assertThatThrownBy(() -> file.checkResponse(get, 418, json, body))
+                .hasMessageContaining("status codes");
+        assertThatThrownBy(() -> file.checkResponse(get, 200, "text/html", body))
+                .hasMessageContaining("content types");
+    }
+
+    private void expect(int status, String request, String body) {
+        assertThat(send(request, body)).as(request + " " + body).isEqualTo(status);
+    }
+
+    /**
+     * Sends a request, validates the response and returns its status code.
+     *
+     * @param request the method and the target, such as {@code GET /replica?lag=1MB}
+     * @param quotedBody JSON with single quotes, or null for no body
+     */
+    private int send(String request, String quotedBody) {
+        String[] parts = request.split(" ");
+        String body = quotedBody == null ? null : quotedBody.replace('\'', '"');
+        RequestTarget target = RequestTarget.parse(parts[1]);
+        String operation = parts[0] + " " + target.path();
+        HttpResponse<String> response = api.send(parts[0], parts[1], body, Map.of());
+        String type = response.headers().firstValue("content-type").orElse("");
+        file.checkResponse(operation, response.statusCode(), type, response.body());
+        if (type.equals("application/json")) {
+            noteFields(Json.value(response.body()));
+        }
+        if (response.statusCode() < 300) {
+            file.checkRequest(operation, target, body);
+            succeeded.add(operation);
+            if (body != null) {
+                noteFields(Json.value(body));
+            }
+        }
+        return response.statusCode();
+    }
+
+    private void noteFields(Object json) {
+        if (json instanceof Map<?, ?> object) {
+            object.keySet().forEach(name -> fieldsSeen.add(name.toString()));
+            object.values().forEach(this::noteFields);
+        } else if (json instanceof List<?> array) {
+            array.forEach(this::noteFields);
+        }
+    }
+}

@@ -1,0 +1,200 @@
+package io.matriarch.daemon.http;
+
+import io.matriarch.engine.config.dynamic.DynamicConfig;
+import io.matriarch.engine.model.CopyProgress;
+import io.matriarch.engine.model.Explanation;
+import io.matriarch.engine.model.Lsn;
+import io.matriarch.engine.model.MemberState;
+import io.matriarch.engine.model.PendingChange;
+import io.matriarch.engine.model.Reason;
+import io.matriarch.engine.model.Rehearsal;
+import io.matriarch.engine.model.Role;
+import io.matriarch.engine.model.RoleChange;
+import io.matriarch.engine.model.ScheduledRestart;
+import io.matriarch.engine.model.Tags;
+import io.matriarch.engine.port.FailsafeReport;
+import io.matriarch.engine.port.LocalState;
+import io.matriarch.engine.port.MemberReport;
+import io.matriarch.engine.port.PostgresStatus;
+import io.matriarch.engine.port.SynchronousStandbys;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** States of a member and a cluster in which responses have their optional fields. */
+final class SampleStates {
+    private static final Instant TIME = Instant.parse("2026-11-23T02:26:52Z");
+    private static final long GIGABYTE = 1L << 30;
+    private static final long LEADER_POSITION = 4 * GIGABYTE;
+
+    /** The replica has received all WAL and has not replayed this much of it. */
+    static final long REPLAY_LAG = 2L << 20;
+
+    private static final String MEMBER_KEY =
+            """
+            {"conn_url": "postgres://127.0.0.1:5432/postgres",
+             "api_url": "http://127.0.0.1:8008/patroni", "state": "running", "role": "replica",
+             "replication_state": "streaming", "timeline": 2, "tags": {"zone": "a"},
+             "xlog_location": 100, "receive_lsn": 100, "replay_lsn": 90, "pending_restart": true,
+             "pending_restart_reason": {"shared_buffers": {"old_value": "1GB", "new_value": "2GB"}},
+             "scheduled_restart": {"schedule": "2100-01-01T00:00:00+00:00",
+                                   "postmaster_start_time": "2026-11-23 02:24:37+00:00"},
+             "matriarch_copy": {"bytes": 1, "total": 9, "rate": 2}}
+            """;
+
+    private SampleStates() {}
+
+    /** Writes a cluster in which pg1 is the leader and pg2 is named in the /sync key. */
+    static void fillDcs(Api api) {
+        api.threeMembers()
+                .put("members/pg2", MEMBER_KEY)
+                .put("status", "{\"optime\":" + LEADER_POSITION + ",\"slots\":{\"old\":1}}")
+                .put("sync", "{\"leader\":\"pg1\",\"sync_standby\":\"pg2\",\"quorum\":0}")
+                .put("history", "[[1,5,\"reason\"],[2,9,\"reason\",\"2026-11-23\",\"pg1\"]]")
+                .seen();
+    }
+
+    /** Makes the member pg2, a streaming replica with the tag zone=a. */
+    static void replica(Api api, Map<String, Object> config) {
+        api.member.report = Optional.of(report(api, config, false, running(Role.REPLICA)));
+    }
+
+    static void standbyLeader(Api api) {
+        Map<String, Object> config = Map.of("standby_cluster", Map.of("host", "127.0.0.1"));
+        api.member.report = Optional.of(report(api, config, true, running(Role.STANDBY_LEADER)));
+    }
+
+    /** Makes the member one that is being cloned and whose PostgreSQL does not run. */
+    static void cloning(Api api) {
+        LocalState local =
+                local(MemberState.CREATING_REPLICA, Role.UNINITIALIZED, Optional.empty());
+        api.member.report = Optional.of(report(api, Map.of("pause", true), false, local));
+    }
+
+    private static MemberReport report(
+            Api api, Map<String, Object> config, boolean leader, LocalState local) {
+        Map<String, Object> conditions =
+                Map.of("role", "replica", "postgres_version", "17.2", "timeout", 60L);
+        return new MemberReport(
+                "pg2",
+                "demo",
+                Optional.of(local),
+                leader,
+                api.member.view,
+                api.member.view,
+                DynamicConfig.settings(config).settings(),
+                new Tags(Map.of("zone", "a")),
+                Optional.of("restart"),
+                7,
+                "message",
+                Optional.of(TIME),
+                Optional.of(
+                        new ScheduledRestart(
+                                OffsetDateTime.parse("2100-01-01T00:00Z"), conditions, "")),
+                List.of("watchdog"),
+                new FailsafeReport(true, true, "reason"),
+                System.nanoTime());
+    }
+
+    private static LocalState running(Role role) {
+        Map<String, Object> sender =
+                Map.of(
+                        "usename", "replicator",
+                        "application_name", "pg3",
+                        "client_addr", "127.0.0.1",
+                        "state", "streaming",
+                        "sync_state", "async",
+                        "sync_priority", 0);
+        PostgresStatus status =
+                new PostgresStatus(
+                        true,
+                        2,
+                        Lsn.ZERO,
+                        false,
+                        Optional.empty(),
+                        new Lsn(LEADER_POSITION),
+                        new Lsn(LEADER_POSITION - REPLAY_LAG),
+                        false,
+                        Optional.of("2026-11-23 02:24:40+00:00"),
+                        true,
+                        new Lsn(LEADER_POSITION),
+                        false,
+                        List.of(sender),
+                        SynchronousStandbys.NONE,
+                        Map.of("old", new Lsn(1)),
+                        "2026-11-23 02:24:37.768886+00:00",
+                        150018);
+        return local(MemberState.RUNNING, role, Optional.of(status));
+    }
+
+    private static LocalState local(MemberState state, Role role, Optional<PostgresStatus> status) {
+        return new LocalState(
+                LocalState.DataDirectory.PRESENT,
+                "",
+                Optional.of("7711187191231420287"),
+                status.isPresent(),
+                state,
+                role,
+                status,
+                Optional.empty(),
+                Optional.empty(),
+                true,
+                Map.of("shared_buffers", new PendingChange("1GB", "2GB")),
+                0,
+                status.isPresent()
+                        ? Optional.empty()
+                        : Optional.of(new CopyProgress(1, OptionalLong.of(9), 2)));
+    }
+
+    /** Sets an explanation, a dry run and a journal entry. */
+    static void explain(FakeInsight insight) {
+        Reason reason = new Reason(Reason.Kind.LAG, "words", "sentence", "remedy");
+        List<Explanation.Prospect> members =
+                List.of(
+                        new Explanation.Prospect(
+                                "pg2",
+                                false,
+                                OptionalLong.of(5),
+                                2,
+                                List.of(reason),
+                                Optional.of(reason)));
+        insight.explanation.complete(
+                new Explanation(
+                        "demo",
+                        "pg1",
+                        Optional.of(Duration.ofMillis(1500)),
+                        true,
+                        false,
+                        Optional.of(
+                                new Explanation.Leadership("pg1", Optional.of(TIME), 713, "why")),
+                        members,
+                        new Explanation.Succession(
+                                List.of("pg3"), OptionalLong.of(0), Duration.ofSeconds(30), "pg3"),
+                        "pg1 stops"));
+        insight.rehearsal.complete(
+                new Rehearsal(true, "what", OptionalLong.of(0), "nothing", members));
+        insight.changes = List.of(promotion());
+    }
+
+    private static RoleChange promotion() {
+        return new RoleChange(
+                TIME,
+                "pg1",
+                RoleChange.REPLICA,
+                RoleChange.PRIMARY,
+                713,
+                "message",
+                List.of(new RoleChange.Step(TIME, "step")),
+                3,
+                Optional.of(TIME),
+                2,
+                new Lsn(5),
+                Optional.of("pg2"),
+                Optional.of(new RoleChange.Outage(Duration.ofSeconds(1), Duration.ofSeconds(2))),
+                OptionalLong.of(0));
+    }
+}

@@ -1,0 +1,1167 @@
+# The REST API of a Matriarch member. rest-api.md describes it with examples.
+openapi: 3.1.0
+info:
+  title: Matriarch REST API
+  version: 0.1.0
+  description: |
+    Health checks, status and administration for one member of a PostgreSQL cluster. The API is compatible with Patroni 4.1.
+
+    Requests that change something need the password and the client certificate if the member is configured to require them. Clients should ignore fields that they do not know.
+servers:
+  - url: '{scheme}://{address}'
+    variables:
+      scheme: {default: http, enum: [http, https]}
+      address: {default: 'localhost:8008', description: The restapi.connect_address of a member.}
+tags:
+  - {name: health, description: Health checks for load balancers and Kubernetes.}
+  - {name: status, description: The state of the member and the cluster.}
+  - {name: configuration, description: The dynamic and the local configuration.}
+  - {name: leader, description: Switchover and failover.}
+  - {name: member, description: Restart and reinitialize.}
+  - {name: failsafe, description: Failsafe mode.}
+
+paths:
+  /:
+    summary: Same as /primary.
+    get:
+      operationId: getRoot
+      tags: [health]
+      responses: {'200': {$ref: '#/components/responses/PassedWithStatus'}, '503': {$ref: '#/components/responses/FailedWithStatus'}}
+    head:
+      operationId: headRoot
+      tags: [health]
+      responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
+    options:
+      operationId: optionsRoot
+      tags: [health]
+      responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
+  /primary:
+    summary: The member holds the leader lease, and the cluster is not a standby cluster.
+    get:
+      operationId: getPrimary
+      tags: [health]
+      responses: {'200': {$ref: '#/components/responses/PassedWithStatus'}, '503': {$ref: '#/components/responses/FailedWithStatus'}}
+    head:
+      operationId: headPrimary
+      tags: [health]
+      responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
+    options:
+      operationId: optionsPrimary
+      tags: [health]
+      responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
+  /master:
+    summary: Same as /primary.
+    get:
+      operationId: getMaster
+      tags: [health]
+      responses: {'200': {$ref: '#/components/responses/PassedWithStatus'}, '503': {$ref: '#/components/responses/FailedWithStatus'}}
+    head:
+      operationId: headMaster
+      tags: [health]
+      responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
+    options:
+      operationId: optionsMaster
+      tags: [health]
+      responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
+  /read-write:
+    summary: Same as /primary.
+    get:
+      operationId: getReadWrite
+      tags: [health]
+      responses: {'200': {$ref: '#/components/responses/PassedWithStatus'}, '503': {$ref: '#/components/responses/FailedWithStatus'}}
+    head:
+      operationId: headReadWrite
+      tags: [health]
+      responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
+    options:
+      operationId: optionsReadWrite
+      tags: [health]
+      responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
+  /leader:
+    summary: The member holds the leader lease.
+    get:
+      operationId: getLeader
+      tags: [health]
+      responses: {'200': {$ref: '#/components/responses/PassedWithStatus'}, '503': {$ref: '#/components/responses/FailedWithStatus'}}
+    head:
+      operationId: headLeader
+      tags: [health]
+      responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
+    options:
+      operationId: optionsLeader
+      tags: [health]
+      responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
+  /standby-leader:
+    summary: The member is the leader of a standby cluster.
+    get:
+      operationId: getStandbyLeader
+      tags: [health]
+      responses: {'200': {$ref: '#/components/responses/PassedWithStatus'}, '503': {$ref: '#/components/responses/FailedWithStatus'}}
+    head:
+      operationId: headStandbyLeader
+      tags: [health]
+      responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
+    options:
+      operationId: optionsStandbyLeader
+      tags: [health]
+      responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
+  /standby_leader:
+    summary: Same as /standby-leader.
+    get:
+      operationId: getStandbyLeaderAlias
+      tags: [health]
+      responses: {'200': {$ref: '#/components/responses/PassedWithStatus'}, '503': {$ref: '#/components/responses/FailedWithStatus'}}
+    head:
+      operationId: headStandbyLeaderAlias
+      tags: [health]
+      responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
+    options:
+      operationId: optionsStandbyLeaderAlias
+      tags: [health]
+      responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
+  /replica:
+    summary: PostgreSQL is running as a replica, and the noloadbalance tag is not set.
+    parameters:
+      - {$ref: '#/components/parameters/lag'}
+      - {$ref: '#/components/parameters/replicationState'}
+      - {$ref: '#/components/parameters/tags'}
+    get:
+      operationId: getReplica
+      tags: [health]
+      responses: {'200': {$ref: '#/components/responses/PassedWithStatus'}, '503': {$ref: '#/components/responses/FailedWithStatus'}}
+    head:
+      operationId: headReplica
+      tags: [health]
+      responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
+    options:
+      operationId: optionsReplica
+      tags: [health]
+      responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
+  /read-only:
+    summary: The member passes /primary, /standby-leader or /replica.
+    parameters:
+      - {$ref: '#/components/parameters/lag'}
+      - {$ref: '#/components/parameters/replicationState'}
+      - {$ref: '#/components/parameters/tags'}
+    get:
+      operationId: getReadOnly
+      tags: [health]
+      responses: {'200': {$ref: '#/components/responses/PassedWithStatus'}, '503': {$ref: '#/components/responses/FailedWithStatus'}}
+    head:
+      operationId: headReadOnly
+      tags: [health]
+      responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
+    options:
+      operationId: optionsReadOnly
+      tags: [health]
+      responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
+  /synchronous:
+    summary: The member passes /replica and is a synchronous standby.
+    parameters:
+      - {$ref: '#/components/parameters/lag'}
+      - {$ref: '#/components/parameters/replicationState'}
+      - {$ref: '#/components/parameters/tags'}
+    get:
+      operationId: getSynchronous
+      tags: [health]
+      responses: {'200': {$ref: '#/components/responses/PassedWithStatus'}, '503': {$ref: '#/components/responses/FailedWithStatus'}}
+    head:
+      operationId: headSynchronous
+      tags: [health]
+      responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
+    options:
+      operationId: optionsSynchronous
+      tags: [health]
+      responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
+  /sync:
+    summary: Same as /synchronous.
+    parameters:
+      - {$ref: '#/components/parameters/lag'}
+      - {$ref: '#/components/parameters/replicationState'}
+      - {$ref: '#/components/parameters/tags'}
+    get:
+      operationId: getSync
+      tags: [health]
+      responses: {'200': {$ref: '#/components/responses/PassedWithStatus'}, '503': {$ref: '#/components/responses/FailedWithStatus'}}
+    head:
+      operationId: headSync
+      tags: [health]
+      responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
+    options:
+      operationId: optionsSync
+      tags: [health]
+      responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
+  /quorum:
+    summary: The member passes /replica and is a quorum standby.
+    parameters:
+      - {$ref: '#/components/parameters/lag'}
+      - {$ref: '#/components/parameters/replicationState'}
+      - {$ref: '#/components/parameters/tags'}
+    get:
+      operationId: getQuorum
+      tags: [health]
+      responses: {'200': {$ref: '#/components/responses/PassedWithStatus'}, '503': {$ref: '#/components/responses/FailedWithStatus'}}
+    head:
+      operationId: headQuorum
+      tags: [health]
+      responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
+    options:
+      operationId: optionsQuorum
+      tags: [health]
+      responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
+  /asynchronous:
+    summary: The member passes /replica and is neither a synchronous nor a quorum standby.
+    parameters:
+      - {$ref: '#/components/parameters/lag'}
+      - {$ref: '#/components/parameters/replicationState'}
+      - {$ref: '#/components/parameters/tags'}
+    get:
+      operationId: getAsynchronous
+      tags: [health]
+      responses: {'200': {$ref: '#/components/responses/PassedWithStatus'}, '503': {$ref: '#/components/responses/FailedWithStatus'}}
+    head:
+      operationId: headAsynchronous
+      tags: [health]
+      responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
+    options:
+      operationId: optionsAsynchronous
+      tags: [health]
+      responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
+  /async:
+    summary: Same as /asynchronous.
+    parameters:
+      - {$ref: '#/components/parameters/lag'}
+      - {$ref: '#/components/parameters/replicationState'}
+      - {$ref: '#/components/parameters/tags'}
+    get:
+      operationId: getAsync
+      tags: [health]
+      responses: {'200': {$ref: '#/components/responses/PassedWithStatus'}, '503': {$ref: '#/components/responses/FailedWithStatus'}}
+    head:
+      operationId: headAsync
+      tags: [health]
+      responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
+    options:
+      operationId: optionsAsync
+      tags: [health]
+      responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
+  /read-only-sync:
+    summary: The member passes /primary, /standby-leader or /synchronous.
+    parameters:
+      - {$ref: '#/components/parameters/lag'}
+      - {$ref: '#/components/parameters/replicationState'}
+      - {$ref: '#/components/parameters/tags'}
+    get:
+      operationId: getReadOnlySync
+      tags: [health]
+      responses: {'200': {$ref: '#/components/responses/PassedWithStatus'}, '503': {$ref: '#/components/responses/FailedWithStatus'}}
+    head:
+      operationId: headReadOnlySync
+      tags: [health]
+      responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
+    options:
+      operationId: optionsReadOnlySync
+      tags: [health]
+      responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
+  /read-only-synchronous:
+    summary: Same as /read-only-sync.
+    parameters:
+      - {$ref: '#/components/parameters/lag'}
+      - {$ref: '#/components/parameters/replicationState'}
+      - {$ref: '#/components/parameters/tags'}
+    get:
+      operationId: getReadOnlySynchronous
+      tags: [health]
+      responses: {'200': {$ref: '#/components/responses/PassedWithStatus'}, '503': {$ref: '#/components/responses/FailedWithStatus'}}
+    head:
+      operationId: headReadOnlySynchronous
+      tags: [health]
+      responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
+    options:
+      operationId: optionsReadOnlySynchronous
+      tags: [health]
+      responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
+  /read-only-quorum:
+    summary: The member passes /primary, /standby-leader or /quorum.
+    parameters:
+      - {$ref: '#/components/parameters/lag'}
+      - {$ref: '#/components/parameters/replicationState'}
+      - {$ref: '#/components/parameters/tags'}
+    get:
+      operationId: getReadOnlyQuorum
+      tags: [health]
+      responses: {'200': {$ref: '#/components/responses/PassedWithStatus'}, '503': {$ref: '#/components/responses/FailedWithStatus'}}
+    head:
+      operationId: headReadOnlyQuorum
+      tags: [health]
+      responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
+    options:
+      operationId: optionsReadOnlyQuorum
+      tags: [health]
+      responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
+  /health:
+    summary: PostgreSQL is running.
+    parameters:
+      - {$ref: '#/components/parameters/tags'}
+    get:
+      operationId: getHealth
+      tags: [health]
+      responses: {'200': {$ref: '#/components/responses/PassedWithStatus'}, '503': {$ref: '#/components/responses/FailedWithStatus'}}
+    head:
+      operationId: headHealth
+      tags: [health]
+      responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
+    options:
+      operationId: optionsHealth
+      tags: [health]
+      responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
+  /liveness:
+    summary: The HA loop is running.
+    get:
+      operationId: getLiveness
+      tags: [health]
+      responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
+    head:
+      operationId: headLiveness
+      tags: [health]
+      responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
+    options:
+      operationId: optionsLiveness
+      tags: [health]
+      responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
+  /readiness:
+    summary: The member is the leader, or a streaming replica within the lag limit.
+    parameters:
+      - {$ref: '#/components/parameters/readinessLag'}
+      - {$ref: '#/components/parameters/mode'}
+    get:
+      operationId: getReadiness
+      tags: [health]
+      responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
+    head:
+      operationId: headReadiness
+      tags: [health]
+      responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
+    options:
+      operationId: optionsReadiness
+      tags: [health]
+      responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
+  /patroni:
+    get:
+      operationId: getStatus
+      tags: [status]
+      summary: Get the status of this member.
+      responses:
+        '200':
+          description: The status document.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Status'}}}
+  /cluster:
+    get:
+      operationId: getCluster
+      tags: [status]
+      summary: List the members of the cluster.
+      responses:
+        '200':
+          description: The cluster.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Cluster'}}}
+        '500': {$ref: '#/components/responses/InternalError'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+  /history:
+    get:
+      operationId: getHistory
+      tags: [status]
+      summary: Get the timeline history.
+      responses:
+        '200':
+          description: One entry for each timeline that has ended.
+          content: {application/json: {schema: {$ref: '#/components/schemas/History'}}}
+  /metrics:
+    get:
+      operationId: getMetrics
+      tags: [status]
+      summary: Get metrics for Prometheus.
+      responses:
+        '200':
+          description: Metrics in the Prometheus text format, version 0.0.4.
+          content: {text/plain: {schema: {type: string, pattern: '^# HELP '}}}
+  /snapshot:
+    get:
+      operationId: getSnapshot
+      tags: [status]
+      summary: Get the cluster's keys in the DCS.
+      responses:
+        '200':
+          description: The keys, from the DCS or from the last successful read.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Snapshot'}}}
+        '500': {$ref: '#/components/responses/InternalError'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+  /explain:
+    get:
+      operationId: explain
+      tags: [status]
+      summary: Explain which member is the leader and which members could take over.
+      parameters:
+        - {$ref: '#/components/parameters/history'}
+      responses:
+        '200':
+          description: The explanation, or the role-change journal if history is set.
+          content: {application/json: {schema: {oneOf: [{$ref: '#/components/schemas/Explanation'}, {$ref: '#/components/schemas/Journal'}]}}}
+        '500': {$ref: '#/components/responses/InternalError'}
+        '503':
+          description: The daemon has only just started, or its HA loop did not respond within 5 seconds.
+          content: {text/html: {schema: {type: string}}}
+    post:
+      operationId: dryRun
+      tags: [leader]
+      summary: Report what a switchover or failover would do, and change nothing.
+      security: [{}, {basicAuth: []}]
+      parameters:
+        - {$ref: '#/components/parameters/failover'}
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: '#/components/schemas/LeaderChange'}}}
+      responses:
+        '200':
+          description: The request would be accepted.
+          content: {application/json: {schema: {$ref: '#/components/schemas/DryRun'}}}
+        '400':
+          description: The request is invalid.
+          content:
+            text/html: {schema: {type: string}}
+            application/json: {schema: {$ref: '#/components/schemas/DryRun'}}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '411': {$ref: '#/components/responses/LengthRequired'}
+        '412':
+          description: The request would be refused.
+          content: {application/json: {schema: {$ref: '#/components/schemas/DryRun'}}}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '422':
+          description: scheduled_at cannot be parsed or is in the past.
+          content: {application/json: {schema: {$ref: '#/components/schemas/DryRun'}}}
+        '500': {$ref: '#/components/responses/InternalError'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+  /config:
+    get:
+      operationId: getConfig
+      tags: [configuration]
+      summary: Get the dynamic configuration.
+      responses:
+        '200':
+          description: The dynamic configuration.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Config'}}}
+        '500': {$ref: '#/components/responses/InternalError'}
+        '502':
+          description: The DCS has no config key.
+          content: {text/html: {schema: {type: string}}}
+        '503': {$ref: '#/components/responses/Unavailable'}
+    patch:
+      operationId: patchConfig
+      tags: [configuration]
+      summary: Change part of the dynamic configuration.
+      description: The body is merged into the configuration. A null value removes a key.
+      security: [{}, {basicAuth: []}]
+      parameters:
+        - {$ref: '#/components/parameters/force'}
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: '#/components/schemas/Config'}}}
+      responses:
+        '200':
+          description: The new configuration.
+          headers:
+            Warning:
+              description: Values that were stored but will not be applied as written.
+              schema: {type: string}
+          content: {application/json: {schema: {$ref: '#/components/schemas/Config'}}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '409':
+          description: Another client changed the configuration at the same time. Send the request again.
+          content: {text/html: {schema: {type: string}}}
+        '411': {$ref: '#/components/responses/LengthRequired'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '422': {$ref: '#/components/responses/InvalidConfig'}
+        '500': {$ref: '#/components/responses/InternalError'}
+        '503':
+          description: The DCS has no config key or is unreachable.
+          content: {text/html: {schema: {type: string}}}
+    put:
+      operationId: putConfig
+      tags: [configuration]
+      summary: Replace the dynamic configuration.
+      security: [{}, {basicAuth: []}]
+      parameters:
+        - {$ref: '#/components/parameters/force'}
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: '#/components/schemas/Config'}}}
+      responses:
+        '200':
+          description: The new configuration.
+          headers:
+            Warning:
+              description: Values that were stored but will not be applied as written.
+              schema: {type: string}
+          content: {application/json: {schema: {$ref: '#/components/schemas/Config'}}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '411': {$ref: '#/components/responses/LengthRequired'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '422': {$ref: '#/components/responses/InvalidConfig'}
+        '500': {$ref: '#/components/responses/InternalError'}
+        '502':
+          description: The DCS refused the write.
+          content: {text/html: {schema: {type: string}}}
+        '503': {$ref: '#/components/responses/Unavailable'}
+  /config-check:
+    post:
+      operationId: checkConfig
+      tags: [configuration]
+      summary: Validate a complete dynamic configuration without storing it.
+      security: [{}, {basicAuth: []}]
+      parameters:
+        - {$ref: '#/components/parameters/force'}
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: '#/components/schemas/Config'}}}
+      responses:
+        '200':
+          description: The configuration is valid.
+          content: {application/json: {schema: {type: array, maxItems: 0}}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '411': {$ref: '#/components/responses/LengthRequired'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '422': {$ref: '#/components/responses/InvalidConfig'}
+        '500': {$ref: '#/components/responses/InternalError'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+  /reload:
+    post:
+      operationId: reload
+      tags: [configuration]
+      summary: Reload this member's configuration file.
+      security: [{}, {basicAuth: []}]
+      responses:
+        '202':
+          description: The reload was requested. Errors in the file appear only in the log.
+          content: {text/html: {schema: {type: string}}}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '500': {$ref: '#/components/responses/InternalError'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+  /switchover:
+    post:
+      operationId: switchover
+      tags: [leader]
+      summary: Change the leader of a healthy cluster.
+      description: The leader field is required.
+      security: [{}, {basicAuth: []}]
+      parameters:
+        - {$ref: '#/components/parameters/dryRun'}
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: '#/components/schemas/LeaderChange'}}}
+      responses:
+        '200':
+          description: The leader has changed, or a dry run found the request possible.
+          content:
+            text/html: {schema: {type: string}}
+            application/json: {schema: {$ref: '#/components/schemas/DryRun'}}
+        '202':
+          description: The switchover is scheduled.
+          content: {text/html: {schema: {type: string}}}
+        '400':
+          description: The request is invalid.
+          content:
+            text/html: {schema: {type: string}}
+            application/json: {schema: {$ref: '#/components/schemas/DryRun'}}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '411': {$ref: '#/components/responses/LengthRequired'}
+        '412':
+          description: The leader does not match, or there is no suitable candidate.
+          content:
+            text/html: {schema: {type: string}}
+            application/json: {schema: {$ref: '#/components/schemas/DryRun'}}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '422':
+          description: scheduled_at cannot be parsed or is in the past.
+          content:
+            text/html: {schema: {type: string}}
+            application/json: {schema: {$ref: '#/components/schemas/DryRun'}}
+        '500': {$ref: '#/components/responses/InternalError'}
+        '503':
+          description: The switchover failed, its outcome is not known yet, or the DCS is unreachable.
+          content: {text/html: {schema: {type: string}}}
+    delete:
+      operationId: cancelSwitchover
+      tags: [leader]
+      summary: Cancel a scheduled switchover.
+      security: [{}, {basicAuth: []}]
+      responses:
+        '200':
+          description: The switchover is canceled.
+          content: {text/html: {schema: {type: string}}}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404':
+          description: No switchover is scheduled.
+          content: {text/html: {schema: {type: string}}}
+        '409':
+          description: Another client changed the failover key at the same time.
+          content: {text/html: {schema: {type: string}}}
+        '500': {$ref: '#/components/responses/InternalError'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+  /failover:
+    post:
+      operationId: failover
+      tags: [leader]
+      summary: Promote a candidate, even if there is no healthy leader. This can lose commits.
+      description: The candidate field is required. A request with a leader field is treated as a switchover.
+      security: [{}, {basicAuth: []}]
+      parameters:
+        - {$ref: '#/components/parameters/dryRun'}
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: '#/components/schemas/LeaderChange'}}}
+      responses:
+        '200':
+          description: The leader has changed, or a dry run found the request possible.
+          content:
+            text/html: {schema: {type: string}}
+            application/json: {schema: {$ref: '#/components/schemas/DryRun'}}
+        '202':
+          description: The switchover is scheduled.
+          content: {text/html: {schema: {type: string}}}
+        '400':
+          description: The request is invalid.
+          content:
+            text/html: {schema: {type: string}}
+            application/json: {schema: {$ref: '#/components/schemas/DryRun'}}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '411': {$ref: '#/components/responses/LengthRequired'}
+        '412':
+          description: The leader does not match, or there is no suitable candidate.
+          content:
+            text/html: {schema: {type: string}}
+            application/json: {schema: {$ref: '#/components/schemas/DryRun'}}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '422':
+          description: scheduled_at cannot be parsed or is in the past.
+          content:
+            text/html: {schema: {type: string}}
+            application/json: {schema: {$ref: '#/components/schemas/DryRun'}}
+        '500': {$ref: '#/components/responses/InternalError'}
+        '503':
+          description: The failover failed, its outcome is not known yet, or the DCS is unreachable.
+          content: {text/html: {schema: {type: string}}}
+  /restart:
+    post:
+      operationId: restart
+      tags: [member]
+      summary: Restart PostgreSQL on this member.
+      security: [{}, {basicAuth: []}]
+      requestBody:
+        required: false
+        content: {application/json: {schema: {$ref: '#/components/schemas/Restart'}}}
+      responses:
+        '200':
+          description: PostgreSQL has restarted.
+          content: {text/html: {schema: {type: string}}}
+        '202':
+          description: The restart is scheduled.
+          content: {text/html: {schema: {type: string}}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '409':
+          description: Another restart is already scheduled.
+          content: {text/html: {schema: {type: string}}}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '422':
+          description: schedule cannot be parsed or is in the past.
+          content: {text/html: {schema: {type: string}}}
+        '500':
+          description: A restart cannot be scheduled in maintenance mode, or an internal error occurred.
+          content: {text/html: {schema: {type: string}}}
+        '503':
+          description: A condition is not met, another operation is running, or PostgreSQL has not started.
+          content: {text/html: {schema: {type: string}}}
+    delete:
+      operationId: cancelRestart
+      tags: [member]
+      summary: Cancel a scheduled restart.
+      security: [{}, {basicAuth: []}]
+      responses:
+        '200':
+          description: The restart is canceled.
+          content: {text/html: {schema: {type: string}}}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '404':
+          description: No restart is scheduled.
+          content: {text/html: {schema: {type: string}}}
+        '500': {$ref: '#/components/responses/InternalError'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+  /reinitialize:
+    post:
+      operationId: reinitialize
+      tags: [member]
+      summary: Delete this replica's data directory and take a new base backup.
+      security: [{}, {basicAuth: []}]
+      requestBody:
+        required: false
+        content: {application/json: {schema: {$ref: '#/components/schemas/Reinitialize'}}}
+      responses:
+        '200':
+          description: The reinitialization has started.
+          content: {text/html: {schema: {type: string}}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '500': {$ref: '#/components/responses/InternalError'}
+        '503':
+          description: The member is the leader, there is no member to clone from, or another operation is running.
+          content: {text/html: {schema: {type: string}}}
+  /failsafe:
+    get:
+      operationId: getFailsafe
+      tags: [failsafe]
+      summary: List the members that the leader must reach during a DCS outage.
+      responses:
+        '200':
+          description: REST API addresses by member name.
+          headers:
+            matriarch-failsafe:
+              description: Whether writes would continue during a DCS outage, and why.
+              schema: {type: string}
+          content: {application/json: {schema: {type: object, additionalProperties: {type: string}}}}
+        '502':
+          description: The failsafe key is missing or empty.
+          content: {text/html: {schema: {type: string}}}
+    post:
+      operationId: acknowledgeLeader
+      tags: [failsafe]
+      summary: Acknowledge the leader during a DCS outage. Only members send this request.
+      security: [{}, {basicAuth: []}]
+      requestBody:
+        required: true
+        content: {application/json: {schema: {$ref: '#/components/schemas/FailsafeRequest'}}}
+      responses:
+        '200':
+          description: The member acknowledges the leader.
+          headers:
+            lsn:
+              description: The member's WAL position in bytes.
+              schema: {type: string}
+          content: {text/html: {schema: {type: string}}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '411': {$ref: '#/components/responses/LengthRequired'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '500':
+          description: The member refuses. The body gives the reason.
+          content: {text/html: {schema: {type: string}}}
+        '502':
+          description: failsafe_mode is off.
+          content: {text/html: {schema: {type: string}}}
+
+components:
+  securitySchemes:
+    basicAuth: {type: http, scheme: basic, description: Required if restapi.authentication is set.}
+
+  parameters:
+    lag:
+      name: lag
+      in: query
+      description: A replica fails the check if its replay lag exceeds this size. Units are B (default), kB, MB, GB and TB, and are case-sensitive. An invalid value is ignored.
+      schema: {type: string, examples: [16MB]}
+    replicationState:
+      name: replication_state
+      in: query
+      description: A replica passes the check only in this state.
+      schema: {type: string, enum: [streaming, in archive recovery]}
+    tags:
+      name: tags
+      in: query
+      description: Each parameter tag_NAME=VALUE requires the member to have that tag with that value.
+      style: form
+      explode: true
+      schema: {type: object, patternProperties: {'^tag_': {type: string}}, examples: [{tag_zone: a}]}
+    readinessLag:
+      name: lag
+      in: query
+      description: The largest lag at which a replica is ready. The default is maximum_lag_on_failover.
+      schema: {type: string, examples: [16MB]}
+    mode:
+      name: mode
+      in: query
+      description: Measure the lag by replayed WAL (apply) or by received WAL (write).
+      schema: {type: string, enum: [apply, write], default: apply}
+    history:
+      name: history
+      in: query
+      description: Return this member's role-change journal.
+      schema: {type: boolean, default: false}
+    failover:
+      name: failover
+      in: query
+      description: Treat the body as a failover request, not as a switchover request.
+      schema: {type: boolean, default: false}
+    dryRun:
+      name: dry_run
+      in: query
+      description: Report what would happen, as JSON, and change nothing. The spelling dry-run also works.
+      schema: {type: boolean, default: false}
+    force:
+      name: force
+      in: query
+      description: Skip the validation of timing settings and PostgreSQL parameter values.
+      schema: {type: boolean, default: false}
+
+  responses:
+    Passed:
+      description: The check passed.
+    Failed:
+      description: The check failed.
+    PassedWithStatus:
+      description: The check passed.
+      content: {application/json: {schema: {$ref: '#/components/schemas/Status'}}}
+    FailedWithStatus:
+      description: The check failed.
+      content: {application/json: {schema: {$ref: '#/components/schemas/Status'}}}
+    BadRequest:
+      description: The body is not a JSON object, or a field is invalid.
+      content: {text/html: {schema: {type: string}}}
+    Unauthorized:
+      description: The user name or password is missing or wrong.
+      content: {text/html: {schema: {type: string}}}
+    Forbidden:
+      description: The client's address is not in the allowlist, or a client certificate is required.
+      content: {text/html: {schema: {type: string}}}
+    LengthRequired:
+      description: The request has no body.
+      content: {text/html: {schema: {type: string}}}
+    TooLarge:
+      description: The body exceeds 1 MB or could not be read.
+      content: {text/html: {schema: {type: string}}}
+    InvalidConfig:
+      description: The configuration is invalid. Nothing was stored.
+      content: {application/json: {schema: {$ref: '#/components/schemas/Problems'}}}
+    InternalError:
+      description: An internal error occurred. See the member's log.
+      content: {text/html: {schema: {type: string}}}
+    Unavailable:
+      description: The DCS is unreachable, too many requests are waiting for it, or the daemon is shutting down.
+      content: {text/html: {schema: {type: string}}}
+
+  schemas:
+    Status:
+      type: object
+      required: [state, role, dcs_last_seen, patroni, matriarch]
+      properties:
+        state:
+          description: The state of PostgreSQL. It is unknown if PostgreSQL should be running but did not respond.
+          type: string
+          enum: [initializing new cluster, initdb failed, running custom bootstrap script, custom bootstrap failed, creating replica, running, starting, starting after custom bootstrap, start failed, restarting, restart failed, stopping, stopped, stop failed, crashed, unknown]
+        postmaster_start_time: {type: string, examples: ['2026-11-23 02:24:37.768886+00:00']}
+        role: {type: string, enum: [primary, standby_leader, replica, demoted, uninitialized, promoted]}
+        server_version: {type: integer, description: The server_version_num of PostgreSQL.}
+        xlog:
+          description: WAL positions in bytes. A primary has location; a replica has the other fields.
+          type: object
+          properties:
+            location: {type: integer}
+            received_location: {type: integer}
+            replayed_location: {type: integer}
+            replayed_timestamp: {type: [string, 'null'], description: Commit time of the last replayed transaction.}
+            paused: {type: boolean, description: WAL replay is paused.}
+        sync_standby: {const: true, description: The member is a synchronous standby.}
+        quorum_standby: {const: true, description: The member is a quorum standby.}
+        timeline: {type: [integer, 'null']}
+        replication_state: {type: string, enum: [streaming, in archive recovery]}
+        replication:
+          description: Replication connections to this server, as in pg_stat_replication.
+          type: array
+          items:
+            type: object
+            properties:
+              usename: {type: [string, 'null']}
+              application_name: {type: [string, 'null']}
+              client_addr: {type: [string, 'null']}
+              state: {type: [string, 'null']}
+              sync_state: {type: [string, 'null']}
+              sync_priority: {type: [integer, 'null']}
+        wal_held_by_slots: {$ref: '#/components/schemas/HeldWal'}
+        pause: {const: true, description: Maintenance mode is on.}
+        cluster_unlocked: {const: true, description: 'The cluster has no leader, or this member cannot read the DCS.'}
+        failsafe_mode_is_active: {const: true, description: The cluster is running without the DCS in failsafe mode.}
+        dcs_last_seen: {type: integer, description: 'Last contact with the DCS in epoch seconds, or 0.'}
+        tags: {$ref: '#/components/schemas/Tags'}
+        database_system_identifier: {type: string}
+        pending_restart: {const: true, description: A changed parameter needs a restart of PostgreSQL.}
+        pending_restart_reason: {$ref: '#/components/schemas/PendingRestartReason'}
+        watchdog_failed: {const: true, description: The member cannot be promoted because a required watchdog is not available.}
+        patroni:
+          type: object
+          required: [version, scope, name]
+          properties:
+            version: {type: string, description: The Patroni version that Matriarch is compatible with.}
+            scope: {type: string, description: The name of the cluster.}
+            name: {type: string, description: The name of the member.}
+        scheduled_restart: {$ref: '#/components/schemas/ScheduledRestart'}
+        matriarch_copy: {$ref: '#/components/schemas/CloneProgress'}
+        matriarch:
+          type: object
+          required: [version, rule, message]
+          properties:
+            version: {type: string, description: The Matriarch version.}
+            rule: {type: integer, description: The rule that the HA loop applied last.}
+            message: {type: string, description: The log message of that rule.}
+            action: {type: string, description: The operation on PostgreSQL that is in progress.}
+            failsafe: {type: string, description: 'Whether writes would continue during a DCS outage, and why.'}
+
+    Cluster:
+      type: object
+      required: [members, scope]
+      properties:
+        members: {type: array, items: {$ref: '#/components/schemas/Member'}}
+        pause: {const: true, description: Maintenance mode is on.}
+        scheduled_switchover:
+          type: object
+          required: [at]
+          properties:
+            at: {type: string, format: date-time}
+            from: {type: string}
+            to: {type: string}
+        scope: {type: string, description: The name of the cluster.}
+        wal_held_by_slots: {$ref: '#/components/schemas/HeldWal'}
+
+    Member:
+      description: The leader has no lsn and lag fields.
+      type: object
+      required: [name, role, state, api_url]
+      properties:
+        name: {type: string}
+        role: {type: string, enum: [leader, standby_leader, sync_standby, quorum_standby, replica]}
+        state: {type: string, description: 'streaming, in archive recovery, or a state as in the status document.'}
+        api_url: {type: [string, 'null']}
+        host: {type: string, description: The address of PostgreSQL.}
+        port: {type: integer}
+        timeline: {type: integer}
+        pending_restart: {const: true}
+        pending_restart_reason: {$ref: '#/components/schemas/PendingRestartReason'}
+        scheduled_restart: {$ref: '#/components/schemas/ScheduledRestart'}
+        tags: {$ref: '#/components/schemas/Tags'}
+        matriarch_copy: {$ref: '#/components/schemas/CloneProgress'}
+        receive_lsn: {$ref: '#/components/schemas/Lsn'}
+        receive_lag: {$ref: '#/components/schemas/Lag'}
+        replay_lsn: {$ref: '#/components/schemas/Lsn'}
+        replay_lag: {$ref: '#/components/schemas/Lag'}
+        lsn: {$ref: '#/components/schemas/Lsn'}
+        lag: {$ref: '#/components/schemas/Lag'}
+
+    Lsn: {type: string, pattern: '^([0-9A-F]+/[0-9A-F]+|unknown)$'}
+
+    Lag:
+      description: Bytes of WAL behind the position that the leader last published.
+      oneOf: [{type: integer, minimum: 0}, {const: unknown}]
+
+    Tags: {type: object, additionalProperties: true, description: The tags of the member.}
+
+    HeldWal:
+      description: Bytes of retained WAL by slot name, for slots that exceed maximum_lag_on_slot.
+      type: object
+      additionalProperties: {type: integer}
+
+    PendingRestartReason:
+      description: The changed parameters by name.
+      type: object
+      additionalProperties:
+        type: object
+        required: [old_value, new_value]
+        properties:
+          old_value: {type: string}
+          new_value: {type: string}
+
+    ScheduledRestart:
+      type: object
+      required: [schedule]
+      properties:
+        schedule: {type: string, format: date-time}
+        role: {type: string}
+        postgres_version: {type: [string, number]}
+        timeout: {type: integer}
+        restart_pending: {description: The value that was sent in the request.}
+        postmaster_start_time: {type: string, description: Only in /cluster. The restart is dropped if PostgreSQL has restarted since this time.}
+
+    CloneProgress:
+      description: Progress of the base backup that is creating this replica.
+      type: object
+      required: [bytes, rate]
+      properties:
+        bytes: {type: integer}
+        total: {type: integer, description: Estimated size in bytes.}
+        rate: {type: integer, description: Bytes per second.}
+        seconds_left: {type: integer}
+
+    History:
+      type: array
+      items:
+        type: array
+        minItems: 3
+        maxItems: 5
+        prefixItems:
+          - {type: integer, description: The timeline that ended.}
+          - {type: integer, description: The WAL position at which it ended in bytes.}
+          - {type: string, description: The reason from the timeline history file.}
+          - {type: string, description: The time of the promotion.}
+          - {type: string, description: The new leader.}
+
+    Snapshot:
+      type: object
+      required: [path, fresh, age, entries]
+      properties:
+        path: {type: string, description: The path of the cluster's keys., examples: [/service/demo]}
+        fresh: {type: boolean, description: False if the DCS did not respond and the keys come from an earlier read.}
+        age: {type: integer, description: Seconds since that read.}
+        entries: {type: object, additionalProperties: {type: string}, description: The value of each key as text.}
+
+    Config: {type: object, additionalProperties: true, description: The dynamic configuration. settings.md lists its keys.}
+
+    Problems:
+      type: array
+      minItems: 1
+      items:
+        type: object
+        required: [problem]
+        properties:
+          problem: {type: string}
+
+    Explanation:
+      type: object
+      required: [scope, told_by, store_answers, pause, if_leader_is_lost, if_store_is_silent, members]
+      properties:
+        scope: {type: string}
+        told_by: {type: string, description: The member that responded.}
+        store_answers: {type: boolean, description: That member can reach the DCS.}
+        seconds_old: {type: number, description: The age of its last read of the DCS.}
+        pause: {type: boolean}
+        leader:
+          type: object
+          required: [name, because]
+          properties:
+            name: {type: string}
+            since: {type: string, format: date-time}
+            rule: {type: integer}
+            because: {type: string, description: Why this member became the leader.}
+        if_leader_is_lost:
+          type: object
+          required: [successors, within_seconds, sentence]
+          properties:
+            successors: {type: array, items: {type: string}, description: The members that would take over.}
+            bytes_at_risk: {type: integer, description: WAL that would be lost.}
+            within_seconds: {type: number, description: The longest time until a successor takes over.}
+            sentence: {type: string}
+        if_store_is_silent: {type: string, description: What would happen during a DCS outage.}
+        members: {type: array, items: {$ref: '#/components/schemas/Candidate'}}
+
+    Candidate:
+      description: The lists reasons, remedies and kinds have the same length and order.
+      type: object
+      required: [name, eligible, first, timeline, reasons, remedies, kinds]
+      properties:
+        name: {type: string}
+        eligible: {type: boolean, description: The member could be promoted.}
+        first: {type: boolean, description: The member is among those that would be promoted.}
+        missing_bytes: {type: integer, description: WAL of the leader that the member has not received.}
+        timeline: {type: integer, description: 0 if unknown.}
+        reasons: {type: array, items: {type: string}, description: Why the member would not be promoted.}
+        remedies: {type: array, items: {type: string}}
+        kinds:
+          type: array
+          items: {type: string, enum: [store, pause, nofailover, protection, lag, timeline, synchronous, unreachable, stopped, backoff, primary, second, other]}
+        warning: {type: string}
+
+    DryRun:
+      type: object
+      required: [possible, what, loss, members]
+      properties:
+        possible: {type: boolean}
+        what: {type: string, description: 'What would happen, or why the request would be refused.'}
+        loss: {type: string, description: What could be lost.}
+        bytes_at_risk: {type: integer}
+        members: {type: array, items: {$ref: '#/components/schemas/Candidate'}}
+
+    Journal:
+      type: object
+      required: [changes]
+      properties:
+        changes: {type: array, items: {$ref: '#/components/schemas/RoleChange'}}
+
+    RoleChange:
+      type: object
+      required: [at, member, from, to, rule, because, steps, epoch, timeline, position]
+      properties:
+        at: {type: string, format: date-time}
+        member: {type: string}
+        from: {type: string, enum: [primary, replica, stopped, unknown]}
+        to: {type: string, enum: [primary, replica, stopped, unknown]}
+        rule: {type: integer, description: 'The rule that caused the change, or 0.'}
+        because: {type: string}
+        steps:
+          type: array
+          items:
+            type: object
+            required: [at, what]
+            properties:
+              at: {type: string, format: date-time}
+              what: {type: string}
+        epoch: {type: integer, description: 'The number of the lease that the member held, or 0.'}
+        lease_proven: {type: string, format: date-time, description: The last renewal of that lease.}
+        timeline: {type: integer}
+        position: {$ref: '#/components/schemas/Lsn'}
+        leader_before: {type: string}
+        outage_at_least: {type: number, description: Lower bound of the seconds without a primary.}
+        outage_at_most: {type: number, description: Upper bound of the seconds without a primary.}
+        lost_bytes: {type: integer, description: WAL of the former primary that was lost.}
+
+    LeaderChange:
+      type: object
+      properties:
+        leader: {type: string, description: The current leader.}
+        candidate: {type: string, description: The member to promote.}
+        member: {type: string, description: Another name for candidate.}
+        scheduled_at: {type: string, description: A future time with a time zone. Only for a switchover., examples: ['2035-01-01T03:00+00:00']}
+
+    Restart:
+      type: object
+      additionalProperties: false
+      properties:
+        schedule: {type: string, description: A future time with a time zone.}
+        role: {type: string, enum: [primary, standby_leader, replica], description: Restart only if the member has this role.}
+        postgres_version: {type: string, description: Restart only if the running version is lower., examples: ['17.2']}
+        restart_pending: {type: boolean, description: 'Restart only if a restart is pending. Any value, even false, sets this condition.'}
+        timeout: {type: [integer, string], description: Seconds. Overrides primary_start_timeout for this restart.}
+
+    Reinitialize:
+      type: object
+      properties:
+        force: {type: boolean, description: Cancel the operation that is in progress.}
+        from_leader: {type: boolean, description: Take the base backup from the leader.}
+
+    FailsafeRequest:
+      type: object
+      required: [name]
+      properties:
+        name: {type: string, description: The name of the leader.}
+        conn_url: {type: string}
+        api_url: {type: string}
+        slots: {type: object, additionalProperties: {type: integer}, description: The positions of the leader's replication slots in bytes.}
