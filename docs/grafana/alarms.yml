@@ -1,4 +1,5 @@
-# Alarms for Prometheus, to be named under rule_files. docs/operating.md says what to do about each.
+# Alerting rules for Prometheus. List this file under rule_files.
+# The section "Alerts" of docs/operating.md gives the cause and the fix for each alert.
 groups:
   - name: matriarch
     rules:
@@ -7,7 +8,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: The daemon at {{ $labels.instance }} does not answer.
+          summary: The daemon at {{ $labels.instance }} is not responding.
       - alert: NoPrimary
         expr: sum by (scope) ((patroni_primary + patroni_standby_leader) * patroni_postgres_running) == 0
         for: 1m
@@ -19,7 +20,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: '{{ $value }} members of {{ $labels.scope }} are primary.'
+          summary: 'Split-brain in cluster {{ $labels.scope }}: {{ $value }} members are running as primary.'
       - alert: TakeoverStuck
         expr: |
           matriarch_takeover_timestamp_seconds{step="lease_gained"} > 0
@@ -28,34 +29,34 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: The new leader of {{ $labels.scope }} takes no writes, as {{ $labels.name }} sees it.
+          summary: The new leader of cluster {{ $labels.scope }} is not accepting writes (reported by {{ $labels.name }}).
       - alert: LoopStandsStill
         expr: matriarch_loop_delay_seconds > 10
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: The daemon of {{ $labels.name }} answers but decides nothing.
+          summary: The HA loop of {{ $labels.name }} is stalled, although its REST API responds.
       - alert: StoreSilent
         expr: time() - patroni_dcs_last_seen > 60
         labels: {severity: critical}
         annotations:
-          summary: '{{ $labels.name }} has not reached the store for {{ $value | humanizeDuration }}.'
+          summary: '{{ $labels.name }} has not reached the DCS for {{ $value | humanizeDuration }}.'
       - alert: LeaseRenewedLate
         expr: matriarch_lease_margin_seconds < 0.4 * matriarch_lease_seconds
         labels: {severity: warning}
         annotations:
-          summary: '{{ $labels.name }} renewed its lease with {{ $value | humanizeDuration }} left.'
+          summary: '{{ $labels.name }} renewed the leader lease with only {{ $value | humanizeDuration }} left.'
       - alert: StoreCallsFail
         expr: sum by (scope, name) (rate(matriarch_store_calls_total{outcome=~"failed|unknown"}[5m])) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: Calls of {{ $labels.name }} to the store go without an answer.
+          summary: DCS requests from {{ $labels.name }} are failing or timing out.
       - alert: LeaderChangesOften
         expr: sum by (scope) (increase(matriarch_role_changes_total{role="primary"}[1h])) > 2.5
         labels: {severity: warning}
         annotations:
-          summary: '{{ $labels.scope }} had {{ $value | humanize }} new primaries within an hour.'
+          summary: 'Cluster {{ $labels.scope }} had {{ $value | humanize }} new primaries within an hour.'
       - alert: StandbyNotReplicating
         expr: |
           patroni_replica * patroni_postgres_running == 1
@@ -63,22 +64,22 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: '{{ $labels.name }} runs and receives nothing.'
+          summary: Standby {{ $labels.name }} is running but is not receiving WAL.
       - alert: ReplayLags
         expr: matriarch_replay_lag_bytes > 100e6
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: '{{ $labels.name }} has {{ $value | humanize1024 }}B still to replay.'
+          summary: The replay lag of {{ $labels.name }} is {{ $value | humanize1024 }}B.
       - alert: PausedForLong
         expr: min by (scope) (patroni_is_paused) == 1
         for: 2h
         labels: {severity: warning}
         annotations:
-          summary: '{{ $labels.scope }} is in maintenance mode: nobody replaces a lost primary.'
+          summary: Cluster {{ $labels.scope }} is in maintenance mode, so automatic failover is off.
       - alert: RestartPending
         expr: patroni_pending_restart == 1
         for: 1d
         labels: {severity: info}
         annotations:
-          summary: '{{ $labels.name }} runs with old parameters until PostgreSQL is restarted.'
+          summary: PostgreSQL on {{ $labels.name }} needs a restart to apply changed parameters.
