@@ -39,18 +39,21 @@ class CompatibilityTest {
                 // Also if a state was not reached: what was seen before may tell why.
                 Files.write(SURPRISES, report.surprises());
             }
-            assertThat(report.surprises()).as("differences that nobody meant").isEmpty();
+            assertThat(report.surprises()).as("undeclared differences").isEmpty();
             holds(BEGIN + introduction(peer, Stages.NAMES) + report.text());
         }
     }
 
     static String introduction(String peer, String states) {
-        return "\nClusters of three members on etcd, Matriarch's and one of Patroni "
+        return "\n"
+                + "An automated test runs two clusters of three members on etcd, one with"
+                + " Matriarch and one with Patroni "
                 + peer
-                + ", in these states: "
+                + ". It sends both the same requests and commands, writes the tables below, and"
+                + " fails on any difference that is not listed. The clusters are compared in these"
+                + " states:\n\n"
                 + states
-                + ". `CompatibilityTest` leads both through them and writes the tables below; a"
-                + " difference that nobody declared fails it.\n";
+                + "\n";
     }
 
     private static void holds(String seen) throws Exception {
@@ -62,7 +65,7 @@ class CompatibilityTest {
             return;
         }
         assertThat(page.substring(begin))
-                .as(PAGE + " is behind what is seen; -D" + WRITE + "=true writes it anew")
+                .as(PAGE + " is out of date; -D" + WRITE + "=true regenerates it")
                 .isEqualTo(seen);
     }
 

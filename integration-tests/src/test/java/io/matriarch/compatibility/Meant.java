@@ -17,9 +17,10 @@ record Meant(
 
     /** What it is for somebody who comes from the peer. */
     enum Kind {
-        BETTER("better"),
-        OTHER("other"),
-        LATER("not yet"),
+        BETTER("improved"),
+        ADDED("added"),
+        OTHER("different"),
+        LATER("not supported"),
         /** In so many rows that it is told once, above them. */
         GENERAL("");
 
@@ -32,6 +33,10 @@ record Meant(
 
     static Meant better(Section section, String items, String facts, String reason) {
         return of(Kind.BETTER, section, items, facts, reason);
+    }
+
+    static Meant added(Section section, String items, String facts, String reason) {
+        return of(Kind.ADDED, section, items, facts, reason);
     }
 
     static Meant other(Section section, String items, String facts, String reason) {

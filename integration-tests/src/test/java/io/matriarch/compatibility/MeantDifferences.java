@@ -1,5 +1,6 @@
 package io.matriarch.compatibility;
 
+import static io.matriarch.compatibility.Meant.added;
 import static io.matriarch.compatibility.Meant.better;
 import static io.matriarch.compatibility.Meant.general;
 import static io.matriarch.compatibility.Meant.later;
@@ -15,127 +16,127 @@ final class MeantDifferences {
 
     private static final List<Meant> REST =
             List.of(
-                    better(
+                    added(
                             Section.REST,
                             "GET /explain",
                             ANY,
-                            "only here: who leads, by which rule, and who could take over"
-                                    + " ([explain.md](explain.md))"),
-                    better(
+                            "[explains](explain.md) why a member is the leader and which members"
+                                    + " could take over"),
+                    added(
                             Section.REST,
                             "GET /snapshot",
                             ANY,
-                            "only here: the keys in the store, as the tool reads them"),
+                            "returns the cluster's keys in the DCS, for `matriarchctl`"),
                     general(
                             Section.REST,
                             "\\+ matriarch\\..*",
-                            "Status documents also have `matriarch`: the version, and the rule and"
-                                    + " message of the latest decision; `matriarch_copy` while the"
-                                    + " member is copied ([replica-creation.md](replica-creation.md)); and"
-                                    + " `wal_held_by_slots` while slots hold back much WAL"
-                                    + " ([slots.md](slots.md))."),
+                            "The member status has three additional fields. `matriarch` has the"
+                                    + " version, and the rule and message of the last HA loop cycle."
+                                    + " `matriarch_copy` shows the progress of a [base"
+                                    + " backup](replica-creation.md). `wal_held_by_slots` lists"
+                                    + " [replication slots](slots.md) that retain too much WAL."),
                     general(
                                     Section.REST,
                                     "- replication\\[0\\]\\.sync_state = \"sync\""
                                             + "|\\+ replication\\[0\\]\\.sync_state = \"quorum\"",
-                                    "After a change of `synchronous_mode` from `on` to `quorum`, with"
-                                            + " one standby to wait for, `sync_state` in them is"
-                                            + " `quorum`; the peer leaves it at `sync`.")
+                                    "If you change `synchronous_mode` from `on` to `quorum` with"
+                                            + " one synchronous standby, its `sync_state` in the member"
+                                            + " status becomes `quorum`. Patroni leaves it at `sync`.")
                             .in("synchronous_mode quorum"),
                     better(
                             Section.REST,
                             "GET /cluster",
                             Meant.ELSEWHERE,
-                            "also has `matriarch_copy` of a member that is copied, and"
-                                    + " `wal_held_by_slots`; how old an answer may be is in"
-                                    + " [clients.md](clients.md#readers-of-get-cluster)"),
+                            "also has `matriarch_copy` and `wal_held_by_slots`; the data can be [up"
+                                    + " to 0.1 s old](rest-api.md#cluster-status)"),
                     better(
                             Section.REST,
                             "GET /(liveness|readiness)",
                             "[+-] (HEAD|OPTIONS) status \\d+",
-                            "`HEAD` and `OPTIONS` are answered as `GET` is, not always with 503"),
+                            "`HEAD` and `OPTIONS` return the same code as `GET`; Patroni always"
+                                    + " returns 503"),
                     better(
                             Section.REST,
                             "GET /metrics",
                             "\\+ .*matriarch_.*|[+-] content-type text/plain.*",
-                            "more metrics ([monitoring.md](monitoring.md)), and the type names the"
-                                    + " format, as Prometheus 3 wants it"),
+                            "has [more metrics](monitoring.md), and the content type names the"
+                                    + " format version for Prometheus 3"),
                     better(
                             Section.REST,
                             "(PATCH|PUT) /config",
                             "\\+ (status 422|\\[0\\]\\.problem = .*)"
                                     + "|- (status 200|ttl|loop_wait|retry_timeout"
                                     + "|maximum_lag_on_failover|postgresql).*",
-                            "what no member could use, such as `ttl: abc`, or what PostgreSQL would"
-                                    + " not start with, is refused with 422 and a sentence"),
+                            "returns 422 and the reason for an invalid setting, such as `ttl: abc`,"
+                                    + " or a parameter that would keep PostgreSQL from starting"),
                     later(
                             Section.REST,
                             "POST /(citus|mpp)",
                             ANY,
-                            "there is no Citus here; answered with 501"),
+                            "used only for Citus; returns 501"),
                     Meant.other(
                             Section.REST,
                             "POST /sigterm",
                             ANY,
-                            "answered with 501; the peer says 202 and does nothing, but in its own"
-                                    + " tests on Windows"),
-                    better(
+                            "returns 501; Patroni returns 202 but acts on it only in its own tests"
+                                    + " on Windows"),
+                    added(
                             Section.REST,
                             "POST /explain",
                             ANY,
-                            "only here: what a switchover would do"),
-                    better(
+                            "dry run of a switchover or failover"),
+                    added(
                             Section.REST,
                             "POST /config-check",
                             ANY,
-                            "only here: whether a configuration would be taken"));
+                            "validates a dynamic configuration without storing it"));
 
     private static final List<Meant> TOOL =
             List.of(
                     general(
                             Section.TOOL,
                             "- refused, exit code 0|\\+ refused, exit code 3",
-                            "A command that was refused or failed ends with 3 or 4"
-                                    + " ([exit codes](matriarchctl.md#exit-codes)); `patronictl`"
-                                    + " ends with 0, and so does `matriarchctl` under that name."),
+                            "If a command is refused or fails, [`matriarchctl`](matriarchctl.md)"
+                                    + " exits with code 3 or 4, where `patronictl` exits with 0. When"
+                                    + " you run `matriarchctl` under the name `patronictl`, it also"
+                                    + " exits with 0."),
                     better(
                             Section.TOOL,
                             "edit-config",
                             "- exit code 0|- Configuration changed"
                                     + "|\\+ exit code 1|\\+ Error: ttl must be .*",
-                            "what no member could use, such as `ttl=abc`, or what PostgreSQL would"
-                                    + " not start with, is refused with a sentence"),
+                            "refuses an invalid setting, such as `ttl=abc`, or a parameter that"
+                                    + " would keep PostgreSQL from starting"),
                     better(
                             Section.TOOL,
                             "list|topology",
                             Meant.ELSEWHERE,
-                            "also shows how far a copy is, in a column `Copy`, and below the table"
-                                    + " which slots hold back much WAL"),
+                            "also shows the progress of a base backup in the column `Copy`, and"
+                                    + " lists slots that retain too much WAL"),
                     better(
                             Section.TOOL,
                             "remove",
                             "- Please confirm .* to continue:"
                                     + "|\\+ Please confirm .* to continue: Removed\\. .*",
-                            "names the members whose daemons register again if they still run"),
-                    later(Section.TOOL, ".* --group", ONLY_THERE, "there is no Citus here"),
-                    better(
+                            "lists the members that will register again if their daemons are still"
+                                    + " running"),
+                    later(Section.TOOL, ".* --group", ONLY_THERE, "used only for Citus"),
+                    added(
                             Section.TOOL,
                             "check",
                             ONLY_HERE,
-                            "only here: what is wrong with the store"
-                                    + " ([matriarchctl.md](matriarchctl.md#check-the-store))"),
-                    better(
+                            "[checks the DCS](matriarchctl.md) for problems"),
+                    added(
                             Section.TOOL,
                             "explain.*",
                             ONLY_HERE,
-                            "only here: why a member leads or does not"
-                                    + " ([explain.md](explain.md))"),
-                    better(
+                            "[explains](explain.md) why a member is or is not the leader"),
+                    added(
                             Section.TOOL,
                             "generate.*",
                             ONLY_HERE,
-                            "only here: configurations for HAProxy and others"
-                                    + " ([routing.md](routing.md))"));
+                            "generates [configuration files](routing.md) for HAProxy and other"
+                                    + " tools"));
 
     private static final List<Meant> DAEMON =
             List.of(
@@ -143,59 +144,61 @@ final class MeantDifferences {
                             Section.DAEMON,
                             "--version",
                             "[+-] (patroni|matriarch) .*",
-                            "tells the own version and that of the peer which it works as"),
+                            "prints the Matriarch version and the compatible Patroni version"),
                     better(
                             Section.DAEMON,
                             "--validate-config",
                             "- exit code 1|\\+ exit code 0|\\+ |- .*: Port .* is already in use\\.",
-                            "takes no offence at the ports where this very member listens"),
+                            "accepts ports that are in use by this member itself"),
                     better(
                             Section.DAEMON,
                             "--validate-config",
                             "[+-] log.level LOUD didn't pass validation: .*",
-                            "tells the line and column of each problem, and what is allowed"),
-                    better(Section.DAEMON, "--print", "[+-] +password: .*", "shows no passwords"),
+                            "gives the line, the column and the allowed values for each problem"),
+                    better(Section.DAEMON, "--print", "[+-] +password: .*", "hides passwords"),
                     better(
                             Section.DAEMON,
                             "--generate-(sample-)?config",
                             "([+-]|order) (?!exit code ).*",
-                            "also writes the section of the store, and addresses that other members"
-                                    + " reach; leaves out what is as usual"));
+                            "also writes the DCS section and addresses that other members can"
+                                    + " reach, and leaves out default values"));
 
     private static final List<Meant> OTHERS =
             List.of(
-                    better(Section.TOOL, ANY, ONLY_HERE, "only here"),
-                    better(Section.DAEMON, ANY, ONLY_HERE, "only here"),
+                    added(Section.TOOL, ANY, ONLY_HERE, "not in Patroni"),
+                    added(Section.DAEMON, ANY, ONLY_HERE, "not in Patroni"),
                     Meant.other(
                             Section.TOOL,
                             "version",
                             "[+-] \\w+ctl version .*",
-                            "tells the own version and that of the peer which it works as"),
+                            "prints the Matriarch version as well as the compatible Patroni"
+                                    + " version, also for each member"),
                     better(
                             Section.TOOL,
                             "query",
                             "[+-] exit code \\d|\\+ (ERROR|Position): .*",
-                            "a query that failed ends with 3, and the whole message is told"),
+                            "a failed query exits with code 3 and prints the whole error message"),
                     Meant.other(
                                     Section.STORE,
                                     "members/NAME",
                                     "- .* checkpoint_after_promote = false",
-                                    "the leader of a standby cluster, which was never promoted, has"
-                                            + " no `checkpoint_after_promote`")
+                                    "a standby leader has no `checkpoint_after_promote`, because it"
+                                            + " was not promoted")
                             .in("standby cluster"),
                     better(
                                     Section.STORE,
                                     "status",
                                     "\\+ status matriarch_followed_site = .*",
-                                    "in a standby cluster it names the other site, whose last rows"
-                                            + " the next primary fetches")
+                                    "in a standby cluster, it also names the primary cluster, so"
+                                            + " that its last commits can be fetched before a"
+                                            + " promotion")
                             .in("standby cluster"),
                     better(
                             Section.STORE,
                             "members/NAME",
                             "\\+ .* matriarch_version = .*",
-                            "also has `matriarch_version`, and `matriarch_copy` while the member is"
-                                    + " copied"));
+                            "also has `matriarch_version`, and `matriarch_copy` during a base"
+                                    + " backup"));
 
     static final List<Meant> ALL =
             Stream.of(REST, TOOL, DAEMON, OTHERS).flatMap(List::stream).toList();

@@ -95,8 +95,10 @@ final class Report {
             text.append(section.introduction()).append('\n');
             meant.stream()
                     .filter(each -> each.isGeneral() && each.section() == section)
-                    .forEach(each -> text.append(each.reason()).append('\n'));
-            text.append("\n| ").append(section.subject()).append(" | |\n|---|---|\n");
+                    .forEach(each -> text.append('\n').append(each.reason()).append('\n'));
+            text.append("\n| ")
+                    .append(section.subject())
+                    .append(" | Compared with Patroni |\n|---|---|\n");
             rows.forEach(
                     (item, row) -> {
                         if (item.section() == section && item.isListed()) {
@@ -118,8 +120,8 @@ final class Report {
             return reasons;
         }
         if (!row.compared) {
-            return "in both, but not tried beside a running peer";
+            return "in both, but not tested against Patroni";
         }
-        return row.carriedOut ? "the same" : "the same refusal";
+        return row.carriedOut ? "same" : "same error";
     }
 }

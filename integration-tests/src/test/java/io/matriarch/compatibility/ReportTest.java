@@ -3,6 +3,9 @@ package io.matriarch.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.engine.codec.Json;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
@@ -45,7 +48,7 @@ class ReportTest {
     void whatNobodyMeantIsASurprise() {
         report.take("running", ROUTE, List.of("+ more = 1", "- less = 1"));
         assertThat(report.surprises()).containsExactly("running: - less = 1");
-        assertThat(report.text()).contains("| `GET /cluster` | better: says more |");
+        assertThat(report.text()).contains("| `GET /cluster` | improved: says more |");
     }
 
     @Test
@@ -65,8 +68,22 @@ class ReportTest {
                                         Section.REST, "GET /cluster", Meant.ELSEWHERE, "missing"),
                                 Meant.later(Section.REST, "GET /no", Meant.ELSEWHERE, "no row")));
         patient.take("running", ROUTE, List.of());
-        assertThat(patient.text()).contains("| `GET /cluster` | not yet: missing |");
+        assertThat(patient.text()).contains("| `GET /cluster` | not supported: missing |");
         assertThat(patient.surprises()).containsExactly("declared, but not seen: no row");
+    }
+
+    /** Finds a reworded text without the clusters that the full comparison needs. */
+    @Test
+    void pageHasTheTextsOfTheGenerator() throws IOException {
+        String page = Files.readString(Path.of("..", "docs", "compatibility.md"));
+        for (Meant each : MeantDifferences.ALL) {
+            assertThat(page).contains(each.isGeneral() ? each.reason() : each.told());
+        }
+        for (String emptyTable : new Report(MeantDifferences.ALL).text().split("(?=\n## )")) {
+            assertThat(page).contains(emptyTable);
+        }
+        assertThat(page.replaceFirst("Patroni \\d+\\.\\d+\\.\\d+", "Patroni X"))
+                .contains(CompatibilityTest.introduction("X", Stages.NAMES) + "\n## ");
     }
 
     @Test
@@ -77,7 +94,7 @@ class ReportTest {
         }
         report.compared("running", new Sight(other, "", null), false, List.of());
         assertThat(report.text())
-                .contains("| `GET /cluster` | the same refusal |", "| `GET /patroni` | the same |");
+                .contains("| `GET /cluster` | same error |", "| `GET /patroni` | same |");
     }
 
     @Test
@@ -85,6 +102,6 @@ class ReportTest {
         report.take("help", ROUTE, List.of());
         assertThat(report.surprises()).containsExactly("declared, but not seen: says more");
         assertThat(report.text())
-                .contains("| `GET /cluster` | in both, but not tried beside a running peer |");
+                .contains("| `GET /cluster` | in both, but not tested against Patroni |");
     }
 }

@@ -4,20 +4,19 @@ package io.matriarch.compatibility;
 enum Section {
     REST(
             "REST API",
-            "route",
-            "Each `GET` route was also asked with `HEAD` and `OPTIONS`, at all members."),
+            "Route",
+            "The [REST API reference](rest-api.md) describes these routes. Each `GET` route was"
+                    + " also tested with `HEAD` and `OPTIONS`, on all members. `/anything-else` stands"
+                    + " for an unknown path."),
     TOOL(
             "Command-line tool",
-            "command or option",
-            "`matriarchctl` and `patronictl` take the same words."),
-    DAEMON(
-            "The daemon's command line",
-            "option",
-            "`matriarch FILE` takes the place of `patroni FILE`."),
+            "Command or option",
+            "`matriarchctl` accepts the commands and options of `patronictl`."),
+    DAEMON("The daemon's command line", "Option", "`matriarch FILE` replaces `patroni FILE`."),
     STORE(
-            "Keys in the store",
-            "key",
-            "Below `NAMESPACE/SCOPE/`. Members of both products can share them.");
+            "Keys in the DCS",
+            "Key",
+            "The keys are under `NAMESPACE/SCOPE/`. Matriarch and Patroni members can share them.");
 
     private final String title;
     private final String subject;

@@ -18,10 +18,13 @@ import java.util.regex.Pattern;
 final class Stages {
     /** As the page names them. */
     static final String NAMES =
-            "running; with a standby that lags; with `synchronous_mode` `on` and `quorum`; paused;"
-                    + " paused with one PostgreSQL stopped; waiting for a restart, with a restart"
-                    + " and a switchover scheduled; with `failsafe_mode` (store and `/failsafe`"
-                    + " only); as a standby cluster whose primary is away";
+            "- running normally\n"
+                    + "- with a lagging standby\n"
+                    + "- with `synchronous_mode` set to `on` and to `quorum`\n"
+                    + "- in maintenance mode, also with one PostgreSQL server stopped\n"
+                    + "- with a pending restart, a scheduled restart and a scheduled switchover\n"
+                    + "- with `failsafe_mode` on (only the DCS keys and `/failsafe` were compared)\n"
+                    + "- as a standby cluster whose primary cluster is unreachable";
 
     private static final String CLUSTER = MemberFile.SCOPE;
     private static final List<String> MEMBERS = List.of("node1", "node2", "node3");
@@ -87,7 +90,8 @@ final class Stages {
                 Statement statement = connection.createStatement();
                 ResultSet row =
                         statement.executeQuery(
-                                "select pid from pg_stat_activity where backend_type = 'startup'")) {
+                                "select pid from pg_stat_activity where backend_type ="
+                                        + " 'startup'")) {
             row.next();
             return row.getLong(1);
         }

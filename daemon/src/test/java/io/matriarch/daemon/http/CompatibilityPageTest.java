@@ -46,6 +46,6 @@ class CompatibilityPageTest {
         Stream<String> keys =
                 Arrays.stream(EntryKind.values())
                         .map(kind -> kind == EntryKind.MEMBER ? kind.key() + "NAME" : kind.key());
-        assertThat(subjects("Keys in the store")).containsAll(keys.toList());
+        assertThat(subjects("Keys in the DCS")).containsAll(keys.toList());
     }
 }
