@@ -96,7 +96,7 @@ public final class Main implements Callable<Integer> {
                         + Product.version()
                         + " (compatible with version "
                         + Product.PEER_VERSION
-                        + " of the peer)"
+                        + " of Patroni)"
             };
         }
     }
@@ -123,7 +123,7 @@ public final class Main implements Callable<Integer> {
     }
 
     /** Something that runs until the process ends. */
-    private interface Running {
+    interface Running {
         int run() throws StartFailure;
     }
 
@@ -244,15 +244,36 @@ public final class Main implements Callable<Integer> {
         return process.run();
     }
 
-    private static int guarded(Running running) {
+    static int guarded(Running running) {
         Logs.early();
         try {
             return running.run();
         } catch (ConfigException | DcsException.Misconfigured | StartFailure e) {
             LoggerFactory.getLogger(Main.class).debug("stack trace of the fatal error", e);
-            Logs.drain();
-            return sentence(e.getMessage(), System.err);
+            return fatal(e.getMessage(), null);
+        } catch (RuntimeException | Error e) {
+            if (!Logs.isConfigured()) {
+                throw e;
+            }
+            return fatal("unexpected error: " + ErrorText.of(e), e);
         }
+    }
+
+    /**
+     * Logs why the process exits, and makes sure that standard error shows it exactly once.
+     *
+     * @param trace the exception whose stack trace is logged, or null
+     */
+    private static int fatal(String message, Throwable trace) {
+        // Make room first: a full queue drops lines.
+        Logs.drain();
+        if (Logs.isConfigured()) {
+            LoggerFactory.getLogger(Main.class).error(Logs.CRITICAL, oneLine(message), trace);
+            if (!Logs.writesToFile()) {
+                return 1;
+            }
+        }
+        return sentence(message, System.err);
     }
 
     private static int run(LocalFile local, DcsProviders providers) throws StartFailure {
@@ -275,8 +296,12 @@ public final class Main implements Callable<Integer> {
 
     /** One line: what a store's library adds may be several. */
     static int sentence(String message, PrintStream to) {
-        to.println("matriarch: " + message.strip().replaceAll("\\s*\\R\\s*", " "));
+        to.println("matriarch: " + oneLine(message));
         return 1;
+    }
+
+    private static String oneLine(String message) {
+        return message.strip().replaceAll("\\s*\\R\\s*", " ");
     }
 
     /** The distribution keeps its stores beside its libraries. */

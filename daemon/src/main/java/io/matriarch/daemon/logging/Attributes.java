@@ -14,6 +14,7 @@ import java.util.Optional;
 /** What is known of a record, by the peer's names for it. Asked on the thread that logs. */
 final class Attributes {
     private static final long PROCESS = ProcessHandle.current().pid();
+    private static final int CRITICAL_NUMBER = 50;
 
     private final LoggerContext context;
     private final DateTimeFormatter time;
@@ -32,8 +33,8 @@ final class Attributes {
         long millis = event.getTimeStamp();
         return switch (name) {
             case "message" -> message(event);
-            case "levelname" -> levelName(event.getLevel());
-            case "levelno" -> event.getLevel().toInt() / 1000;
+            case "levelname" -> isCritical(event) ? "CRITICAL" : levelName(event.getLevel());
+            case "levelno" -> isCritical(event) ? CRITICAL_NUMBER : event.getLevel().toInt() / 1000;
             case "asctime" ->
                     time.format(Instant.ofEpochMilli(millis).atZone(ZoneId.systemDefault()));
             case "created" -> millis / 1000.0;
@@ -63,6 +64,10 @@ final class Attributes {
                     caller.getClassName().replaceFirst("[^.]*$", "").replace('.', '/') + file;
             default -> throw new IllegalArgumentException("unknown log record attribute: " + name);
         };
+    }
+
+    private static boolean isCritical(ILoggingEvent event) {
+        return event.getMarkerList() != null && event.getMarkerList().contains(Logs.CRITICAL);
     }
 
     private static String levelName(Level level) {

@@ -17,6 +17,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import org.slf4j.LoggerFactory;
+import org.slf4j.Marker;
+import org.slf4j.MarkerFactory;
 
 /**
  * Where log lines go and what they look like. May be applied again at any time; lines are never
@@ -25,6 +27,9 @@ import org.slf4j.LoggerFactory;
  * <p>No thread that logs ever waits for the log: see {@link Outlet}.
  */
 public final class Logs {
+    /** Marks an error that ends the process. It is shown with Patroni's level of that name. */
+    public static final Marker CRITICAL = MarkerFactory.getMarker("CRITICAL");
+
     /** Chatty libraries, which only an operator who names them wants to hear. */
     private static final List<String> LIBRARIES =
             List.of(
@@ -64,12 +69,26 @@ public final class Logs {
     /** The former log has this long until the next one takes its place; it writes on by itself. */
     private static final Duration SWITCH = Duration.ofSeconds(1);
 
+    /** The settings in effect; empty until they have been read from the configuration. */
+    private static volatile Optional<LogConfig> configured = Optional.empty();
+
     private Logs() {}
 
     /** Before the configuration is known: warnings and worse to standard error. */
     public static void early() {
         RuntimeLog.passOn();
         apply(new LogConfig("WARNING", Map.of(), Optional.empty(), 0, 0, false));
+        configured = Optional.empty();
+    }
+
+    /** Whether the configured log settings have replaced those of {@link #early}. */
+    public static boolean isConfigured() {
+        return configured.isPresent();
+    }
+
+    /** Whether the log goes to a file, and not to standard error. */
+    public static boolean writesToFile() {
+        return configured.flatMap(LogConfig::directory).isPresent();
     }
 
     /**
@@ -103,6 +122,7 @@ public final class Logs {
         List<Appender<ILoggingEvent>> former = new java.util.ArrayList<>();
         root.iteratorForAppenders().forEachRemaining(former::add);
         root.addAppender(appender);
+        configured = Optional.of(config);
         former.forEach(
                 old -> {
                     root.detachAppender(old);
