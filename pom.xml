@@ -52,6 +52,7 @@
     <assertj.version>3.27.6</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
     <archunit.version>1.5.0</archunit.version>
+    <json-schema-validator.version>2.0.8</json-schema-validator.version>
     <testcontainers.version>2.0.2</testcontainers.version>
     <!-- Checkstyle 13 needs Java 21. -->
     <checkstyle.version>12.3.1</checkstyle.version>
