@@ -86,7 +86,7 @@ class ListTest {
         two().key(
                         "status",
                         "{\"optime\":5067393056,\"slots\":{\"gone\":67393056,\"pg2\":5067393056}}");
-        assertThat(out("list")).endsWith("\n Replication slot gone holds back 4.7 GB of WAL\n");
+        assertThat(out("list")).endsWith("\n Replication slot gone retains 4.7 GB of WAL\n");
     }
 
     @Test

@@ -170,7 +170,7 @@ final class MeantDifferences {
                     Meant.other(
                             Section.TOOL,
                             "version",
-                            "[+-] \\w+ctl version .*",
+                            "[+-] \\w+ctl version .*|- \\S+: Patroni \\S+ PostgreSQL \\S+|\\+ \\S+: Patroni \\S+ PostgreSQL \\S+ \\(Matriarch \\S+\\)",
                             "prints the Matriarch version as well as the compatible Patroni"
                                     + " version, also for each member"),
                     better(

@@ -111,7 +111,7 @@ class BehavioursTest {
         COURSE.tool("", "switchover", CLUSTER, "--candidate", candidate, "--force");
         COURSE.await50(
                 "the script is given up",
-                () -> log(candidate).contains("cancelling a promotion that does not come to an"));
+                () -> log(candidate).contains("cancelling the promotion because it has timed out"));
         COURSE.writers().awaitRow(successor(candidate));
         configure("-s", "primary_start_timeout=300");
         COURSE.edit(candidate, y -> y.replace("  pre_promote: sleep 1000\n", ""));

@@ -22,9 +22,9 @@ import java.util.regex.Pattern;
  * a link, and at the root of one.
  */
 final class DebianMachines implements Course.Opening, AutoCloseable {
-    private static final Pattern REMEDY = Pattern.compile("start\\.conf says auto.* Run: (.*)");
+    private static final Pattern REMEDY = Pattern.compile("start\\.conf is set to \"auto\".* run: (.*)");
 
-    private static final Pattern LATER = Pattern.compile("it suits, run: matriarchctl (.*)");
+    private static final Pattern LATER = Pattern.compile("convenient time, run: matriarchctl (.*)");
 
     private final StepTable steps;
     private final Map<String, DebianHost> hosts = new LinkedHashMap<>();

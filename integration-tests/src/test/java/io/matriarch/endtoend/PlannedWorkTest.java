@@ -62,12 +62,12 @@ class PlannedWorkTest implements PlannedSteps {
         ToolRun why = COURSE.tool("", "explain", CLUSTER);
         assertThat(why.code()).as(why.output()).isZero();
         assertThat(why.output())
-                .contains(leader + " leads since ", " [rule ")
+                .contains(leader + " has been the leader since ", " [rule ")
                 .containsPattern(candidate + " (would|could) take over");
 
         ToolRun dry = COURSE.tool("", "switchover", CLUSTER, "--candidate", candidate, "--dry-run");
         assertThat(dry.code()).as(dry.output()).isZero();
-        assertThat(dry.output()).contains("Switchover is possible: ", "What may be lost: nothing");
+        assertThat(dry.output()).contains("Switchover is possible: ", "Possible data loss: nothing");
         assertThat(COURSE.leader()).isEqualTo(leader);
 
         ToolRun real = COURSE.tool("", "switchover", CLUSTER, "--candidate", candidate, "--force");
@@ -77,10 +77,10 @@ class PlannedWorkTest implements PlannedSteps {
         assertThat(history.output())
                 .containsSubsequence(
                         candidate + ": replica -> primary, timeline ",
-                        "the store confirmed the lease",
-                        "nobody took writes for ",
-                        leader + " led before",
-                        "lost, as far as it knows: ");
+                        "the DCS confirmed the leader lease",
+                        "writes were unavailable for ",
+                        "the previous leader was " + leader,
+                        "data loss known to this member: ");
     }
 
     private static String query(String sql, String member) throws Exception {

@@ -39,7 +39,7 @@ class BadInputTest {
     @DisplayName("a misspelt key is warned of with the key that was meant, and the daemon goes on")
     void misspeltKey() throws Exception {
         Daemon daemon = bench.run(misspelt());
-        daemon.awaitLine("trying again");
+        daemon.awaitLine("; retrying every");
         assertThat(daemon.lines("use_pg_rewnd")).as(daemon.text()).hasSize(1);
         assertThat(daemon.lines("use_pg_rewnd").get(0)).contains("WARN", "use_pg_rewind");
         assertThat(daemon.exitCodeOnTerm()).isZero();
@@ -58,9 +58,9 @@ class BadInputTest {
     @DisplayName("without a store the daemon says so, goes on trying, and ends when it is told to")
     void unreachableStore() throws Exception {
         Daemon daemon = bench.run(bench.yaml());
-        daemon.awaitLine("trying again");
+        daemon.awaitLine("; retrying every");
         assertThat(daemon.process().isAlive()).isTrue();
-        assertThat(daemon.lines("trying again").get(0))
+        assertThat(daemon.lines("; retrying every").get(0))
                 .contains(
                         "Can not get cluster from dcs", "127.0.0.1:" + bench.member().storePort());
         assertThat(daemon.exitCodeOnTerm()).isZero();
@@ -80,7 +80,7 @@ class BadInputTest {
                                         "  use_proxies: true",
                                         "  use_proxies: true\n  username: root\n  password: wrong"));
         assertThat(daemon.exitCode()).isEqualTo(1);
-        daemon.assertSaid("etcd refused the user or the password", "username and password");
+        daemon.assertSaid("etcd authentication failed", "username and password");
         assertThat(daemon.text()).doesNotContain("password: wrong");
         assertThat(bench.dataDirectory()).doesNotExist();
     }
@@ -123,7 +123,7 @@ class BadInputTest {
                                 .replace(
                                         "{username: postgres, password: " + Workbench.PASSWORD,
                                         "{username: postgres, password: wrong"));
-        daemon.awaitLine("has another password than");
+        daemon.awaitLine("does not match postgresql.authentication");
         assertThat(daemon.exitCodeOnTerm()).isZero();
         daemon.assertNoStackTrace();
         assertThat(bench.dataDirectory().resolve("PG_VERSION")).exists();

@@ -105,8 +105,8 @@ class BadStoreTest {
         refused(
                 bench.yaml(STORE),
                 "the DCS plug-in 'store' cannot be used: ",
-                "plugins/store was built for SPI 2, and this is SPI 1; install a build of it for"
-                        + " SPI 1");
+                "plugins/store was built for SPI 2, but this Matriarch provides SPI 1;"
+                        + " install a build of the plug-in for SPI 1");
     }
 
     @Test
@@ -117,8 +117,8 @@ class BadStoreTest {
             "raft, zookeeper;",
             "no DCS plug-in named 'store'",
             "cannot be used: ",
-            "plugins/my-repo was built for SPI 2, and this is SPI 1; install a build of it for"
-                    + " SPI 1"
+            "plugins/my-repo was built for SPI 2, but this Matriarch provides SPI 1;"
+                    + " install a build of the plug-in for SPI 1"
         };
         refused(bench.yaml(STORE), told);
         Path file = bench.scratch().write("store.yml", STORE, "rw-r--r--");
@@ -137,7 +137,7 @@ class BadStoreTest {
                 "no DCS plug-in named 'store'",
                 "plugins/my-repo cannot be loaded (",
                 "com.example.Gone",
-                "install it completely");
+                "install all jars of the plug-in");
     }
 
     @Test
@@ -155,7 +155,7 @@ class BadStoreTest {
                               cacert: %s
                             """
                                     .formatted(etcd.port(), made.otherAuthority())),
-                    "etcd and this member do not agree on TLS",
+                    "could not establish a TLS connection to etcd",
                     "check protocol, cacert, cert and key");
         }
     }
@@ -170,7 +170,7 @@ class BadStoreTest {
                             bench.yaml(
                                     "consul: {host: '127.0.0.1:%d', token: %s}\n"
                                             .formatted(consul.port(), token)));
-            ended(daemon, "Consul does not let this member go on", "correct consul.token");
+            ended(daemon, "access denied by Consul", "check consul.token");
             assertThat(daemon.text()).doesNotContain(token);
         }
     }

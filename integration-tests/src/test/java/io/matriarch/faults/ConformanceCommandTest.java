@@ -64,7 +64,7 @@ class ConformanceCommandTest {
     void unreachable() throws Exception {
         int port = Ports.free(1).get(0);
         Ended ended = run("etcd3: {hosts: '127.0.0.1:" + port + "'}");
-        isOneSentence(ended, "the store of section etcd3 does not answer (");
+        isOneSentence(ended, "could not reach the DCS of section etcd3 (");
         assertThat(ended.said()).contains("nothing was tested");
     }
 
@@ -75,7 +75,7 @@ class ConformanceCommandTest {
         Ended two = run("etcd3: {host: a}\nconsul: {host: b}");
         isOneSentence(two, "more than one DCS section (consul, etcd3)");
         assertThat(two.said()).contains(folder.resolve("store.yml") + ":1:1");
-        isOneSentence(run("etcd3: {scheme: x}"), "etcd3 names no address of etcd");
+        isOneSentence(run("etcd3: {scheme: x}"), "etcd3 has no etcd address");
     }
 
     @Test
@@ -98,7 +98,7 @@ class ConformanceCommandTest {
                             "--histories=2");
             assertThat(ended.code()).as(ended.said()).isZero();
             assertThat(ended.said())
-                    .contains("faults of links, through proxies", "io.matriarch.dcs.etcd.Etcd")
+                    .contains("network faults injected through proxies", "io.matriarch.dcs.etcd.Etcd")
                     .contains("passed   O2_histories_noAnswerComesFromNowhere")
                     .contains("NOT RUN (1, rules O3)")
                     .contains("4 rules passed, 0 failed, 1 not run");

@@ -12,6 +12,9 @@ import org.awaitility.Awaitility;
 
 /** A daemon that runs on a bad input, and what it says. */
 record Daemon(Process process, Path log) {
+    /** A fatal error, before logging is set up or after. */
+    private static final String FATAL = "(matriarch|\\S+ \\S+ CRITICAL): .*";
+
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     /** Waits for its end by itself. */
@@ -44,7 +47,7 @@ record Daemon(Process process, Path log) {
     /** The last words of a daemon that cannot go on: one line of its own. */
     void assertSaid(String... parts) throws IOException {
         List<String> sentences =
-                text().lines().filter(line -> line.startsWith("matriarch: ")).toList();
+                text().lines().filter(line -> line.matches(FATAL)).toList();
         assertThat(sentences).as(text()).hasSize(1);
         assertThat(sentences.get(0)).contains(parts);
         assertNoStackTrace();

@@ -57,7 +57,7 @@ class FailsafeTest {
                 assertNoOutage(writers, silent);
                 assertThat(get(lab.member(leader), "/patroni"))
                         .contains("\"failsafe_mode_is_active\": true")
-                        .contains("leads without DCS, because all members agree");
+                        .contains("stays the leader without the DCS, acknowledged by all members");
 
                 LabMember lost = StoreEvent.others(lab, leader).get(0);
                 Signals.freeze(lab.daemon(lost.name()).pid());

@@ -112,7 +112,7 @@ class InheritedPrimaryTest {
 
     private static long starts(Path log) throws IOException {
         try (Stream<String> lines = Files.lines(log)) {
-            return lines.filter(line -> line.contains("starts member")).count();
+            return lines.filter(line -> line.contains("starting Matriarch")).count();
         }
     }
 

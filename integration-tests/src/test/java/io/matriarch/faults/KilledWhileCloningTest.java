@@ -51,7 +51,7 @@ class KilledWhileCloningTest {
             lab.awaitWhole(Duration.ofMinutes(1));
             assertThat(lab.directory().resolve(replica.name() + ".unfinished")).doesNotExist();
             assertThat(Files.readString(lab.directory().resolve(replica.name() + ".log")))
-                    .contains("holds a copy that was never finished")
+                    .contains("contains an incomplete base backup")
                     .doesNotContain("system ID is invalid");
         }
     }

@@ -39,7 +39,7 @@ class StartGuardsTest {
     void secondDaemon() throws Exception {
         bench.initdb();
         Daemon first = bench.run(bench.yaml());
-        first.awaitLine("starts member"); // there is no store, so nothing more is done
+        first.awaitLine("starting Matriarch"); // there is no store, so nothing more is done
         DirectoryImage before = DirectoryImage.of(bench.dataDirectory());
         Path otherName = bench.scratch().file("other-name");
         Files.createSymbolicLink(otherName, bench.dataDirectory());
@@ -56,7 +56,7 @@ class StartGuardsTest {
         assertThat(DirectoryImage.of(bench.dataDirectory())).isEqualTo(before);
         first.process().destroyForcibly().waitFor();
         Daemon next = bench.run(bench.scratch().file("node2.yml"));
-        next.awaitLine("starts member"); // the lock has ended with its process
+        next.awaitLine("starting Matriarch"); // the lock has ended with its process
         assertThat(next.exitCodeOnTerm()).isZero();
     }
 
@@ -93,8 +93,8 @@ class StartGuardsTest {
         UserPrincipal owner = Files.getOwner(data);
         Files.setOwner(data, Files.getOwner(Path.of("/")));
         Daemon daemon = bench.run(bench.yaml());
-        daemon.awaitLine("belongs to root");
-        assertThat(daemon.lines("belongs to root").get(0))
+        daemon.awaitLine("is owned by root");
+        assertThat(daemon.lines("is owned by root").get(0))
                 .contains("run: chown -R " + owner.getName() + " " + data);
         Files.setOwner(data, owner);
         daemon.awaitLine("the leader with the lock");

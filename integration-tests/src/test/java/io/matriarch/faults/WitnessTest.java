@@ -74,14 +74,14 @@ class WitnessTest {
             voters.add(witness(section(ports, port)));
         }
         for (Daemon voter : voters) {
-            voter.awaitLine("of the store has started");
+            voter.awaitLine("embedded Raft started");
         }
         Awaitility.await("one of them leads")
                 .atMost(Duration.ofSeconds(60))
                 .until(() -> voters.stream().anyMatch(WitnessTest::leads));
         for (Daemon voter : voters) {
             assertThat(voter.exitCodeOnTerm()).as(voter.text()).isZero();
-            assertThat(voter.lines("the witness was told to end")).hasSize(1);
+            assertThat(voter.lines("the witness received a shutdown request")).hasSize(1);
             assertThat(voter.text()).doesNotContain(PASSWORD);
             voter.assertNoStackTrace();
         }
@@ -89,7 +89,7 @@ class WitnessTest {
 
     private static boolean leads(Daemon voter) {
         try {
-            return !voter.lines("leads the store").isEmpty();
+            return !voter.lines("is now the Raft leader").isEmpty();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -99,8 +99,8 @@ class WitnessTest {
     void aNewStoreTellsForWhomItWaits() throws Exception {
         List<Integer> ports = Ports.free(3);
         Daemon voter = witness(section(ports, ports.get(0)));
-        voter.awaitLine("a new store begins when all its members are there");
-        assertThat(voter.lines("waits for").get(0))
+        voter.awaitLine("a new Raft group starts only when all its members are running");
+        assertThat(voter.lines("is waiting for").get(0))
                 .contains("127.0.0.1:" + ports.get(1), "127.0.0.1:" + ports.get(2));
         assertThat(voter.exitCodeOnTerm()).isZero();
         voter.assertNoStackTrace();
@@ -108,7 +108,7 @@ class WitnessTest {
 
     @Test
     void mistakesEndItWithOneSentence() throws Exception {
-        refused("etcd3: {host: '127.0.0.1:1'}\n", "the store is etcd3", "section raft");
+        refused("etcd3: {host: '127.0.0.1:1'}\n", "configured DCS is etcd3", "raft section");
         refused("raft: {partner_addrs: ['127.0.0.1:1']}\n", "raft.self_addr is not set");
         refused("raft: {self_addr: here}\n", "raft.self_addr", "ADDRESS:PORT");
         Path noFolder = Files.writeString(folder.resolve("file"), "");
@@ -118,7 +118,7 @@ class WitnessTest {
         try (ServerSocket busy = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             refused(
                     section(List.of(busy.getLocalPort()), busy.getLocalPort()),
-                    "raft cannot listen on 127.0.0.1:" + busy.getLocalPort());
+                    "embedded Raft could not listen on 127.0.0.1:" + busy.getLocalPort());
         }
     }
 

@@ -81,7 +81,7 @@ class ReloadTest {
                 .anyMatch(
                         line ->
                                 line.startsWith(
-                                        "WARN this setting has no effect yet: thread_pool"));
+                                        "WARN this setting has no effect: thread_pool"));
     }
 
     /** What the file says of PostgreSQL goes on being merged over the dynamic document. */
