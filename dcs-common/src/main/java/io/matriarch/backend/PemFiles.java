@@ -1,6 +1,7 @@
 package io.matriarch.backend;
 
 import io.matriarch.spi.DcsException;
+import io.matriarch.spi.ErrorText;
 import io.matriarch.spi.tls.Pem;
 import java.io.IOException;
 import java.nio.file.Files;

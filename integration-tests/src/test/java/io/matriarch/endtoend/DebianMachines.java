@@ -22,7 +22,8 @@ import java.util.regex.Pattern;
  * a link, and at the root of one.
  */
 final class DebianMachines implements Course.Opening, AutoCloseable {
-    private static final Pattern REMEDY = Pattern.compile("start\\.conf is set to \"auto\".* run: (.*)");
+    private static final Pattern REMEDY =
+            Pattern.compile("start\\.conf is set to \"auto\".* run: (.*)");
 
     private static final Pattern LATER = Pattern.compile("convenient time, run: matriarchctl (.*)");
 

@@ -224,7 +224,8 @@ class PackageTest {
     private void remove() throws Exception {
         Said refused = machines.type("node1", "apt-get remove -y matriarch");
         assertThat(refused.code()).isNotZero();
-        assertThat(refused.text()).contains("cannot remove the package while the daemon is running");
+        assertThat(refused.text())
+                .contains("cannot remove the package while the daemon is running");
         String before = postmaster("node1");
         good(machines.type("node1", "matriarchctl -c " + FILE + " pause --wait"));
         good(machines.type("node1", "systemctl disable --now matriarch"));

@@ -67,7 +67,8 @@ class PlannedWorkTest implements PlannedSteps {
 
         ToolRun dry = COURSE.tool("", "switchover", CLUSTER, "--candidate", candidate, "--dry-run");
         assertThat(dry.code()).as(dry.output()).isZero();
-        assertThat(dry.output()).contains("Switchover is possible: ", "Possible data loss: nothing");
+        assertThat(dry.output())
+                .contains("Switchover is possible: ", "Possible data loss: nothing");
         assertThat(COURSE.leader()).isEqualTo(leader);
 
         ToolRun real = COURSE.tool("", "switchover", CLUSTER, "--candidate", candidate, "--force");

@@ -98,7 +98,8 @@ class ConformanceCommandTest {
                             "--histories=2");
             assertThat(ended.code()).as(ended.said()).isZero();
             assertThat(ended.said())
-                    .contains("network faults injected through proxies", "io.matriarch.dcs.etcd.Etcd")
+                    .contains(
+                            "network faults injected through proxies", "io.matriarch.dcs.etcd.Etcd")
                     .contains("passed   O2_histories_noAnswerComesFromNowhere")
                     .contains("NOT RUN (1, rules O3)")
                     .contains("4 rules passed, 0 failed, 1 not run");

@@ -46,8 +46,7 @@ record Daemon(Process process, Path log) {
 
     /** The last words of a daemon that cannot go on: one line of its own. */
     void assertSaid(String... parts) throws IOException {
-        List<String> sentences =
-                text().lines().filter(line -> line.matches(FATAL)).toList();
+        List<String> sentences = text().lines().filter(line -> line.matches(FATAL)).toList();
         assertThat(sentences).as(text()).hasSize(1);
         assertThat(sentences.get(0)).contains(parts);
         assertNoStackTrace();

@@ -19,7 +19,6 @@ import io.matriarch.postgres.lifecycle.Guardian;
 import io.matriarch.postgres.lifecycle.Starter;
 import io.matriarch.postgres.lifecycle.Stopper;
 import io.matriarch.postgres.os.Cancellation;
-import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.replication.Follower;
 import io.matriarch.postgres.replication.Promoter;
 import io.matriarch.postgres.replication.SiteCatchUp;
@@ -29,6 +28,7 @@ import io.matriarch.postgres.rewind.ReadyWal;
 import io.matriarch.postgres.rewind.Rewinder;
 import io.matriarch.postgres.server.Callbacks;
 import io.matriarch.postgres.server.Instance;
+import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -116,7 +116,7 @@ final class Actions {
             return Optional.of(
                     starter.failed(
                             "could not take over the existing PostgreSQL server: "
-                                    + Failures.reason(e)));
+                                    + ErrorText.of(e)));
         }
     }
 

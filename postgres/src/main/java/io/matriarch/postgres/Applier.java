@@ -10,7 +10,6 @@ import io.matriarch.engine.model.Settings.SynchronousMode;
 import io.matriarch.engine.model.StandbyNames;
 import io.matriarch.postgres.conf.Reloader;
 import io.matriarch.postgres.os.Exits;
-import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.os.ServerProcess;
 import io.matriarch.postgres.replication.Reconnector;
 import io.matriarch.postgres.replication.StalledReceiver;
@@ -20,6 +19,7 @@ import io.matriarch.postgres.server.DynamicCache;
 import io.matriarch.postgres.server.Instance;
 import io.matriarch.postgres.server.OwnDatabase;
 import io.matriarch.postgres.slots.SlotKeeper;
+import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
@@ -128,7 +128,7 @@ final class Applier {
                 apply(next.get());
             }
         } catch (IOException e) {
-            log.error("could not apply the configuration: {}", Failures.reason(e));
+            log.error("could not apply the configuration: {}", ErrorText.of(e));
         } catch (RuntimeException e) {
             log.error("could not apply the configuration", e); // top of the lane
         }

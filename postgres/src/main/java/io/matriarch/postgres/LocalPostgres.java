@@ -32,9 +32,7 @@ import io.matriarch.postgres.monitor.Watcher;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.Commands;
 import io.matriarch.postgres.os.Exits;
-import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.os.Lanes;
-import io.matriarch.postgres.server.ActionResults;
 import io.matriarch.postgres.server.Callbacks;
 import io.matriarch.postgres.server.DynamicCache;
 import io.matriarch.postgres.server.FailsafeNotes;
@@ -48,6 +46,7 @@ import io.matriarch.postgres.slots.SlotKeeper;
 import io.matriarch.postgres.slots.SlotTroubles;
 import io.matriarch.postgres.sql.Addresses;
 import io.matriarch.postgres.sql.Sql;
+import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -216,9 +215,9 @@ public final class LocalPostgres implements PostgresPort {
             log.error("{} failed unexpectedly", action.title(), e);
             result =
                     new ActionResult.Failed(
-                            action.title() + " failed unexpectedly: " + Failures.reason(e));
+                            action.title() + " failed unexpectedly: " + ErrorText.of(e));
         }
-        log.debug("{}: {}", action.title(), ActionResults.describe(result));
+        log.debug("{}: {}", action.title(), result.describe());
         running.remove(cancellation);
         ActionResult last = result;
         scheduler.execute(() -> listener.finished(last));
@@ -401,7 +400,7 @@ public final class LocalPostgres implements PostgresPort {
             log.warn(
                     "could not read the history file of timeline {}: {}",
                     timeline,
-                    Failures.reason(e));
+                    ErrorText.of(e));
             return List.of();
         }
     }

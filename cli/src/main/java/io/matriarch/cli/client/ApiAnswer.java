@@ -4,7 +4,7 @@ package io.matriarch.cli.client;
 public record ApiAnswer(int status, String body) {
     /** The body for printing. An HTML or empty body becomes one line of plain text. */
     public String text() {
-        return ErrorText.of(status, body);
+        return ErrorBody.of(status, body);
     }
 
     boolean isGood() {

@@ -1,8 +1,8 @@
 package io.matriarch.daemon.http;
 
-import io.matriarch.daemon.logging.ErrorText;
 import io.matriarch.engine.config.RestApiConfig;
 import io.matriarch.engine.config.value.HostPort;
+import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,6 +4,7 @@ import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.codec.RoleChangeCodec;
 import io.matriarch.engine.model.RoleChange;
 import io.matriarch.engine.port.Journal;
+import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

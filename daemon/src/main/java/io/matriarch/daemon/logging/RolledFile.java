@@ -1,5 +1,6 @@
 package io.matriarch.daemon.logging;
 
+import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

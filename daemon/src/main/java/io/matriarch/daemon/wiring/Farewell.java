@@ -1,8 +1,8 @@
 package io.matriarch.daemon.wiring;
 
-import io.matriarch.daemon.logging.ErrorText;
 import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.PostgresPort;
+import io.matriarch.spi.ErrorText;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;

@@ -1,7 +1,6 @@
 package io.matriarch.daemon.wiring;
 
 import io.matriarch.daemon.http.RestServer;
-import io.matriarch.daemon.logging.ErrorText;
 import io.matriarch.daemon.logging.JournalFile;
 import io.matriarch.daemon.logging.Logs;
 import io.matriarch.engine.codec.ClusterStore;
@@ -24,6 +23,7 @@ import io.matriarch.spi.Dcs;
 import io.matriarch.spi.DcsConfig;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.DcsSettings;
+import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,11 +1,11 @@
 package io.matriarch.daemon.wiring;
 
-import io.matriarch.daemon.logging.ErrorText;
 import io.matriarch.engine.model.Explanation.Leadership;
 import io.matriarch.engine.model.FailoverRequest;
 import io.matriarch.engine.model.Rehearsal;
 import io.matriarch.engine.port.Insight;
 import io.matriarch.engine.port.Scheduler;
+import io.matriarch.spi.ErrorText;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -1,7 +1,7 @@
 package io.matriarch.daemon.wiring;
 
-import io.matriarch.daemon.logging.ErrorText;
 import io.matriarch.engine.port.Scheduler;
+import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,6 @@
 package io.matriarch.daemon.wiring;
 
-import io.matriarch.daemon.logging.ErrorText;
+import io.matriarch.spi.ErrorText;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import org.slf4j.Logger;

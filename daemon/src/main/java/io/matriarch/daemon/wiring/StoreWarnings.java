@@ -1,9 +1,9 @@
 package io.matriarch.daemon.wiring;
 
-import io.matriarch.daemon.logging.ErrorText;
 import io.matriarch.spi.Dcs;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.Deadline;
+import io.matriarch.spi.ErrorText;
 import io.matriarch.spi.StoreReport;
 import io.matriarch.spi.Ticker;
 import java.time.Duration;

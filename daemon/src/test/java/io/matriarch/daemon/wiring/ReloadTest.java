@@ -78,10 +78,7 @@ class ReloadTest {
         heard.lines();
         local.reload();
         assertThat(heard.lines())
-                .anyMatch(
-                        line ->
-                                line.startsWith(
-                                        "WARN this setting has no effect: thread_pool"));
+                .anyMatch(line -> line.startsWith("WARN this setting has no effect: thread_pool"));
     }
 
     /** What the file says of PostgreSQL goes on being merged over the dynamic document. */

@@ -1,6 +1,6 @@
 package io.matriarch.dcs.consul;
 
-import io.matriarch.backend.ErrorText;
+import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;

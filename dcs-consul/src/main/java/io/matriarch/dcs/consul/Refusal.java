@@ -1,7 +1,7 @@
 package io.matriarch.dcs.consul;
 
-import io.matriarch.backend.ErrorText;
 import io.matriarch.spi.Deadline;
+import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

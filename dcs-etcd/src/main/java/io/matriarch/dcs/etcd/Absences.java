@@ -1,9 +1,9 @@
 package io.matriarch.dcs.etcd;
 
 import io.matriarch.backend.Daemons;
-import io.matriarch.backend.ErrorText;
 import io.matriarch.backend.Knock;
 import io.matriarch.spi.Deadline;
+import io.matriarch.spi.ErrorText;
 import io.matriarch.spi.Ticker;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

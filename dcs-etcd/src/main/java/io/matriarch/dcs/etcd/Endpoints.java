@@ -1,6 +1,6 @@
 package io.matriarch.dcs.etcd;
 
-import io.matriarch.backend.ErrorText;
+import io.matriarch.backend.CommaList;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -66,7 +66,7 @@ final class Endpoints {
             return;
         }
         discovered = shuffled(found);
-        LOG.info("discovered etcd endpoints: {}", ErrorText.list(found));
+        LOG.info("discovered etcd endpoints: {}", CommaList.of(found));
     }
 
     /** Members of one cluster should not all use the same endpoint. */

@@ -5,7 +5,7 @@ import io.etcd.jetcd.common.exception.EtcdException;
 import io.grpc.Status;
 import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
-import io.matriarch.backend.ErrorText;
+import io.matriarch.spi.ErrorText;
 import java.security.cert.CertificateException;
 import java.util.Locale;
 import java.util.Optional;

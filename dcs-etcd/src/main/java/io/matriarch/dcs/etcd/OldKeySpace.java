@@ -1,8 +1,8 @@
 package io.matriarch.dcs.etcd;
 
-import io.matriarch.backend.ErrorText;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.Deadline;
+import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.time.Duration;

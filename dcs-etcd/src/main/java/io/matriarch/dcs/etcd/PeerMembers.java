@@ -1,6 +1,6 @@
 package io.matriarch.dcs.etcd;
 
-import io.matriarch.backend.ErrorText;
+import io.matriarch.spi.ErrorText;
 import io.matriarch.spi.tls.TrustEveryone;
 import java.io.IOException;
 import java.net.http.HttpClient;

@@ -1,6 +1,6 @@
 package io.matriarch.dcs.etcd;
 
-import io.matriarch.backend.ErrorText;
+import io.matriarch.spi.ErrorText;
 import java.util.ArrayList;
 import java.util.Hashtable;
 import java.util.List;

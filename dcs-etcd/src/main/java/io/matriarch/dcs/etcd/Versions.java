@@ -1,8 +1,8 @@
 package io.matriarch.dcs.etcd;
 
-import io.matriarch.backend.ErrorText;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.Deadline;
+import io.matriarch.spi.ErrorText;
 import io.matriarch.spi.StoreReport;
 import io.matriarch.spi.StoreReport.Server;
 import java.io.IOException;

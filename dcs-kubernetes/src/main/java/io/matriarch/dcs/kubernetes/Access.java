@@ -2,8 +2,9 @@ package io.matriarch.dcs.kubernetes;
 
 import io.fabric8.kubernetes.api.model.NamedContext;
 import io.fabric8.kubernetes.client.Config;
-import io.matriarch.backend.ErrorText;
+import io.matriarch.backend.CommaList;
 import io.matriarch.spi.DcsException;
+import io.matriarch.spi.ErrorText;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -102,13 +103,13 @@ final class Access {
                 "could not locate the Kubernetes API: this process is not in a Pod with a service"
                         + " account, and "
                         + (known.isEmpty()
-                                ? "there is no kubeconfig file at " + ErrorText.list(files)
+                                ? "there is no kubeconfig file at " + CommaList.of(files)
                                 : "the kubeconfig file has no "
                                         + settings.context()
                                                 .map(name -> "context " + name)
                                                 .orElse("current context")
                                         + " (available: "
-                                        + ErrorText.list(known)
+                                        + CommaList.of(known)
                                         + ")")
                         + "; set KUBECONFIG or kubernetes.context");
     }

@@ -2,7 +2,7 @@ package io.matriarch.dcs.kubernetes;
 
 import io.matriarch.backend.Attempts;
 import io.matriarch.backend.Backoff;
-import io.matriarch.backend.ErrorText;
+import io.matriarch.backend.CommaList;
 import io.matriarch.backend.Lifetime;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.Deadline;
@@ -114,7 +114,7 @@ final class Calls implements AutoCloseable {
             if (badTls > 0 && badTls == round.size()) {
                 throw new DcsException.Misconfigured(
                         "could not establish a TLS connection to the Kubernetes API at %s: %s; check cacert and the certificates"
-                                .formatted(ErrorText.list(round), Failure.text(last)),
+                                .formatted(CommaList.of(round), Failure.text(last)),
                         last);
             }
             pause(wanted.map(Duration::toNanos).orElse(backoff.next()));
@@ -234,7 +234,7 @@ final class Calls implements AutoCloseable {
                     "could not %s: no response from the Kubernetes API at %s (%s)"
                             .formatted(
                                     request.what(),
-                                    ErrorText.list(servers.order()),
+                                    CommaList.of(servers.order()),
                                     Failure.text(last));
             return new DcsException.NotApplied(message, last);
         }

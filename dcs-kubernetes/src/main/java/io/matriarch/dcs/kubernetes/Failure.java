@@ -1,6 +1,6 @@
 package io.matriarch.dcs.kubernetes;
 
-import io.matriarch.backend.ErrorText;
+import io.matriarch.spi.ErrorText;
 import java.net.ConnectException;
 import java.net.UnknownHostException;
 import java.net.http.HttpConnectTimeoutException;

@@ -1,6 +1,6 @@
 package io.matriarch.dcs.kubernetes;
 
-import io.matriarch.backend.ErrorText;
+import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

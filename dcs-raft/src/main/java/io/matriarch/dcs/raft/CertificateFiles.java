@@ -1,7 +1,7 @@
 package io.matriarch.dcs.raft;
 
-import io.matriarch.backend.ErrorText;
 import io.matriarch.backend.KeyStores;
+import io.matriarch.spi.ErrorText;
 import io.matriarch.spi.tls.Pem;
 import java.io.IOException;
 import java.net.Socket;

@@ -1,9 +1,10 @@
 package io.matriarch.dcs.raft;
 
-import io.matriarch.backend.ErrorText;
+import io.matriarch.backend.CommaList;
 import io.matriarch.dcs.raft.machine.Command;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.Deadline;
+import io.matriarch.spi.ErrorText;
 import io.matriarch.spi.Ticker;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -121,7 +122,7 @@ final class Joining {
         if (!silent.isEmpty()) {
             tell(
                     "has no data and is waiting for "
-                            + ErrorText.list(silent)
+                            + CommaList.of(silent)
                             + ": a new Raft group starts only when all its members are running");
             return false;
         }
@@ -129,7 +130,7 @@ final class Joining {
         LOG.info(
                 "Raft member {} created a new Raft group with the members {}",
                 self,
-                ErrorText.list(settings.members()));
+                CommaList.of(settings.members()));
         return true;
     }
 
@@ -279,7 +280,7 @@ final class Joining {
     }
 
     private static String addresses(List<RaftPeer> peers) {
-        return ErrorText.list(peers.stream().map(RaftPeer::getAddress).toList());
+        return CommaList.of(peers.stream().map(RaftPeer::getAddress).toList());
     }
 
     private static RaftPeer peer(RaftPeerProto proto) {

@@ -1,8 +1,8 @@
 package io.matriarch.dcs.raft;
 
-import io.matriarch.backend.ErrorText;
 import io.matriarch.backend.KeyStores;
 import io.matriarch.spi.DcsException;
+import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;

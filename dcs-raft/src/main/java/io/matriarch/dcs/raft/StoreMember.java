@@ -1,13 +1,13 @@
 package io.matriarch.dcs.raft;
 
 import io.matriarch.backend.Daemons;
-import io.matriarch.backend.ErrorText;
 import io.matriarch.dcs.raft.machine.Command;
 import io.matriarch.dcs.raft.machine.Reply;
 import io.matriarch.dcs.raft.machine.ReplyCodec;
 import io.matriarch.dcs.raft.machine.Request;
 import io.matriarch.dcs.raft.machine.RequestCodec;
 import io.matriarch.spi.DcsException;
+import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;

@@ -1,7 +1,7 @@
 package io.matriarch.dcs.raft;
 
 import io.matriarch.backend.Daemons;
-import io.matriarch.backend.ErrorText;
+import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.security.cert.CertificateException;

@@ -1,7 +1,7 @@
 package io.matriarch.dcs.zookeeper;
 
-import io.matriarch.backend.ErrorText;
 import io.matriarch.spi.DcsException;
+import io.matriarch.spi.ErrorText;
 import io.matriarch.spi.Ticker;
 import java.io.IOException;
 import java.time.Duration;

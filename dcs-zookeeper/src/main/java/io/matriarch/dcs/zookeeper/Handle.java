@@ -1,7 +1,7 @@
 package io.matriarch.dcs.zookeeper;
 
 import io.matriarch.backend.Daemons;
-import io.matriarch.backend.ErrorText;
+import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooKeeper;

@@ -1,6 +1,6 @@
 package io.matriarch.dcs.zookeeper;
 
-import io.matriarch.backend.ErrorText;
+import io.matriarch.spi.ErrorText;
 import java.lang.reflect.Field;
 import java.time.Duration;
 import java.util.Optional;

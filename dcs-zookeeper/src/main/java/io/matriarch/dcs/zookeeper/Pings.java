@@ -1,7 +1,7 @@
 package io.matriarch.dcs.zookeeper;
 
 import io.matriarch.backend.Daemons;
-import io.matriarch.backend.ErrorText;
+import io.matriarch.spi.ErrorText;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -1,8 +1,8 @@
 package io.matriarch.dcs.zookeeper;
 
-import io.matriarch.backend.ErrorText;
 import io.matriarch.backend.KeyStores;
 import io.matriarch.spi.DcsException;
+import io.matriarch.spi.ErrorText;
 import io.matriarch.spi.tls.Pem;
 import io.matriarch.spi.tls.TrustEveryone;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.matriarch.dcs.zookeeper;
 
-import io.matriarch.backend.ErrorText;
 import io.matriarch.backend.KeyStores;
 import io.matriarch.spi.DcsException;
+import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;

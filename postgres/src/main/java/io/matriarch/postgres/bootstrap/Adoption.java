@@ -7,9 +7,9 @@ import io.matriarch.postgres.conf.Recovery;
 import io.matriarch.postgres.conf.Reloader;
 import io.matriarch.postgres.lifecycle.Starter;
 import io.matriarch.postgres.os.Cancellation;
-import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.server.DataDirectory;
 import io.matriarch.postgres.server.Instance;
+import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -106,7 +106,7 @@ public final class Adoption {
                 log.warn(
                         "could not check whether the PostgreSQL package starts this server at boot:"
                                 + " {}",
-                        Failures.reason(e));
+                        ErrorText.of(e));
             }
         }
     }
@@ -139,7 +139,7 @@ public final class Adoption {
         } catch (IOException e) {
             return Optional.of(
                     "could not check whether the PostgreSQL package starts this server at boot: "
-                            + Failures.reason(e));
+                            + ErrorText.of(e));
         }
     }
 

@@ -13,9 +13,7 @@ import io.matriarch.postgres.lifecycle.Starter;
 import io.matriarch.postgres.lifecycle.Stopper;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.Commands;
-import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.os.ShellWords;
-import io.matriarch.postgres.server.ActionResults;
 import io.matriarch.postgres.server.CopySource;
 import io.matriarch.postgres.server.DataDirectory;
 import io.matriarch.postgres.server.Instance;
@@ -24,6 +22,7 @@ import io.matriarch.postgres.sql.Addresses;
 import io.matriarch.postgres.sql.ConnInfo;
 import io.matriarch.postgres.sql.PasswordFile;
 import io.matriarch.postgres.sql.Sql;
+import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -106,7 +105,7 @@ public final class Bootstrapper {
             instance.unfinished().finished();
             return new ActionResult.Succeeded();
         } catch (IOException | SQLException | BootstrapFailure | IllegalArgumentException e) {
-            return undo(new ActionResult.Failed(Failures.reason(e)));
+            return undo(new ActionResult.Failed(ErrorText.of(e)));
         }
     }
 
@@ -132,7 +131,7 @@ public final class Bootstrapper {
                     ? Optional.empty()
                     : Optional.of(DataDirectory.unsupported(major.getAsInt()));
         } catch (IOException e) {
-            return Optional.of("could not run postgres: " + Failures.reason(e));
+            return Optional.of("could not run postgres: " + ErrorText.of(e));
         }
     }
 
@@ -241,7 +240,7 @@ public final class Bootstrapper {
     }
 
     private ActionResult undo(ActionResult result) {
-        log.error("could not bootstrap the cluster: {}", ActionResults.describe(result));
+        log.error("bootstrap did not complete ({})", result.describe());
         stopper.stop(
                 StopMode.IMMEDIATE, false, Optional.empty(), progress -> {}, new Cancellation());
         try {
@@ -252,7 +251,7 @@ public final class Bootstrapper {
         } catch (IOException e) {
             log.error(
                     "could not rename the data directory of the failed bootstrap: {}",
-                    Failures.reason(e));
+                    ErrorText.of(e));
         }
         instance.become(Role.UNINITIALIZED);
         return result;

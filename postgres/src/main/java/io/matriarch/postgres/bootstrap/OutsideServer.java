@@ -2,11 +2,11 @@ package io.matriarch.postgres.bootstrap;
 
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.postgres.conf.ConfigFiles;
-import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.os.ServerProcess;
 import io.matriarch.postgres.server.ControlFile;
 import io.matriarch.postgres.server.DynamicCache;
 import io.matriarch.postgres.server.Instance;
+import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -53,7 +53,7 @@ public final class OutsideServer {
             log.warn(
                     "could not check whether this server has been a cluster member, assuming that"
                             + " it has: {}",
-                    Failures.reason(e));
+                    ErrorText.of(e));
             return true; // then it must not outlive its lease
         }
     }

@@ -1,6 +1,6 @@
 package io.matriarch.postgres.bootstrap;
 
-import io.matriarch.postgres.os.Failures;
+import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -57,7 +57,7 @@ final class RecoveryLog {
                 take(new String(buffer, 0, n, StandardCharsets.UTF_8));
             }
         } catch (IOException e) {
-            log.debug("could not read {}: {}", file, Failures.reason(e));
+            log.debug("could not read {}: {}", file, ErrorText.of(e));
         }
     }
 

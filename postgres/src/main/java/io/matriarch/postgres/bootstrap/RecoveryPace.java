@@ -1,9 +1,9 @@
 package io.matriarch.postgres.bootstrap;
 
-import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.os.ProcFs;
 import io.matriarch.postgres.os.ServerProcess;
 import io.matriarch.postgres.server.Instance;
+import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -89,7 +89,7 @@ final class RecoveryPace {
             Path fetched = instance.dataPath().resolve(FETCHED);
             text.append(' ').append(Files.exists(fetched) ? Files.size(fetched) : -1);
         } catch (IOException | ProcFs.Unreadable e) {
-            log.debug("could not determine the progress of recovery: {}", Failures.reason(e));
+            log.debug("could not determine the progress of recovery: {}", ErrorText.of(e));
         }
         return text.append(' ').append(ticks / TICKS_PER_SECOND).toString();
     }

@@ -8,7 +8,6 @@ import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.Upstream;
 import io.matriarch.postgres.conf.ConfigFiles;
 import io.matriarch.postgres.os.Cancellation;
-import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.server.CopySource;
 import io.matriarch.postgres.server.DataDirectory;
 import io.matriarch.postgres.server.FailsafeNotes;
@@ -16,6 +15,7 @@ import io.matriarch.postgres.server.Instance;
 import io.matriarch.postgres.server.LeaseNote;
 import io.matriarch.postgres.sql.Addresses;
 import io.matriarch.postgres.sql.PasswordFile;
+import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -100,7 +100,7 @@ public final class ReplicaCreator {
                 reasons.add(method + ": " + failure.get());
             }
         } catch (IOException | IllegalArgumentException e) {
-            reasons.add(Failures.reason(e));
+            reasons.add(ErrorText.of(e));
         }
         String why =
                 reasons.isEmpty()
@@ -118,7 +118,7 @@ public final class ReplicaCreator {
                     ? new BaseBackup(instance, source, target).make()
                     : new CustomCopy(instance, source, target).make(method);
         } catch (IOException | IllegalArgumentException e) {
-            return Optional.of(Failures.reason(e));
+            return Optional.of(ErrorText.of(e));
         }
     }
 
@@ -164,7 +164,7 @@ public final class ReplicaCreator {
                 instance.become(Role.UNINITIALIZED);
             }
         } catch (IOException e) {
-            log.error("could not remove the incomplete base backup: {}", Failures.reason(e));
+            log.error("could not remove the incomplete base backup: {}", ErrorText.of(e));
         }
         instance.enter(MemberState.STOPPED);
         if (cancellation.cancelled()) {

@@ -2,10 +2,10 @@ package io.matriarch.postgres.conf;
 
 import io.matriarch.engine.model.StandbyNames;
 import io.matriarch.postgres.os.Cancellation;
-import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.server.Instance;
 import io.matriarch.postgres.sql.Addresses;
 import io.matriarch.postgres.sql.Sql;
+import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -39,7 +39,7 @@ public final class AwaitedStandbys {
                 awaitAndStir(names);
             }
         } catch (IOException e) {
-            log.error("could not write {}: {}", SETTING, Failures.reason(e));
+            log.error("could not write {}: {}", SETTING, ErrorText.of(e));
         } catch (SQLException e) {
             // What is in force is looked at in any case.
             log.debug("could not query {}: {}", SETTING, e.getMessage());

@@ -4,10 +4,10 @@ import io.matriarch.engine.config.BootstrapConfig;
 import io.matriarch.engine.config.PostgresConfig;
 import io.matriarch.engine.config.guc.PostgresParameters;
 import io.matriarch.engine.model.Role;
-import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.server.DataDirectory;
 import io.matriarch.postgres.server.Instance;
 import io.matriarch.postgres.server.ServerFiles;
+import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -180,7 +180,7 @@ public final class ConfigFiles {
             log.warn(
                     "could not determine which configuration file PostgreSQL uses, assuming the one"
                             + " that Matriarch writes: {}",
-                    Failures.reason(e));
+                    ErrorText.of(e));
             return Optional.empty();
         }
     }
@@ -234,7 +234,7 @@ public final class ConfigFiles {
             try {
                 packaged.startByHand();
             } catch (IOException e) {
-                log.warn("{} (could not change the file: {})", objection.get(), Failures.reason(e));
+                log.warn("{} (could not change the file: {})", objection.get(), ErrorText.of(e));
             }
         }
     }
@@ -334,7 +334,7 @@ public final class ConfigFiles {
                 instance.files()
                         .copy(file, instance.dataPath().resolve(file.getFileName() + ".backup"));
             } catch (IOException e) {
-                log.warn("could not save a backup copy of {}: {}", file, Failures.reason(e));
+                log.warn("could not save a backup copy of {}: {}", file, ErrorText.of(e));
             }
         }
     }
@@ -364,7 +364,7 @@ public final class ConfigFiles {
         try {
             return ConfigLine.read(ServerFiles.read(main()).orElse(""), setting);
         } catch (IOException e) {
-            log.debug("could not read {}: {}", main(), Failures.reason(e));
+            log.debug("could not read {}: {}", main(), ErrorText.of(e));
             return Optional.empty();
         }
     }

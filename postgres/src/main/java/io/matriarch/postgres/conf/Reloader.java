@@ -7,11 +7,11 @@ import io.matriarch.engine.model.Role;
 import io.matriarch.engine.port.Upstream;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.Commands;
-import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.server.ControlFile;
 import io.matriarch.postgres.server.Instance;
 import io.matriarch.postgres.sql.Addresses;
 import io.matriarch.postgres.sql.Sql;
+import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -164,7 +164,7 @@ public final class Reloader {
                                     "--config-file=" + files.main()));
             return result.ok() ? result.output().trim() : "?";
         } catch (IOException e) {
-            log.debug("postgres -C {} failed: {}", name, Failures.reason(e));
+            log.debug("postgres -C {} failed: {}", name, ErrorText.of(e));
             return "?";
         }
     }

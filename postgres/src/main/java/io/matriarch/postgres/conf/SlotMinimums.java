@@ -1,6 +1,6 @@
 package io.matriarch.postgres.conf;
 
-import io.matriarch.postgres.os.Failures;
+import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -54,7 +54,7 @@ public final class SlotMinimums {
         try (Stream<Path> entries = Files.list(directory)) {
             return entries.map(slot -> slot.resolve("state")).filter(Files::isRegularFile).toList();
         } catch (IOException e) {
-            log.warn("could not count the replication slots: {}", Failures.reason(e));
+            log.warn("could not count the replication slots: {}", ErrorText.of(e));
             return List.of();
         }
     }
@@ -64,7 +64,7 @@ public final class SlotMinimums {
             file.seek(DATABASE);
             return file.readInt() != 0;
         } catch (IOException e) {
-            log.warn("could not read {}: {}", state, Failures.reason(e));
+            log.warn("could not read {}: {}", state, ErrorText.of(e));
             return false;
         }
     }

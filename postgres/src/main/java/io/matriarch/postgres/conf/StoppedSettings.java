@@ -1,8 +1,8 @@
 package io.matriarch.postgres.conf;
 
 import io.matriarch.postgres.os.Commands;
-import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.server.Instance;
+import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -50,7 +50,7 @@ public final class StoppedSettings {
         try {
             return get(name);
         } catch (IOException e) {
-            log.warn("{}", Failures.reason(e));
+            log.warn("{}", ErrorText.of(e));
             return Optional.empty();
         }
     }

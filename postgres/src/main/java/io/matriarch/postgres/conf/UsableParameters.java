@@ -1,8 +1,8 @@
 package io.matriarch.postgres.conf;
 
 import io.matriarch.postgres.os.Commands;
-import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.server.Instance;
+import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -133,7 +133,7 @@ final class UsableParameters {
                                             .orElse(""))
                     : Optional.empty();
         } catch (IOException e) {
-            log.warn("could not validate the PostgreSQL parameters: {}", Failures.reason(e));
+            log.warn("could not validate the PostgreSQL parameters: {}", ErrorText.of(e));
             return Optional.empty();
         }
     }
@@ -178,7 +178,7 @@ final class UsableParameters {
         } catch (IOException e) {
             log.warn(
                     "could not list parameters with postgres --describe-config: {}",
-                    Failures.reason(e));
+                    ErrorText.of(e));
         }
     }
 
@@ -202,7 +202,7 @@ final class UsableParameters {
                                     name));
             return result.ok() || !result.output().contains("unrecognized configuration parameter");
         } catch (IOException e) {
-            log.warn("could not validate parameter \"{}\": {}", name, Failures.reason(e));
+            log.warn("could not validate parameter \"{}\": {}", name, ErrorText.of(e));
             return true;
         }
     }

@@ -2,9 +2,9 @@ package io.matriarch.postgres.lifecycle;
 
 import io.matriarch.engine.config.value.HostPort;
 import io.matriarch.postgres.os.Commands;
-import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.server.DataDirectory;
 import io.matriarch.postgres.server.Instance;
+import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
@@ -166,7 +166,7 @@ final class FailedStart {
     }
 
     private static Optional<String> unknown(String what, IOException why) {
-        log.info("could not check {} after the failed start: {}", what, Failures.reason(why));
+        log.info("could not check {} after the failed start: {}", what, ErrorText.of(why));
         return Optional.empty();
     }
 }

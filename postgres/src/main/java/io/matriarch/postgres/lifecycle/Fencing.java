@@ -4,10 +4,10 @@ import io.matriarch.engine.model.Role;
 import io.matriarch.engine.port.Scheduler;
 import io.matriarch.engine.port.StopMode;
 import io.matriarch.postgres.os.Cancellation;
-import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.os.Lanes;
 import io.matriarch.postgres.server.Callbacks;
 import io.matriarch.postgres.server.Instance;
+import io.matriarch.spi.ErrorText;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -54,7 +54,7 @@ public final class Fencing {
         try {
             stopper.rehearse();
         } catch (RuntimeException e) {
-            log.warn("could not complete the fencing dry run at startup: {}", Failures.reason(e));
+            log.warn("could not complete the fencing dry run at startup: {}", ErrorText.of(e));
         }
     }
 

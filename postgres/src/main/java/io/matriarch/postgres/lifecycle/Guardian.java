@@ -5,9 +5,9 @@ import io.matriarch.engine.config.WatchdogConfig.Mode;
 import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.Settings;
-import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.os.ServerProcess;
 import io.matriarch.postgres.server.Instance;
+import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -326,7 +326,7 @@ public final class Guardian {
             return Optional.of(
                     GuardianProcess.start(there.get(), instance, instance.setup().serverOutput()));
         } catch (IOException e) {
-            log.error("could not start {}: {}", there.get(), Failures.reason(e));
+            log.error("could not start {}: {}", there.get(), ErrorText.of(e));
             return Optional.empty();
         }
     }

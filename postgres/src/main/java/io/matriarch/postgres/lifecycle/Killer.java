@@ -1,10 +1,10 @@
 package io.matriarch.postgres.lifecycle;
 
 import io.matriarch.postgres.os.Cancellation;
-import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.os.ProcFs;
 import io.matriarch.postgres.os.ServerProcess;
 import io.matriarch.postgres.server.Instance;
+import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -50,7 +50,7 @@ public final class Killer {
      */
     void rehearse() {
         kill(Optional.of(NOBODY), Set.of(NOBODY), List::of);
-        Failures.reason(new IOException()); // needed when /proc cannot be read
+        ErrorText.of(new IOException()); // needed when /proc cannot be read
     }
 
     private static String pids(List<ServerProcess> processes) {

@@ -2,9 +2,9 @@ package io.matriarch.postgres.lifecycle;
 
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.port.ActionProgress;
-import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.server.ControlFile;
 import io.matriarch.postgres.server.Instance;
+import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -140,7 +140,7 @@ public final class ShutdownCheckpoint {
         try {
             return instance.runTool("pg_waldump", words).output();
         } catch (IOException e) {
-            throw new UncheckedIOException("could not run pg_waldump: " + Failures.reason(e), e);
+            throw new UncheckedIOException("could not run pg_waldump: " + ErrorText.of(e), e);
         }
     }
 }

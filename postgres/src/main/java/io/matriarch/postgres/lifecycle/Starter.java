@@ -11,7 +11,6 @@ import io.matriarch.postgres.conf.Recovery;
 import io.matriarch.postgres.conf.SlotMinimums;
 import io.matriarch.postgres.conf.StandbyMinimums;
 import io.matriarch.postgres.os.Cancellation;
-import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.os.ProcFs;
 import io.matriarch.postgres.os.ServerProcess;
 import io.matriarch.postgres.server.DataDirectory;
@@ -20,6 +19,7 @@ import io.matriarch.postgres.server.Instance;
 import io.matriarch.postgres.server.PostmasterFile;
 import io.matriarch.postgres.server.PromoteRequest;
 import io.matriarch.postgres.slots.SlotCopies;
+import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -101,8 +101,7 @@ public final class Starter {
             }
         } catch (IOException | IllegalArgumentException e) {
             return failed(
-                    "could not start PostgreSQL: "
-                            + failedStart.cause().orElse(Failures.reason(e)));
+                    "could not start PostgreSQL: " + failedStart.cause().orElse(ErrorText.of(e)));
         }
         return awaitReady(timeout, cancellation);
     }

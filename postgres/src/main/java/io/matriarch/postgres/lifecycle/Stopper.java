@@ -7,12 +7,12 @@ import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.StopMode;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.Commands;
-import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.os.ServerProcess;
 import io.matriarch.postgres.os.ShellWords;
 import io.matriarch.postgres.server.Instance;
 import io.matriarch.postgres.sql.Addresses;
 import io.matriarch.postgres.sql.Sql;
+import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -215,7 +215,7 @@ public final class Stopper {
                                                         cancellation);
                                 log.info("before_stop script exit code={}", result.code());
                             } catch (IOException | IllegalArgumentException e) {
-                                log.error("before_stop script failed: {}", Failures.reason(e));
+                                log.error("before_stop script failed: {}", ErrorText.of(e));
                             }
                         });
     }

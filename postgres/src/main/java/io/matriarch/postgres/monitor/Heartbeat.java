@@ -1,11 +1,11 @@
 package io.matriarch.postgres.monitor;
 
 import io.matriarch.engine.model.Lsn;
-import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.server.ControlFile;
 import io.matriarch.postgres.server.Instance;
 import io.matriarch.postgres.sql.Addresses;
 import io.matriarch.postgres.sql.Sql;
+import io.matriarch.spi.ErrorText;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -87,7 +87,7 @@ public final class Heartbeat {
                     try {
                         each.abort();
                     } catch (SQLException e) {
-                        log.debug("could not close a connection: {}", Failures.reason(e));
+                        log.debug("could not close a connection: {}", ErrorText.of(e));
                     }
                 });
     }

@@ -1,5 +1,6 @@
 package io.matriarch.postgres.os;
 
+import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -184,7 +185,7 @@ public final class Commands {
             return send(name, pid, SIGNAL_LIMIT)
                     .get(SIGNAL_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException | ExecutionException e) {
-            log.warn("could not send SIG{} to process {}: {}", name, pid, Failures.reason(e));
+            log.warn("could not send SIG{} to process {}: {}", name, pid, ErrorText.of(e));
             return false;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -210,7 +211,7 @@ public final class Commands {
                                 "could not send SIG{} to process {}: {}",
                                 name,
                                 pid,
-                                Failures.reason(e));
+                                ErrorText.of(e));
                         return false;
                     }
                 },
@@ -279,7 +280,7 @@ public final class Commands {
             }
             return kept.toString(StandardCharsets.UTF_8);
         } catch (IOException e) {
-            return "(could not read the output: " + Failures.reason(e) + ")";
+            return "(could not read the output: " + ErrorText.of(e) + ")";
         }
     }
 

@@ -1,5 +1,6 @@
 package io.matriarch.postgres.os;
 
+import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -34,7 +35,7 @@ public final class ProcFs {
         private static final long serialVersionUID = 1L;
 
         Unreadable(Path file, IOException cause) {
-            super("could not read " + file + ": " + Failures.reason(cause), cause);
+            super("could not read " + file + ": " + ErrorText.of(cause), cause);
         }
     }
 

@@ -11,9 +11,9 @@ import io.matriarch.postgres.conf.Reloader;
 import io.matriarch.postgres.lifecycle.Starter;
 import io.matriarch.postgres.lifecycle.Stopper;
 import io.matriarch.postgres.os.Cancellation;
-import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.server.Callbacks;
 import io.matriarch.postgres.server.Instance;
+import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -100,7 +100,7 @@ public final class Follower {
             return result;
         } catch (IOException | IllegalArgumentException e) {
             return new ActionResult.Failed(
-                    "could not change the upstream server: " + Failures.reason(e));
+                    "could not change the upstream server: " + ErrorText.of(e));
         }
     }
 

@@ -9,14 +9,13 @@ import io.matriarch.postgres.lifecycle.Guardian;
 import io.matriarch.postgres.lifecycle.Stopper;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.Commands;
-import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.os.ServerProcess;
 import io.matriarch.postgres.os.ShellWords;
-import io.matriarch.postgres.server.ActionResults;
 import io.matriarch.postgres.server.Callbacks;
 import io.matriarch.postgres.server.Instance;
 import io.matriarch.postgres.server.PromoteRequest;
 import io.matriarch.postgres.slots.Headway;
+import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
@@ -112,7 +111,7 @@ public final class Promoter {
                 request.make(postmaster.get());
             }
         } catch (IOException e) {
-            return new ActionResult.Failed("could not request promotion: " + Failures.reason(e));
+            return new ActionResult.Failed("could not request promotion: " + ErrorText.of(e));
         }
         if (cancellation.cancelled()) {
             return new ActionResult.Cancelled();
@@ -133,7 +132,7 @@ public final class Promoter {
             log.warn(
                     "promotion aborted ({}); stopping PostgreSQL because it may already be"
                             + " promoting",
-                    ActionResults.describe(result));
+                    result.describe());
         }
         stopper.fence(StopMode.IMMEDIATE, END, new Cancellation());
     }
@@ -154,7 +153,7 @@ public final class Promoter {
                     ? Optional.empty()
                     : Optional.of("pre_promote script failed with exit code " + result.code());
         } catch (IOException | IllegalArgumentException e) {
-            return Optional.of("could not run pre_promote script: " + Failures.reason(e));
+            return Optional.of("could not run pre_promote script: " + ErrorText.of(e));
         }
     }
 

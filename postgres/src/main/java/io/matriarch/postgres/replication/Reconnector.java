@@ -4,10 +4,10 @@ import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.port.Upstream;
 import io.matriarch.postgres.os.Exits;
-import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.os.ProcFs;
 import io.matriarch.postgres.os.ServerProcess;
 import io.matriarch.postgres.server.Instance;
+import io.matriarch.spi.ErrorText;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -107,7 +107,7 @@ public final class Reconnector {
             look();
         } catch (RuntimeException e) {
             // The top of the lane; the next picture of the cluster begins anew.
-            log.warn("could not check whether the standby is streaming: {}", Failures.reason(e));
+            log.warn("could not check whether the standby is streaming: {}", ErrorText.of(e));
         }
     }
 

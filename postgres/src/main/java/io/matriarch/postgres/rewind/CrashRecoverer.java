@@ -5,11 +5,11 @@ import io.matriarch.postgres.conf.LastStart;
 import io.matriarch.postgres.lifecycle.Starter;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.Commands;
-import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.server.ControlFile;
 import io.matriarch.postgres.server.DataDirectory;
 import io.matriarch.postgres.server.Instance;
 import io.matriarch.postgres.server.ServerFiles;
+import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -74,7 +74,7 @@ public final class CrashRecoverer {
             }
             return new ActionResult.Succeeded();
         } catch (IOException e) {
-            return new ActionResult.Failed("could not run crash recovery: " + Failures.reason(e));
+            return new ActionResult.Failed("could not run crash recovery: " + ErrorText.of(e));
         }
     }
 

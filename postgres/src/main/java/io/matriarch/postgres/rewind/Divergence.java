@@ -6,12 +6,12 @@ import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.port.ActionResult;
 import io.matriarch.postgres.lifecycle.ShutdownCheckpoint;
-import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.server.HalfRewound;
 import io.matriarch.postgres.server.HistoryFile;
 import io.matriarch.postgres.server.Instance;
 import io.matriarch.postgres.sql.Addresses;
 import io.matriarch.postgres.sql.Sql;
+import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -108,7 +108,7 @@ public final class Divergence {
             log.warn(
                     "could not read the end of the local WAL: {}; trying to follow {} without a"
                             + " rewind",
-                    Failures.reason(e),
+                    ErrorText.of(e),
                     leader.name());
             return new ActionResult.Divergence(false);
         }

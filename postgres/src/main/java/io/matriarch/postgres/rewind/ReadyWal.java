@@ -3,8 +3,8 @@ package io.matriarch.postgres.rewind;
 import io.matriarch.postgres.conf.StoppedSettings;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.Commands;
-import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.server.Instance;
+import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,7 +47,7 @@ public final class ReadyWal {
                 }
             }
         } catch (IOException e) {
-            log.error("could not archive the remaining WAL files: {}", Failures.reason(e));
+            log.error("could not archive the remaining WAL files: {}", ErrorText.of(e));
         }
     }
 

@@ -11,9 +11,9 @@ import io.matriarch.postgres.conf.StoppedSettings;
 import io.matriarch.postgres.lifecycle.Stopper;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.Commands;
-import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.server.HalfRewound;
 import io.matriarch.postgres.server.Instance;
+import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.Optional;
@@ -95,7 +95,7 @@ public final class Rewinder {
             log.error("{}", e.getMessage());
             return new ActionResult.NotYet(e.getMessage());
         } catch (IOException | IllegalArgumentException e) {
-            return new ActionResult.Failed("could not run pg_rewind: " + Failures.reason(e));
+            return new ActionResult.Failed("could not run pg_rewind: " + ErrorText.of(e));
         }
     }
 

@@ -1,8 +1,8 @@
 package io.matriarch.postgres.server;
 
 import io.matriarch.engine.model.Role;
-import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.os.ShellWords;
+import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -87,9 +87,7 @@ public final class Callbacks {
             }
         } catch (IOException e) {
             log.error(
-                    "could not run callback \"{}\": {}",
-                    String.join(" ", words),
-                    Failures.reason(e));
+                    "could not run callback \"{}\": {}", String.join(" ", words), ErrorText.of(e));
         }
     }
 

@@ -1,6 +1,6 @@
 package io.matriarch.postgres.server;
 
-import io.matriarch.postgres.os.Failures;
+import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -49,7 +49,7 @@ public record CopySize(long data, long wal) {
             try {
                 Files.walkFileTree(root, walk);
             } catch (IOException e) {
-                log.debug("could not measure the size of {}: {}", root, Failures.reason(e));
+                log.debug("could not measure the size of {}: {}", root, ErrorText.of(e));
             }
         }
         return new CopySize(walk.data, walk.ofWal);
@@ -63,7 +63,7 @@ public record CopySize(long data, long wal) {
             log.debug(
                     "could not read the symbolic links in {}: {}",
                     directory.path(),
-                    Failures.reason(e));
+                    ErrorText.of(e));
         }
         return outside.stream().map(CopySize::real).toList();
     }

@@ -1,7 +1,7 @@
 package io.matriarch.postgres.server;
 
 import io.matriarch.engine.port.LocalState;
-import io.matriarch.postgres.os.Failures;
+import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.FileVisitResult;
@@ -61,7 +61,7 @@ public record DataDirectory(Path path) {
             return unreadable(
                     foreign(System.getProperty("user.name"))
                             .map(why -> "it " + why)
-                            .orElse(Failures.reason(e)));
+                            .orElse(ErrorText.of(e)));
         }
     }
 
@@ -104,7 +104,7 @@ public record DataDirectory(Path path) {
                     ? Optional.of(link.resolveSibling(Files.readSymbolicLink(link)).normalize())
                     : Optional.empty();
         } catch (IOException e) {
-            log.debug("could not read symbolic link {}: {}", link, Failures.reason(e));
+            log.debug("could not read symbolic link {}: {}", link, ErrorText.of(e));
             return Optional.empty();
         }
     }
@@ -117,7 +117,7 @@ public record DataDirectory(Path path) {
         try (Stream<Path> entries = Files.list(path)) {
             return entries.findAny().isEmpty();
         } catch (IOException e) {
-            log.debug("could not list directory {}: {}", path, Failures.reason(e));
+            log.debug("could not list directory {}: {}", path, ErrorText.of(e));
             return false;
         }
     }
@@ -181,7 +181,7 @@ public record DataDirectory(Path path) {
                             "is owned by %s, but PostgreSQL runs as %s; run: chown -R %s %s"
                                     .formatted(owner, user, user, path.toRealPath()));
         } catch (IOException e) {
-            log.debug("could not determine the owner of {}: {}", path, Failures.reason(e));
+            log.debug("could not determine the owner of {}: {}", path, ErrorText.of(e));
             return Optional.empty();
         }
     }
@@ -206,7 +206,7 @@ public record DataDirectory(Path path) {
         } catch (FileSystemException e) {
             throw new IOException(
                     "could not remove %s, which prevents base backups: %s;"
-                                    .formatted(remains, Failures.reason(e))
+                                    .formatted(remains, ErrorText.of(e))
                             + " move its contents elsewhere and run: rmdir "
                             + remains,
                     e);
@@ -307,7 +307,7 @@ public record DataDirectory(Path path) {
         try {
             return entries().stream().anyMatch(DataDirectory::isToken);
         } catch (IOException e) {
-            log.debug("could not list directory {}: {}", path, Failures.reason(e));
+            log.debug("could not list directory {}: {}", path, ErrorText.of(e));
             return false;
         }
     }
@@ -396,7 +396,7 @@ public record DataDirectory(Path path) {
             if (!root || !new DataDirectory(directory).vacant()) {
                 throw e;
             }
-            log.info("emptied {} but could not remove it: {}", directory, Failures.reason(e));
+            log.info("emptied {} but could not remove it: {}", directory, ErrorText.of(e));
         }
     }
 }

@@ -1,6 +1,6 @@
 package io.matriarch.postgres.server;
 
-import io.matriarch.postgres.os.Failures;
+import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -114,7 +114,7 @@ public final class DirectoryLock implements AutoCloseable {
             try {
                 return new DirectoryLock(Optional.of(lock(dataDirectory, member, file)));
             } catch (IOException e) {
-                why = Failures.reason(e);
+                why = ErrorText.of(e);
             }
         }
         return without(dataDirectory, why);
@@ -165,7 +165,7 @@ public final class DirectoryLock implements AutoCloseable {
             String text = Files.readString(file).strip();
             return text.isEmpty() ? "its PID is unknown" : text;
         } catch (IOException e) {
-            return "could not read its PID (" + Failures.reason(e) + ")";
+            return "could not read its PID (" + ErrorText.of(e) + ")";
         }
     }
 
@@ -180,7 +180,7 @@ public final class DirectoryLock implements AutoCloseable {
             log.warn(
                     "could not release the data directory lock, which is held until this process"
                             + " exits: {}",
-                    Failures.reason(e));
+                    ErrorText.of(e));
         }
     }
 }

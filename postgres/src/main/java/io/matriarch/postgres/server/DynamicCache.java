@@ -1,7 +1,7 @@
 package io.matriarch.postgres.server;
 
 import io.matriarch.engine.codec.Json;
-import io.matriarch.postgres.os.Failures;
+import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +23,7 @@ public final class DynamicCache {
         try {
             return Files.exists(file) ? Json.object(Files.readString(file)) : Map.of();
         } catch (IOException | IllegalArgumentException e) {
-            log.warn("could not read {}, ignoring it: {}", file, Failures.reason(e));
+            log.warn("could not read {}, ignoring it: {}", file, ErrorText.of(e));
             return Map.of();
         }
     }
@@ -39,7 +39,7 @@ public final class DynamicCache {
         } catch (IOException e) {
             log.warn(
                     "could not cache the dynamic configuration in the data directory: {}",
-                    Failures.reason(e));
+                    ErrorText.of(e));
             return false;
         }
     }

@@ -3,7 +3,7 @@ package io.matriarch.postgres.server;
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.port.Agreement;
 import io.matriarch.postgres.os.BootClock;
-import io.matriarch.postgres.os.Failures;
+import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -87,7 +87,7 @@ public final class FailsafeNotes {
         } catch (IOException | IllegalArgumentException e) {
             log.warn(
                     "could not save the failsafe mode state in the data directory: {}",
-                    Failures.reason(e));
+                    ErrorText.of(e));
             return false;
         }
     }
@@ -105,7 +105,7 @@ public final class FailsafeNotes {
             return Optional.of(new Agreement(lines.get(3), until))
                     .filter(word -> word.until() - System.nanoTime() > 0);
         } catch (IOException | IllegalArgumentException e) {
-            log.warn("could not read {}, ignoring it: {}", agreement.file(), Failures.reason(e));
+            log.warn("could not read {}, ignoring it: {}", agreement.file(), ErrorText.of(e));
             return Optional.empty();
         }
     }
@@ -118,7 +118,7 @@ public final class FailsafeNotes {
                 Json.object(lines.get(0)).forEach((name, url) -> urls.put(name, "" + url));
             }
         } catch (IOException | IllegalArgumentException e) {
-            log.warn("could not read {}, ignoring it: {}", members.file(), Failures.reason(e));
+            log.warn("could not read {}, ignoring it: {}", members.file(), ErrorText.of(e));
         }
         return urls;
     }

@@ -1,8 +1,8 @@
 package io.matriarch.postgres.server;
 
 import io.matriarch.postgres.os.Commands;
-import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.os.SignedProcesses;
+import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -106,7 +106,7 @@ public final class HalfRewound {
         private Unmarked(Path file, IOException cause) {
             super(
                     "postponing pg_rewind: could not write %s: %s"
-                            .formatted(file, Failures.reason(cause)),
+                            .formatted(file, ErrorText.of(cause)),
                     cause);
         }
     }
@@ -131,7 +131,7 @@ public final class HalfRewound {
             log.error(
                     "could not remove {}: {}; PostgreSQL is not started while this file exists",
                     file(),
-                    Failures.reason(e));
+                    ErrorText.of(e));
         }
     }
 }

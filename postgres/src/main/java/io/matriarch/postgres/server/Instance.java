@@ -9,9 +9,9 @@ import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.StandbyNames;
 import io.matriarch.engine.port.ControlData;
 import io.matriarch.postgres.os.Commands;
-import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.os.ProcFs;
 import io.matriarch.postgres.os.ServerProcess;
+import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -325,7 +325,7 @@ public final class Instance {
         } catch (java.nio.file.NoSuchFileException e) {
             control = Map.of();
         } catch (IOException e) {
-            log.warn("could not read pg_control: {}", Failures.reason(e));
+            log.warn("could not read pg_control: {}", ErrorText.of(e));
             control = Map.of();
         }
         return control;

@@ -1,7 +1,7 @@
 package io.matriarch.postgres.server;
 
 import io.matriarch.postgres.os.BootClock;
-import io.matriarch.postgres.os.Failures;
+import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -92,7 +92,7 @@ public final class LeaseNote {
         } catch (IOException | IllegalArgumentException e) {
             log.warn(
                     "could not save the fencing deadline for a restart of the daemon: {}",
-                    Failures.reason(e));
+                    ErrorText.of(e));
         }
     }
 
@@ -104,7 +104,7 @@ public final class LeaseNote {
             }
         } catch (IOException e) {
             // Harmless: it only makes a later daemon stop a primary that proves nothing itself.
-            log.warn("could not remove {}: {}", written.get(), Failures.reason(e));
+            log.warn("could not remove {}: {}", written.get(), ErrorText.of(e));
         }
     }
 
@@ -117,7 +117,7 @@ public final class LeaseNote {
             written = Optional.of(note.file());
             return OptionalLong.of(BootClock.toNanoTime(Long.parseLong(lines.get(1))));
         } catch (IOException | IllegalArgumentException e) {
-            log.warn("could not read {}, ignoring it: {}", note.file(), Failures.reason(e));
+            log.warn("could not read {}, ignoring it: {}", note.file(), ErrorText.of(e));
             return OptionalLong.empty();
         }
     }

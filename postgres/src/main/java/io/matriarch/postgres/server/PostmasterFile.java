@@ -1,6 +1,6 @@
 package io.matriarch.postgres.server;
 
-import io.matriarch.postgres.os.Failures;
+import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -43,7 +43,7 @@ public record PostmasterFile(
         } catch (NoSuchFileException e) {
             return Optional.empty();
         } catch (IOException e) {
-            log.warn("could not read postmaster.pid: {}", Failures.reason(e));
+            log.warn("could not read postmaster.pid: {}", ErrorText.of(e));
             return Optional.empty();
         }
     }

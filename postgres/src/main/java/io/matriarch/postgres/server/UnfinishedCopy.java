@@ -1,9 +1,9 @@
 package io.matriarch.postgres.server;
 
 import io.matriarch.engine.model.ClusterView;
-import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.os.ProcFs;
 import io.matriarch.postgres.os.SignedProcesses;
+import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
@@ -96,7 +96,7 @@ public final class UnfinishedCopy {
                 log.warn(
                         "could not read {}: {}; the data directory is left unchanged",
                         file,
-                        Failures.reason(e));
+                        ErrorText.of(e));
                 return Optional.empty();
             }
         }
@@ -171,7 +171,7 @@ public final class UnfinishedCopy {
                     instance.dataPath(),
                     mark.get().work().text);
         } catch (IOException e) {
-            log.warn("could not remove {}: {}; will retry", file(), Failures.reason(e));
+            log.warn("could not remove {}: {}; will retry", file(), ErrorText.of(e));
         }
     }
 
@@ -281,7 +281,7 @@ public final class UnfinishedCopy {
                     "could not write {}: {}; if the daemon exits before the data directory is"
                             + " complete, you must reinitialize this member",
                     file(),
-                    Failures.reason(e));
+                    ErrorText.of(e));
         }
     }
 
@@ -308,7 +308,7 @@ public final class UnfinishedCopy {
         } catch (FileAlreadyExistsException e) {
             log.debug("the marker file is already being written by the base backup", e);
         } catch (IOException e) {
-            log.debug("could not write the marker file yet: {}", Failures.reason(e));
+            log.debug("could not write the marker file yet: {}", ErrorText.of(e));
         }
     }
 

@@ -4,10 +4,10 @@ import io.matriarch.engine.model.Lsn;
 import io.matriarch.postgres.conf.Reloader;
 import io.matriarch.postgres.conf.SlotMinimums;
 import io.matriarch.postgres.os.Cancellation;
-import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.server.Instance;
 import io.matriarch.postgres.sql.Addresses;
 import io.matriarch.postgres.sql.Sql;
+import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -57,7 +57,7 @@ public final class Headway {
             log.warn(
                     "could not delay writes after the promotion: {}; a logical replication consumer"
                             + " that is ahead of this member may miss the first changes",
-                    Failures.reason(e));
+                    ErrorText.of(e));
         }
     }
 
@@ -120,7 +120,7 @@ public final class Headway {
             log.error(
                     "could not write the PostgreSQL configuration: {}; the server stays read-only"
                             + " until a retry succeeds",
-                    Failures.reason(e));
+                    ErrorText.of(e));
         }
     }
 }

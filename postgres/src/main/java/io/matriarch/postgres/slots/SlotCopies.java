@@ -4,8 +4,8 @@ import io.matriarch.engine.config.value.GucNumber;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.SlotSettings.Decoding;
-import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.server.Instance;
+import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -134,7 +134,7 @@ public final class SlotCopies {
             }
             troubles.tell(NO_PLACE, SlotTroubles.advice(new SQLException("", "53400")));
         } catch (IOException e) {
-            troubles.tell(NO_PLACE, "could not count the replication slots: " + Failures.reason(e));
+            troubles.tell(NO_PLACE, "could not count the replication slots: " + ErrorText.of(e));
         }
         return false;
     }
@@ -161,7 +161,7 @@ public final class SlotCopies {
                     "this member does not have the WAL that the slot needs; waiting for the slot's"
                             + " consumer to advance");
         } catch (IOException e) {
-            troubles.tell(subject, "could not read pg_wal: " + Failures.reason(e));
+            troubles.tell(subject, "could not read pg_wal: " + ErrorText.of(e));
         }
         return false;
     }
@@ -191,7 +191,7 @@ public final class SlotCopies {
             instance.files().writeDirectory(directory().resolve(name), "state", saved.state());
             log.info("Copied logical replication slot '{}' from the leader", name);
         } catch (IOException e) {
-            troubles.tell(SUBJECT, Failures.reason(e));
+            troubles.tell(SUBJECT, ErrorText.of(e));
         }
     }
 

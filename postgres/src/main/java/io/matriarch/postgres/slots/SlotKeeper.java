@@ -6,12 +6,12 @@ import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.model.SlotName;
 import io.matriarch.engine.model.SlotSettings;
 import io.matriarch.engine.model.SlotSettings.Decoding;
-import io.matriarch.postgres.os.Failures;
 import io.matriarch.postgres.os.ServerProcess;
 import io.matriarch.postgres.server.Instance;
 import io.matriarch.postgres.slots.WantedSlots.Wanted;
 import io.matriarch.postgres.sql.Addresses;
 import io.matriarch.postgres.sql.Sql;
+import io.matriarch.spi.ErrorText;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -98,7 +98,7 @@ public final class SlotKeeper {
                     try {
                         each.abort(Runnable::run);
                     } catch (SQLException e) {
-                        log.debug("could not close a connection: {}", Failures.reason(e));
+                        log.debug("could not close a connection: {}", ErrorText.of(e));
                     }
                 });
     }

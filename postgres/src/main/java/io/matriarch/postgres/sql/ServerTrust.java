@@ -1,6 +1,6 @@
 package io.matriarch.postgres.sql;
 
-import io.matriarch.postgres.os.Failures;
+import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;
@@ -139,7 +139,7 @@ public final class ServerTrust extends LibPQFactory {
                                     .map(key -> key + " " + properties.getProperty(key))
                                     .collect(Collectors.joining(", "))
                             + "): "
-                            + Failures.reason(cause),
+                            + ErrorText.of(cause),
                     PSQLState.CONNECTION_FAILURE,
                     e);
         }
@@ -212,7 +212,7 @@ public final class ServerTrust extends LibPQFactory {
                 LOG.warn(
                         "could not load certificate revocation list {}, ignoring it: {}",
                         file,
-                        Failures.reason(e));
+                        ErrorText.of(e));
             }
             return List.of();
         }

@@ -5,7 +5,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Turns an HTML or empty response body into one line of plain text. */
-final class ErrorText {
+final class ErrorBody {
     private static final Pattern HTML =
             Pattern.compile("(?i)\\s*<(!doctype|!--|\\?xml|html|head|title|body|h\\d|p|div)");
 
@@ -36,7 +36,7 @@ final class ErrorText {
                     Map.entry(503, "Service Unavailable"),
                     Map.entry(504, "Gateway Timeout"));
 
-    private ErrorText() {}
+    private ErrorBody() {}
 
     /** Returns any other body unchanged. */
     static String of(int status, String body) {
