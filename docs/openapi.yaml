@@ -604,7 +604,7 @@ paths:
       security: [{}, {basicAuth: []}]
       responses:
         '200':
-          description: The switchover is canceled.
+          description: The switchover is cancelled.
           content: {text/html: {schema: {type: string}}}
         '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
@@ -699,7 +699,7 @@ paths:
       security: [{}, {basicAuth: []}]
       responses:
         '200':
-          description: The restart is canceled.
+          description: The restart is cancelled.
           content: {text/html: {schema: {type: string}}}
         '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}

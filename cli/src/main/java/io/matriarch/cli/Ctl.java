@@ -78,7 +78,7 @@ public final class Ctl {
     /** Nothing is there to be awaited: the listing is repeated at the operator's interval. */
     private static void nap(Duration duration) throws InterruptedException {
         if (new CountDownLatch(1).await(duration.toMillis(), TimeUnit.MILLISECONDS)) {
-            throw new IllegalStateException("a latch that nobody counts down was counted down");
+            throw new IllegalStateException("the wait between listings ended early");
         }
     }
 

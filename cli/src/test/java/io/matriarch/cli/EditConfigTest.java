@@ -98,7 +98,8 @@ class EditConfigTest {
                 ctl.run("", "edit-config", "--force", "-s", "standby_cluster.host=a:5432");
         assertThat(result.code()).isEqualTo(1);
         assertThat(result.err())
-                .startsWith("Error: standby_cluster.host: \"a:5432\" is no name or address")
+                .startsWith(
+                        "Error: standby_cluster.host: \"a:5432\" is not a valid host name or address")
                 .hasLineCount(1);
         assertThat(ctl.stored("config")).hasValue(CONFIG);
         ctl.key("config", "{\"standby_cluster\":{\"host\":\"a:5432\"}}");
@@ -124,7 +125,8 @@ class EditConfigTest {
     @Test
     void aNameThatPostgresqlsFileCannotHoldIsRefused() {
         assertThat(ctl.run("", "edit-config", "--force", "-p", "work mem=8MB").err())
-                .startsWith("Error: postgresql.parameters: \"work mem\" is no name of a parameter")
+                .startsWith(
+                        "Error: postgresql.parameters: \"work mem\" is not a valid parameter name")
                 .hasLineCount(1);
         assertThat(ctl.stored("config")).hasValue(CONFIG);
         ctl.run("", "edit-config", "--force", "-p", "postgresql.parameters.search_path=a");

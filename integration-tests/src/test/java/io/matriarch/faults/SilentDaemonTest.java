@@ -100,7 +100,7 @@ class SilentDaemonTest {
                         .until(
                                 () ->
                                         Files.readString(log.resolve("patroni.log"))
-                                                .contains("of this log were lost here"));
+                                                .contains("lost here, because"));
             }
         }
     }

@@ -12,6 +12,7 @@ import io.matriarch.cli.terminal.CtlError;
 import io.matriarch.cli.terminal.TextEditor;
 import io.matriarch.cli.terminal.Verdict;
 import io.matriarch.cli.terminal.YamlText;
+import io.matriarch.engine.codec.FileErrors;
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.config.dynamic.ConfigChange;
 import io.matriarch.engine.config.dynamic.DynamicConfig;
@@ -196,7 +197,7 @@ final class EditConfigCommand extends CtlCommand {
         try {
             return YamlText.parseMapping(EncodedText.read(Path.of(file)), "The file " + file);
         } catch (IOException e) {
-            throw new CtlError("Could not read file \"" + file + "\": " + CtlError.reason(e), e);
+            throw new CtlError("Could not read file \"" + file + "\": " + FileErrors.reason(e), e);
         }
     }
 

@@ -10,6 +10,7 @@ import io.matriarch.cli.option.Watching;
 import io.matriarch.cli.terminal.CtlError;
 import io.matriarch.cli.terminal.Format;
 import io.matriarch.cli.terminal.Verdict;
+import io.matriarch.engine.codec.FileErrors;
 import io.matriarch.engine.config.value.EncodedText;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -102,7 +103,7 @@ final class QueryCommand extends CtlCommand {
         try {
             return file.equals(STDIN) ? console().rest() : EncodedText.read(Path.of(file));
         } catch (IOException e) {
-            throw new CtlError("Could not read file \"" + file + "\": " + CtlError.reason(e), e);
+            throw new CtlError("Could not read file \"" + file + "\": " + FileErrors.reason(e), e);
         }
     }
 }

@@ -13,6 +13,7 @@ import io.matriarch.spi.DcsSettings;
 import io.matriarch.spi.DcsTraits;
 import io.matriarch.spi.Deadline;
 import io.matriarch.spi.EntryKind;
+import io.matriarch.spi.ErrorText;
 import io.matriarch.spi.Guard;
 import io.matriarch.spi.Lease;
 import io.matriarch.spi.Outcome;
@@ -82,7 +83,10 @@ public final class StoreCheck {
             throw e.getCause() instanceof RuntimeException told
                     ? told
                     : new CtlError(
-                            "DCS backend \"" + store.section() + "\" failed: " + e.getCause(),
+                            "DCS backend \""
+                                    + store.section()
+                                    + "\" failed: "
+                                    + ErrorText.of(e.getCause()),
                             e.getCause());
         } catch (TimeoutException e) {
             findings.problem(

@@ -1,6 +1,7 @@
 package io.matriarch.cli.generate;
 
 import io.matriarch.cli.terminal.CtlError;
+import io.matriarch.engine.codec.FileErrors;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
@@ -84,6 +85,6 @@ public record GeneratedFile(Path path, String mode) {
         }
         return thrown instanceof FileSystemException refused && refused.getReason() != null
                 ? refused.getReason()
-                : CtlError.reason(thrown);
+                : FileErrors.reason(thrown);
     }
 }

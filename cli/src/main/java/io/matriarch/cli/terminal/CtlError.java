@@ -2,10 +2,7 @@ package io.matriarch.cli.terminal;
 
 import io.matriarch.engine.config.value.ConfigException;
 import io.matriarch.spi.DcsException;
-import java.io.IOException;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.NoSuchFileException;
-import java.util.Objects;
+import io.matriarch.spi.ErrorText;
 
 /** Ends the command: {@code Error: message} and exit code 1. The message is one sentence. */
 public final class CtlError extends RuntimeException {
@@ -37,19 +34,8 @@ public final class CtlError extends RuntimeException {
         if (thrown instanceof DcsException) {
             return thrown.getMessage();
         }
-        return "Unexpected failure: " + message(thrown) + "; use --debug to see the stack trace";
-    }
-
-    /** Why a file operation failed, without the path that most of these exceptions repeat. */
-    public static String reason(IOException thrown) {
-        if (thrown instanceof NoSuchFileException) {
-            return "no such file or directory";
-        }
-        return thrown instanceof AccessDeniedException ? "permission denied" : message(thrown);
-    }
-
-    /** The exception's type is the only information left if it has no message. */
-    private static String message(Exception thrown) {
-        return Objects.requireNonNullElse(thrown.getMessage(), thrown.getClass().getSimpleName());
+        return "Unexpected failure: "
+                + ErrorText.of(thrown)
+                + "; use --debug to see the stack trace";
     }
 }

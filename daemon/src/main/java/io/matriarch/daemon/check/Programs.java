@@ -1,5 +1,6 @@
 package io.matriarch.daemon.check;
 
+import io.matriarch.engine.codec.FileErrors;
 import io.matriarch.engine.config.load.ConfigCheck;
 import io.matriarch.engine.config.value.Problem;
 import io.matriarch.engine.config.value.Problem.Grade;

@@ -1,6 +1,6 @@
 package io.matriarch.daemon.generate;
 
-import io.matriarch.daemon.check.FileErrors;
+import io.matriarch.engine.codec.FileErrors;
 import io.matriarch.engine.config.declared.Declarations;
 import io.matriarch.engine.config.declared.Setting;
 import io.matriarch.engine.config.dynamic.ConfigText;

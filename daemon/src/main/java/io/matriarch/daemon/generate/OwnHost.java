@@ -1,6 +1,6 @@
 package io.matriarch.daemon.generate;
 
-import io.matriarch.daemon.check.FileErrors;
+import io.matriarch.engine.codec.FileErrors;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;

@@ -1,8 +1,8 @@
 package io.matriarch.daemon.http;
 
+import io.matriarch.engine.codec.FileErrors;
 import io.matriarch.engine.config.RestApiConfig;
 import io.matriarch.engine.config.value.HostPort;
-import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,7 +53,7 @@ record ListenState(
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("every Java runtime has SHA-256", e);
         } catch (IOException e) {
-            throw new IOException("could not read " + file + ": " + ErrorText.of(e), e);
+            throw new IOException("could not read " + file + ": " + FileErrors.reason(e), e);
         }
     }
 

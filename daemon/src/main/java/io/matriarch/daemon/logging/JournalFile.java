@@ -1,5 +1,6 @@
 package io.matriarch.daemon.logging;
 
+import io.matriarch.engine.codec.FileErrors;
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.codec.RoleChangeCodec;
 import io.matriarch.engine.model.RoleChange;
@@ -113,7 +114,7 @@ public final class JournalFile implements Journal, AutoCloseable {
             LOG.warn(
                     "could not read the role-change journal \"{}\": {}; its entries are not shown",
                     file,
-                    ErrorText.of(e));
+                    FileErrors.reason(e));
         }
         return List.of();
     }

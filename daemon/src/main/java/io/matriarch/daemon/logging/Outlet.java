@@ -142,7 +142,7 @@ final class Outlet {
         try {
             sink.close();
         } catch (IOException e) {
-            trouble.accept(reason(e));
+            trouble.accept(ErrorText.of(e));
         }
     }
 
@@ -182,7 +182,7 @@ final class Outlet {
                 tell(missing);
             }
         } catch (IOException e) {
-            refuse(missing + (unwritten ? 1 : 0), reason(e));
+            refuse(missing + (unwritten ? 1 : 0), ErrorText.of(e));
         }
     }
 
@@ -208,9 +208,5 @@ final class Outlet {
                 + (lines == 1 ? " line of this log was" : " lines of this log were")
                 + " lost here, because "
                 + (why.isEmpty() ? "the log destination was too slow" : "writing failed: " + why);
-    }
-
-    private static String reason(IOException e) {
-        return ErrorText.of(e);
     }
 }

@@ -1,6 +1,6 @@
 package io.matriarch.daemon.logging;
 
-import io.matriarch.spi.ErrorText;
+import io.matriarch.engine.codec.FileErrors;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -96,7 +96,7 @@ final class RolledFile implements Outlet.Sink {
             Files.setPosixFilePermissions(file, wanted);
         } catch (IOException e) {
             // Not for this the log is given up: it may be a file of another user.
-            LOG.warn("could not apply log.mode to file \"{}\": {}", file, ErrorText.of(e));
+            LOG.warn("could not apply log.mode to file \"{}\": {}", file, FileErrors.reason(e));
         }
     }
 

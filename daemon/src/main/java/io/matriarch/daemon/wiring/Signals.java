@@ -1,6 +1,5 @@
 package io.matriarch.daemon.wiring;
 
-import io.matriarch.spi.ErrorText;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import org.slf4j.Logger;
@@ -45,7 +44,7 @@ public final class Signals {
             signalType.getMethod("handle", signalType, handlerType).invoke(null, signal, handler);
             return true;
         } catch (ReflectiveOperationException e) {
-            LOG.warn("this Java runtime cannot handle SIG{}: {}", name, ErrorText.of(e));
+            LOG.warn("this Java runtime cannot handle SIG{}", name, e);
             return false;
         }
     }

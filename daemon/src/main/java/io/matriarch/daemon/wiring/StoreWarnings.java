@@ -51,7 +51,7 @@ final class StoreWarnings implements AutoCloseable {
         } catch (InterruptedException e) {
             LOG.debug("the DCS version check was interrupted", e);
         } catch (RuntimeException e) {
-            LOG.warn("could not check the DCS servers: {}", ErrorText.of(e));
+            LOG.warn("could not check the DCS servers: {}", ErrorText.of(e), e);
         }
     }
 

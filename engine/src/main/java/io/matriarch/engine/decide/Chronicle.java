@@ -23,6 +23,10 @@ public final class Chronicle {
     private String role = RoleChange.UNKNOWN;
     private int rule;
     private String message = "";
+
+    /** The result that the steps aim at. A promotion is described by it, not by its first step. */
+    private Optional<String> result = Optional.empty();
+
     private boolean led;
 
     /**
@@ -52,6 +56,7 @@ public final class Chronicle {
         steps.clear();
         rule = 0;
         message = "";
+        result = Optional.empty();
     }
 
     private Optional<RoleChange> change(Situation s) {
@@ -67,7 +72,7 @@ public final class Chronicle {
                         role,
                         now,
                         rule,
-                        message,
+                        promoted ? result.orElse(message) : message,
                         List.copyOf(steps),
                         s.lease().lease().map(lease -> lease.epoch()).orElse(0L),
                         s.lease().provenAt().map(at -> wall(s, at)),
@@ -121,6 +126,7 @@ public final class Chronicle {
                 rule = decision.rule();
                 message = decision.message();
             }
+            result = result.or(decision::result);
             add(s.wall(), decision.message() + " [rule " + decision.rule() + "]");
         } else if (decision.effects().isEmpty() && s.action().isEmpty() && isSettled(s)) {
             forget();

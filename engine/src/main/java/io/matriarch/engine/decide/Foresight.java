@@ -232,13 +232,14 @@ public final class Foresight {
             case 347 -> "all members acknowledged it in failsafe mode";
             case 349, 607 -> "it was restarted as the primary after a crash";
             case 407 -> "it bootstrapped the cluster";
+            case 695 -> "its standby cluster was promoted";
             case 713 ->
                     "it won the leader election"
                             + change.before()
                                     .map(name -> " after the lease of " + name + " ended")
                                     .orElse("");
             case 803 -> "it held the leader lease and was promoted";
-            default -> Decider.because(change.rule());
+            default -> "it was promoted or started as the primary";
         };
     }
 

@@ -15,7 +15,7 @@ import java.util.OptionalLong;
  *     daemon has just begun
  * @param to likewise
  * @param rule the first decision that led to it; 0 if it came by itself
- * @param message of that decision; empty text if there was none
+ * @param message of that decision, or the result of a promotion; empty text if there was none
  * @param steps what was decided and seen on the way, in order
  * @param epoch of the member's lease; 0 if it had none
  * @param proven when the store last confirmed that lease

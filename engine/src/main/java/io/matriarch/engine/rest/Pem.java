@@ -1,5 +1,6 @@
 package io.matriarch.engine.rest;
 
+import io.matriarch.engine.codec.FileErrors;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -171,7 +172,8 @@ public final class Pem {
         try {
             text = Files.readString(file, StandardCharsets.ISO_8859_1);
         } catch (IOException e) {
-            throw new IllegalArgumentException("could not read " + file + ": " + reason(e), e);
+            throw new IllegalArgumentException(
+                    "could not read " + file + ": " + FileErrors.reason(e), e);
         }
         List<Block> blocks = new ArrayList<>();
         Matcher matcher = BLOCK.matcher(text);
@@ -186,14 +188,6 @@ public final class Pem {
                                     : Base64.getMimeDecoder().decode(body)));
         }
         return blocks;
-    }
-
-    private static String reason(IOException e) {
-        return e instanceof java.nio.file.NoSuchFileException
-                ? "no such file or directory"
-                : e instanceof java.nio.file.AccessDeniedException
-                        ? "permission denied"
-                        : String.valueOf(e.getMessage());
     }
 
     private record Block(String label, boolean encryptedOldStyle, byte[] bytes) {}

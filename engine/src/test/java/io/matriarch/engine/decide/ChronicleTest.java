@@ -52,6 +52,7 @@ class ChronicleTest {
         assertThat(change.from()).isEqualTo(RoleChange.REPLICA);
         assertThat(change.to()).isEqualTo(RoleChange.PRIMARY);
         assertThat(change.rule()).isEqualTo(713);
+        assertThat(change.message()).isEqualTo("promoted self to leader by acquiring session lock");
         assertThat(change.steps())
                 .extracting(Step::what)
                 .containsExactly(

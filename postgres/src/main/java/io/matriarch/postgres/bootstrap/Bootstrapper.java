@@ -157,7 +157,7 @@ public final class Bootstrapper {
     private void check(Commands.Result result, MemberState failure, Cancellation cancellation)
             throws BootstrapFailure {
         if (cancellation.cancelled()) {
-            throw new BootstrapFailure("the bootstrap was canceled");
+            throw new BootstrapFailure("the bootstrap was cancelled");
         }
         if (!result.ok()) {
             log.error("{}", result.output().strip());

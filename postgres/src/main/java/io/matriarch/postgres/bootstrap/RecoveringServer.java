@@ -90,7 +90,7 @@ final class RecoveringServer {
                 instance.commands().run(command(), environment(), LIMIT, watch.end, watch);
         said.follow();
         if (cancellation.cancelled()) {
-            throw new BootstrapFailure("the bootstrap was canceled");
+            throw new BootstrapFailure("the bootstrap was cancelled");
         }
         if (watch.hangs) {
             throw new BootstrapFailure(

@@ -50,7 +50,7 @@ final class BaseBackup {
         if (obstacle.isPresent()) {
             return obstacle;
         }
-        Optional<String> failure = Optional.of("canceled");
+        Optional<String> failure = Optional.of("cancelled");
         for (int i = 0; i < ATTEMPTS && !target.cancellation().cancelled(); i++) {
             if (i > 0 && !target.cancellation().pause(BETWEEN_ATTEMPTS)) {
                 break;

@@ -54,7 +54,7 @@ public final class Fencing {
         try {
             stopper.rehearse();
         } catch (RuntimeException e) {
-            log.warn("could not complete the fencing dry run at startup: {}", ErrorText.of(e));
+            log.warn("could not complete the fencing dry run at startup: {}", ErrorText.of(e), e);
         }
     }
 

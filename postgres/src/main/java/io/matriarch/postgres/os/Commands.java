@@ -137,7 +137,7 @@ public final class Commands {
             Runnable meanwhile)
             throws IOException {
         if (cancellation.cancelled()) {
-            return new Result(-1, "canceled");
+            return new Result(-1, "cancelled");
         }
         ProcessBuilder builder = builder(words, environment);
         builder.redirectErrorStream(true);

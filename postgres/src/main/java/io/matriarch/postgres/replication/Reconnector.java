@@ -107,7 +107,7 @@ public final class Reconnector {
             look();
         } catch (RuntimeException e) {
             // The top of the lane; the next picture of the cluster begins anew.
-            log.warn("could not check whether the standby is streaming: {}", ErrorText.of(e));
+            log.warn("could not check whether the standby is streaming: {}", ErrorText.of(e), e);
         }
     }
 

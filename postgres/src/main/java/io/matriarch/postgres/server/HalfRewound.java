@@ -1,5 +1,6 @@
 package io.matriarch.postgres.server;
 
+import io.matriarch.engine.codec.FileErrors;
 import io.matriarch.postgres.os.Commands;
 import io.matriarch.postgres.os.SignedProcesses;
 import io.matriarch.spi.ErrorText;
@@ -131,7 +132,7 @@ public final class HalfRewound {
             log.error(
                     "could not remove {}: {}; PostgreSQL is not started while this file exists",
                     file(),
-                    ErrorText.of(e));
+                    FileErrors.reason(e));
         }
     }
 }

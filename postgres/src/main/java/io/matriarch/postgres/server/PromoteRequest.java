@@ -1,8 +1,8 @@
 package io.matriarch.postgres.server;
 
+import io.matriarch.engine.codec.FileErrors;
 import io.matriarch.postgres.os.BootClock;
 import io.matriarch.postgres.os.ServerProcess;
-import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,7 +67,7 @@ public final class PromoteRequest {
             log.warn(
                     "could not read {}: {}; assuming that PostgreSQL is being promoted",
                     note.file(),
-                    ErrorText.of(e));
+                    FileErrors.reason(e));
             return true;
         }
     }
@@ -85,7 +85,7 @@ public final class PromoteRequest {
             Files.deleteIfExists(note.file());
         } catch (IOException e) {
             // Harmless: it names one process.
-            log.warn("could not remove {}: {}", note.file(), ErrorText.of(e));
+            log.warn("could not remove {}: {}", note.file(), FileErrors.reason(e));
         }
     }
 
@@ -106,7 +106,7 @@ public final class PromoteRequest {
                         "could not remove {}: {}; remove it manually, or it can promote this"
                                 + " standby without the leader lease",
                         file,
-                        ErrorText.of(e));
+                        FileErrors.reason(e));
             }
         }
     }

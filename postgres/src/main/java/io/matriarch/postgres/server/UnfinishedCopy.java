@@ -1,5 +1,6 @@
 package io.matriarch.postgres.server;
 
+import io.matriarch.engine.codec.FileErrors;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.postgres.os.ProcFs;
 import io.matriarch.postgres.os.SignedProcesses;
@@ -96,7 +97,7 @@ public final class UnfinishedCopy {
                 log.warn(
                         "could not read {}: {}; the data directory is left unchanged",
                         file,
-                        ErrorText.of(e));
+                        FileErrors.reason(e));
                 return Optional.empty();
             }
         }
@@ -171,7 +172,7 @@ public final class UnfinishedCopy {
                     instance.dataPath(),
                     mark.get().work().text);
         } catch (IOException e) {
-            log.warn("could not remove {}: {}; will retry", file(), ErrorText.of(e));
+            log.warn("could not remove {}: {}; will retry", file(), FileErrors.reason(e));
         }
     }
 
