@@ -25,7 +25,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "reinit",
         description =
-                "Reinitialize replicas: delete the data directory and take a new base backup.")
+                "Reinitialize replicas: delete the data directory and take a new base backup."
+                        + " With --force, an operation that is running on the member is cancelled first.")
 final class ReinitCommand extends CtlCommand {
     private static final Duration POLL = Duration.ofSeconds(2);
 

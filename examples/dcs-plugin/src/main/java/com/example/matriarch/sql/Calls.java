@@ -86,7 +86,7 @@ final class Calls implements AutoCloseable {
         try {
             return answer.get(left(deadline).toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
-            throw attempt.giveUp("no answer in time");
+            throw attempt.giveUp("request timed out");
         } catch (InterruptedException e) {
             Fault fault = attempt.giveUp("interrupted");
             Thread.currentThread().interrupt();
