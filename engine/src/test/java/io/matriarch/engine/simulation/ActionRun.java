@@ -220,7 +220,7 @@ final class ActionRun {
     private Optional<Server> reachable(String name) {
         return node.fleet()
                 .find(name)
-                .filter(Server::isUp)
+                .filter(source -> source.isUp() && !source.machine().isFrozen())
                 .filter(source -> node.fleet().network().talks(node.name(), name));
     }
 

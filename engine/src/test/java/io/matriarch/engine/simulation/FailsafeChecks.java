@@ -44,6 +44,8 @@ final class FailsafeChecks implements World.Watcher {
             Server server = node.server();
             if (server.takesWrites()) {
                 shouldGoOn.put(node, alone && !node.isPeer());
+            } else if (server.machine().isFrozen()) {
+                shouldGoOn.remove(node);
             } else if (!server.isAlive()) {
                 // One that was killed by somebody else was not shut down, and an operator may
                 // restart it.

@@ -470,6 +470,7 @@ final class Faults {
         for (Node node : cluster.nodes()) {
             heal(node.server().tempo());
             mendStoreLink(node);
+            node.thawMachine();
             node.thawDaemon();
             if (node.isLeaving()) {
                 startAfterShutdown(node);

@@ -25,6 +25,10 @@ final class ModelGuardian {
         there = false;
     }
 
+    boolean isInstalled() {
+        return there;
+    }
+
     /** A daemon has given it a date, whether the program is there or not. */
     boolean isArmed() {
         return armed;
@@ -47,14 +51,15 @@ final class ModelGuardian {
     }
 
     private void at(long mine, long time, StopMode mode) {
-        world.at(
-                Math.max(world.nanos(), time),
-                () -> {
-                    if (there && mine == proofs && server.isAlive()) {
-                        // It is a process among others.
-                        world.after(world.millis(0, 10), () -> end(mine, mode));
-                    }
-                });
+        server.machine()
+                .after(
+                        Math.max(0, time - world.nanos()),
+                        () -> {
+                            if (there && mine == proofs && server.isAlive()) {
+                                // It is a process among others.
+                                server.machine().after(world.millis(0, 10), () -> end(mine, mode));
+                            }
+                        });
     }
 
     private void end(long mine, StopMode mode) {

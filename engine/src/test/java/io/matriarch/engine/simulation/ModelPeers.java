@@ -85,7 +85,10 @@ final class ModelPeers implements PeerPort {
         if (cluster.network().passes(peer.name(), node.name())) {
             Word word =
                     agreed
-                            ? new Word(true, "", Optional.of(new Lsn(peer.server().position())))
+                            ? new Word(
+                                    true,
+                                    "",
+                                    Optional.of(new Lsn(peer.server().reportedPosition())))
                             : Word.refusal("answers: " + reply.body());
             lane.timer(world.millis(1, 15), () -> to.accept(word));
         }
@@ -129,7 +132,7 @@ final class ModelPeers implements PeerPort {
                 new PeerStatus(
                         true,
                         primary,
-                        primary ? Lsn.ZERO : new Lsn(server.position()),
+                        primary ? Lsn.ZERO : new Lsn(server.reportedPosition()),
                         primary ? Lsn.ZERO : new Lsn(server.replayed()),
                         server.shownTimeline().number(),
                         peer.options().tags(),

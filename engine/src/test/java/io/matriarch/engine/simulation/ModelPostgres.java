@@ -207,18 +207,19 @@ final class ModelPostgres implements PostgresPort {
     private PostgresStatus status() {
         boolean standby = server.phase() == Server.Phase.STANDBY;
         Lsn position = new Lsn(server.position());
+        Lsn received = standby && server.reportsReceived() ? position : Lsn.ZERO;
         return new PostgresStatus(
                 standby,
                 server.shownTimeline().number(),
                 standby ? Lsn.ZERO : position,
                 false,
                 standby ? Optional.empty() : server.confirmed().map(Lsn::new),
-                standby ? position : Lsn.ZERO,
+                received,
                 standby ? new Lsn(server.replayed()) : Lsn.ZERO,
                 false,
                 Optional.empty(),
                 standby && server.isStreaming(),
-                standby ? position : Lsn.ZERO,
+                received,
                 false,
                 server.senders(),
                 new SynchronousStandbys(server.commits().names(), standbys()),

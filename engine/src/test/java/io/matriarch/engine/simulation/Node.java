@@ -34,6 +34,7 @@ final class Node {
     private long bootedAt = NEVER;
     private boolean leaving;
     private boolean peer;
+    private boolean lost;
     private long sawPauseAt = NEVER;
     private long toldPauseAt = NEVER;
     private String lastMessage = "";
@@ -151,7 +152,11 @@ final class Node {
     }
 
     void startDaemon() {
-        if (life.filter(l -> !l.lane().isDead()).isPresent()) {
+        if (lost || life.filter(l -> !l.lane().isDead()).isPresent()) {
+            return;
+        }
+        if (server.machine().isFrozen()) {
+            server.machine().after(0, this::startDaemon);
             return;
         }
         leaving = false;
@@ -261,13 +266,47 @@ final class Node {
     }
 
     void thawDaemon() {
-        lane().filter(DaemonLane::isFrozen)
+        lane().filter(lane -> lane.isFrozen() && !server.machine().isFrozen())
                 .ifPresent(
                         lane -> {
                             world.trace(name, "daemon thaws");
                             lane.thaw();
                             changedAt = world.nanos();
                         });
+    }
+
+    /** Freezes the daemon, the guardian and PostgreSQL together. */
+    void freezeMachine() {
+        fleet().settle();
+        world.trace(name, "machine frozen");
+        server.machine().freeze();
+        freezeDaemon();
+    }
+
+    void thawMachine() {
+        if (server.machine().isFrozen()) {
+            fleet().settle();
+            world.trace(name, "machine thaws");
+            server.machine().thaw();
+            thawDaemon();
+        }
+    }
+
+    /** The machine loses power, and nothing starts on it until {@link #repairMachine}. */
+    void loseMachine() {
+        world.trace(name, "machine lost");
+        lost = true;
+        killDaemon();
+        server.crash();
+    }
+
+    void repairMachine() {
+        lost = false;
+        startDaemon();
+    }
+
+    boolean isLost() {
+        return lost;
     }
 
     Optional<DaemonLane> lane() {

@@ -27,6 +27,7 @@ final class Server {
     private final Fleet fleet;
     private final Tempo tempo = new Tempo();
     private final Commits commits;
+    private final Machine machine;
     private final List<Runnable> whenDown = new ArrayList<>();
     private Consumer<String> listener = why -> {};
 
@@ -68,16 +69,27 @@ final class Server {
     private boolean rewindFailed;
     private OptionalLong slotAddedAt = OptionalLong.empty();
     private Optional<Replayed> heldUp = Optional.empty();
+    private Backlog backlog = Backlog.NONE;
 
     Server(World world, String name, Fleet fleet) {
         this.world = world;
         this.name = name;
         this.fleet = fleet;
         this.commits = new Commits(world);
+        this.machine = new Machine(world);
     }
 
     /** Where the replay of a standby stands still, which goes on receiving. */
     private record Replayed(long position, Timeline timeline) {}
+
+    /** WAL that a standby has flushed, and that even a restart does not make it replay. */
+    private enum Backlog {
+        NONE,
+        /** The WAL receiver runs, so the standby reports all that it has flushed. */
+        RECEIVING,
+        /** After a restart, the WAL receiver starts only when all local WAL has been replayed. */
+        RESTARTED
+    }
 
     /** What the process is doing. */
     enum Phase {
@@ -138,6 +150,10 @@ final class Server {
         return tempo;
     }
 
+    Machine machine() {
+        return machine;
+    }
+
     Phase phase() {
         return phase;
     }
@@ -168,7 +184,8 @@ final class Server {
 
     /** A commit could succeed now. */
     boolean takesWrites() {
-        return phase == Phase.PRIMARY || (phase == Phase.DRAINING && sessions);
+        return !machine.isFrozen()
+                && (phase == Phase.PRIMARY || (phase == Phase.DRAINING && sessions));
     }
 
     /** Is, or while it stops or lies there was, out of recovery. */
@@ -195,10 +212,31 @@ final class Server {
 
     /** A query keeps it from replaying more. */
     void holdReplay() {
-        heldUp = Optional.of(new Replayed(position(), timeline));
+        if (backlog == Backlog.NONE) {
+            heldUp = Optional.of(new Replayed(position(), timeline));
+        }
+    }
+
+    /** Replay falls behind, as with recovery_min_apply_delay. A restart does not end that. */
+    void delayReplay() {
+        if (backlog == Backlog.NONE) {
+            holdReplay();
+            backlog = Backlog.RECEIVING;
+        }
+    }
+
+    /** False while pg_last_wal_receive_lsn() is null, although the standby has more WAL. */
+    boolean reportsReceived() {
+        return backlog != Backlog.RESTARTED;
+    }
+
+    /** The end of its WAL as far as SQL shows it. */
+    long reportedPosition() {
+        return reportsReceived() ? position() : replayed();
     }
 
     void resumeReplay() {
+        backlog = Backlog.NONE;
         heldUp = Optional.empty();
     }
 
@@ -417,6 +455,7 @@ final class Server {
         standbySignal = true;
         wasPrimary = false;
         rewindFailed = false;
+        backlog = Backlog.NONE;
         world.trace(name, "data directory copied from " + source.name);
     }
 
@@ -480,7 +519,11 @@ final class Server {
         wasPrimary = !standbySignal;
         control = standbySignal ? "in archive recovery" : "in crash recovery";
         connectedAt = Optional.empty();
-        resumeReplay();
+        if (standbySignal && backlog != Backlog.NONE && replayed() < position) {
+            backlog = Backlog.RESTARTED;
+        } else {
+            resumeReplay();
+        }
         if (standbySignal) {
             commits.forgetNames();
         }
@@ -491,7 +534,7 @@ final class Server {
             takes += world.millis(5_000, 20_000);
         }
         boolean fails = tempo.failsToStart;
-        world.after(
+        machine.after(
                 takes,
                 () -> {
                     if (life != me || phase != Phase.STARTING) {
@@ -533,7 +576,7 @@ final class Server {
                     });
             return;
         }
-        world.after(
+        machine.after(
                 world.millis(30, 1500),
                 () -> {
                     if (life == me && phase == Phase.PRIMARY) {
@@ -570,7 +613,7 @@ final class Server {
     }
 
     private void whenUnstuck(long me, Runnable step) {
-        world.after(
+        machine.after(
                 world.millis(300, 600),
                 () -> {
                     if (life == me && tempo.stuck) {
@@ -583,7 +626,7 @@ final class Server {
 
     /** The checkpoint that a promotion asks for is spread over minutes. */
     private void checkpointByItself(long me) {
-        world.after(
+        machine.after(
                 world.millis(20_000, 200_000),
                 () -> {
                     if (life == me && phase == Phase.PRIMARY) {
@@ -636,7 +679,7 @@ final class Server {
             whenUnstuck(me, () -> drain(me));
             return;
         }
-        world.after(
+        machine.after(
                 takes,
                 () -> {
                     if (life != me) {
@@ -654,7 +697,7 @@ final class Server {
 
     private void shutDown(long me) {
         long takes = tempo.slowCheckpoint ? world.millis(2_000, 20_000) : world.millis(5, 400);
-        world.after(
+        machine.after(
                 takes,
                 () -> {
                     if (life != me) {
@@ -671,7 +714,7 @@ final class Server {
     }
 
     private void downAfter(long me, long nanos) {
-        world.after(
+        machine.after(
                 nanos,
                 () -> {
                     if (life == me) {
@@ -729,7 +772,9 @@ final class Server {
         }
         long elapsed = now - settledAt;
         settledAt = now;
-        if (phase == Phase.PRIMARY) {
+        if (machine.isFrozen()) {
+            connectedAt = Optional.empty();
+        } else if (phase == Phase.PRIMARY) {
             position += (long) (fleet.bytesPerSecond() * (elapsed / 1e9));
         } else if (phase == Phase.STANDBY) {
             receive(now);
@@ -758,6 +803,8 @@ final class Server {
 
     private boolean canStreamFrom(Server source) {
         return source != this
+                && reportsReceived()
+                && !source.machine.isFrozen()
                 && source.phase != Phase.DOWN
                 && source.phase != Phase.STARTING
                 && source.systemId.equals(systemId)
@@ -768,7 +815,8 @@ final class Server {
     private void take(Server source, double behindSeconds) {
         long behind =
                 source.phase == Phase.PRIMARY ? (long) (behindSeconds * fleet.bytesPerSecond()) : 0;
-        position = Math.max(position, source.position - behind);
+        long sent = source.reportsReceived() ? source.position : source.replayed();
+        position = Math.max(position, sent - behind);
         if (position >= source.timeline.begins()) {
             timeline = source.timeline;
         }

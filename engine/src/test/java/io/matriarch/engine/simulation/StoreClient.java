@@ -33,7 +33,7 @@ final class StoreClient implements StorePort {
     private final StoreService service;
     private final Node node;
     private final DaemonLane lane;
-    private final Dcs dcs;
+    private Dcs dcs;
     private final Map<Lane, Deque<Call<?>>> waiting = new EnumMap<>(Lane.class);
     private long sendingAt;
     private boolean missedHints;
@@ -44,20 +44,25 @@ final class StoreClient implements StorePort {
         this.service = service;
         this.node = node;
         this.lane = lane;
-        Ticker sending = () -> sendingAt;
         // As a daemon opens it: the engine tells the backend of changes only.
         Settings founded =
                 DynamicConfig.settings(node.options().bootstrap().orElseThrow()).settings();
-        DcsSettings timing =
-                new DcsSettings(founded.ttl(), founded.loopWait(), founded.retryTimeout());
-        this.dcs =
+        connect(founded.ttl(), founded);
+        service.onReplacement(() -> connect(dcs.traits().effectiveTtl(), founded));
+        for (Lane each : Lane.values()) {
+            waiting.put(each, new ArrayDeque<>());
+        }
+    }
+
+    private void connect(Duration ttl, Settings founded) {
+        DcsSettings timing = new DcsSettings(ttl, founded.loopWait(), founded.retryTimeout());
+        Ticker sending = () -> sendingAt;
+        missedHints = dcs != null;
+        dcs =
                 service.provider()
                         .open(
                                 StoreService.config(Optional.of(node.name()), timing, sending),
                                 this::hint);
-        for (Lane each : Lane.values()) {
-            waiting.put(each, new ArrayDeque<>());
-        }
     }
 
     void listen(Consumer<Set<EntryKind>> to) {

@@ -35,9 +35,11 @@ final class StoreService {
 
     private final World world;
     private final LeaseClock clock;
-    private final MemoryStore store;
-    private final MemoryDcsProvider provider;
-    private final Dcs operator;
+    private MemoryStore store;
+    private MemoryDcsProvider provider;
+    private Dcs operator;
+    private final List<Runnable> onReplacement = new ArrayList<>();
+    private Optional<String> configured = Optional.empty();
     private final List<Runnable> onRecovery = new ArrayList<>();
     // The checks ask after each event, and few events change the store.
     private Optional<Snapshot> known = Optional.empty();
@@ -65,9 +67,13 @@ final class StoreService {
     StoreService(World world) {
         this.world = world;
         this.clock = new LeaseClock(world);
-        this.store = new MemoryStore(clock);
-        this.provider = new MemoryDcsProvider(store);
-        this.operator = provider.open(config(Optional.empty()), this::heard);
+        startEmpty();
+    }
+
+    private void startEmpty() {
+        store = new MemoryStore(clock);
+        provider = new MemoryDcsProvider(store);
+        operator = provider.open(config(Optional.empty()), this::heard);
     }
 
     /** What all clients see of it. */
@@ -113,15 +119,76 @@ final class StoreService {
      * do not go back, and what operators wrote stays.
      */
     void restore(Snapshot backup) {
-        boolean wasOlder = isSyncOutdated();
-        Set<String> named = failsafe();
-        Optional<String> sync = text(EntryKind.SYNC);
+        rollBack(() -> overwriteWith(backup));
+    }
+
+    /**
+     * Replaces the DCS by one that was loaded from the backup, so that versions go back too. The
+     * operator then writes the current configuration and failover request again.
+     */
+    void restoreWithVersions(Snapshot backup) {
+        Snapshot current = snapshot();
+        rollBack(() -> replaceWith(backup));
+        for (EntryKind key : List.of(EntryKind.CONFIG, EntryKind.FAILOVER)) {
+            Optional<String> wanted = current.entry(key).map(Entry::text);
+            if (!wanted.equals(text(key))) {
+                operator.write(key, wanted.map(Value::of), Guard.any(), soon());
+                forget();
+            }
+        }
+    }
+
+    /** Replaces the DCS by a new one without keys, whose versions start again. */
+    void replaceWithEmpty() {
         endLeaseEarly();
+        replaceWith(Snapshot.empty(0));
+        wipedAt = world.nanos();
+        onRecovery.forEach(Runnable::run);
+    }
+
+    private void replaceWith(Snapshot backup) {
+        startEmpty();
+        new DcsBackup(store, name -> provider.open(config(Optional.of(name)), hint -> {}), soon())
+                .load(backup);
+        forget();
+        onReplacement.forEach(Runnable::run);
+    }
+
+    /** The task runs when the DCS has been replaced, and clients must connect again. */
+    void onReplacement(Runnable task) {
+        onReplacement.add(task);
+    }
+
+    /** When the DCS was last restored or emptied; long ago if it never was. */
+    long rolledBackAt() {
+        return Math.max(restoredAt, wipedAt);
+    }
+
+    /** The configuration that the operator wrote last, whatever the DCS has now. */
+    Optional<String> configuredByOperator() {
+        return configured;
+    }
+
+    /** The operator deletes the leader key while its lease is valid. */
+    void deleteLeaderKey() {
+        holder().ifPresent(onBreach);
+        loseLeader();
+    }
+
+    private void overwriteWith(Snapshot backup) {
         for (EntryKind key :
                 List.of(EntryKind.STATUS, EntryKind.HISTORY, EntryKind.SYNC, EntryKind.FAILSAFE)) {
             backup.entry(key).ifPresentOrElse(old -> put(key, old.text()), () -> delete(key));
         }
         backup.members().forEach((name, record) -> revive(name, record, backup));
+    }
+
+    private void rollBack(Runnable load) {
+        boolean wasOlder = isSyncOutdated();
+        Set<String> named = failsafe();
+        Optional<String> sync = text(EntryKind.SYNC);
+        endLeaseEarly();
+        load.run();
         restoredAt = world.nanos();
         if (!named.equals(failsafe())) {
             onOlderFailsafe.accept(named);
@@ -271,6 +338,7 @@ final class StoreService {
         operator.write(kind, Optional.of(Value.of(text)), Guard.any(), soon());
         forget();
         if (kind == EntryKind.CONFIG) {
+            configured = Optional.of(text);
             notePause(text.contains("\"pause\":true"));
             noteSite(text.contains("\"standby_cluster\":"));
         }
