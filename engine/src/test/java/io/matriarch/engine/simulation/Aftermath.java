@@ -11,10 +11,12 @@ final class Aftermath {
 
     private final Cluster cluster;
     private final World world;
+    private final Verdicts verdicts;
 
-    Aftermath(Cluster cluster, World world) {
+    Aftermath(Cluster cluster, Verdicts verdicts) {
         this.cluster = cluster;
-        this.world = world;
+        this.world = cluster.world();
+        this.verdicts = verdicts;
     }
 
     boolean isSettled() {
@@ -41,8 +43,31 @@ final class Aftermath {
                     "a request is left behind: "
                             + cluster.store().text(EntryKind.FAILOVER).orElse(""));
         }
+        checkDiverged(cluster.servingPrimary().orElseThrow());
         if (world.violation().isEmpty()) {
             checkCalm();
+        }
+    }
+
+    /** P2 for the members that {@link #stray} leaves out. */
+    private void checkDiverged(Node leader) {
+        for (Node node : cluster.nodes()) {
+            if (!node.isDaemonRunning()
+                    || cluster.isForeign(node)
+                    || !needsOperator(node, leader)) {
+                continue;
+            }
+            if (node.server().hasFailedRewind()) {
+                verdicts.assumed(Assumption.INTERRUPTED_REWIND);
+            } else if (node.isPeer()) {
+                verdicts.assumed(Assumption.PATRONI_MEMBER);
+            } else {
+                verdicts.violatedIfStrict(
+                        "P2",
+                        node.server().describe()
+                                + " stays on another branch than "
+                                + leader.server().describe());
+            }
         }
     }
 

@@ -16,19 +16,35 @@ final class Checks {
     /** A primary that hears of the end of a pause asks for a lease, for retry_timeout at most. */
     static final long RESUME_GRACE = Duration.ofSeconds(13).toNanos();
 
-    private final WriterChecks writers;
+    /** After its machine thaws, the guardian needs up to this long to stop PostgreSQL. */
+    static final long GUARDIAN_REACTION = Duration.ofMillis(100).toNanos();
 
-    private Checks(WriterChecks writers) {
+    private final WriterChecks writers;
+    private final LedgerChecks ledger;
+    private final Verdicts verdicts;
+
+    private Checks(WriterChecks writers, LedgerChecks ledger, Verdicts verdicts) {
         this.writers = writers;
+        this.ledger = ledger;
+        this.verdicts = verdicts;
     }
 
     static Checks install(Cluster cluster) {
+        return install(cluster, false);
+    }
+
+    /**
+     * @param strict whether known defects of the product count as violations
+     */
+    static Checks install(Cluster cluster, boolean strict) {
+        Verdicts verdicts = new Verdicts(cluster.world(), strict);
+        LedgerChecks ledger = installOracle(cluster, verdicts);
         Leases leases = new Leases(cluster.store()::failsafe);
         cluster.store().onBreach(leases::breach);
         cluster.store().onOlderFailsafe(leases::replaced);
         WriterChecks writers = new WriterChecks(cluster, leases);
         ActionChecks actions = new ActionChecks(cluster);
-        LossChecks losses = new LossChecks(cluster);
+        LossChecks losses = new LossChecks(cluster, strict);
         CommitChecks commits = new CommitChecks(cluster, leases);
         SiteChecks sites = new SiteChecks(cluster);
         // The checks of the store judge an operation by the leases as they were before it.
@@ -49,12 +65,31 @@ final class Checks {
         cluster.observe(guardians);
         cluster.world().watch(guardians);
         cluster.observe(new AgreementChecks(cluster));
-        return new Checks(writers);
+        return new Checks(writers, ledger, verdicts);
+    }
+
+    /** The checks whose only exemptions are named assumptions. */
+    private static LedgerChecks installOracle(Cluster cluster, Verdicts verdicts) {
+        Elections elections = new Elections(cluster);
+        UnfencedPrimaries unfenced = new UnfencedPrimaries(cluster);
+        cluster.observe(elections);
+        cluster.observe(unfenced);
+        LedgerChecks ledger = new LedgerChecks(cluster, verdicts, elections, unfenced);
+        ledger.install();
+        SplitBrainCheck splitBrain = new SplitBrainCheck(cluster, verdicts, unfenced);
+        cluster.observe(splitBrain);
+        cluster.world().watch(splitBrain);
+        return ledger;
+    }
+
+    Verdicts verdicts() {
+        return verdicts;
     }
 
     /** Ends what is still being measured. */
     void finish() {
         writers.finish();
+        ledger.finish();
     }
 
     /** Time in which two nodes took writes because a frozen or dead daemon could not act. */

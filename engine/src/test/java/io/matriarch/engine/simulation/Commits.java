@@ -50,11 +50,16 @@ final class Commits {
      * @param streaming its standbys
      */
     void settle(long position, List<Server> streaming) {
+        acknowledged = Math.max(acknowledged, confirmedNow(position, streaming));
+    }
+
+    /** The position up to which a commit needs to wait no longer. */
+    long confirmedNow(long position, List<Server> streaming) {
         long now = confirmed(names, position, streaming);
         if (world.nanos() < heardByAllAt) {
             now = Math.max(now, confirmed(before, position, streaming));
         }
-        acknowledged = Math.max(acknowledged, now);
+        return now;
     }
 
     private static long confirmed(StandbyNames by, long position, List<Server> streaming) {

@@ -18,6 +18,7 @@ final class Fleet {
 
     private final Map<String, Server> servers = new LinkedHashMap<>();
     private Optional<Server> elsewhere = Optional.empty();
+    private Runnable afterSettling = () -> {};
     private int systemIds;
     private long settledAt = -1;
 
@@ -84,6 +85,12 @@ final class Fleet {
         for (Server server : servers.values()) {
             server.settle();
         }
+        afterSettling.run();
+    }
+
+    /** The task runs whenever replication has been brought up to date. */
+    void afterSettling(Runnable task) {
+        afterSettling = task;
     }
 
     void lostUpstream(Server gone) {

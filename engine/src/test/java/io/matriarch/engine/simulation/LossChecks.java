@@ -39,6 +39,7 @@ final class LossChecks implements Observer, World.Watcher {
 
     private final Cluster cluster;
     private final World world;
+    private final boolean strict;
     private final Map<String, Long> aloneSince = new HashMap<>();
     private final Map<String, Long> streamedAt = new HashMap<>();
     private final Map<String, Long> streamsSince = new HashMap<>();
@@ -50,7 +51,8 @@ final class LossChecks implements Observer, World.Watcher {
 
     private record Holding(Node holder, long since) {}
 
-    LossChecks(Cluster cluster) {
+    LossChecks(Cluster cluster, boolean strict) {
+        this.strict = strict;
         this.cluster = cluster;
         this.world = cluster.world();
     }
@@ -249,7 +251,9 @@ final class LossChecks implements Observer, World.Watcher {
             boolean ended =
                     server.timeline() != own && own.descendsFrom(server.timeline())
                             || isLeftFor(server.timeline(), own);
-            if (could && !ended && server.position() > mine + underWay) {
+            // Positions on two branches do not compare. S4 judges such an election by the commits.
+            boolean comparable = !strict || server.timeline().descendsFrom(own);
+            if (could && !ended && comparable && server.position() > mine + underWay) {
                 world.violated(
                         "R2",
                         node.name()

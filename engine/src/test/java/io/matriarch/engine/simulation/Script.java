@@ -27,10 +27,18 @@ import java.util.function.BiFunction;
 final class Script {
     private final World world;
     private final Cluster cluster;
+    private final Checks checks;
     private final Map<String, Puppet> puppets = new HashMap<>();
     private boolean pause;
 
     Script(long seed, String... names) {
+        this(seed, false, names);
+    }
+
+    /**
+     * @param strict whether known defects of the product count as violations
+     */
+    Script(long seed, boolean strict, String... names) {
         world = new World(seed, 200);
         cluster =
                 new Cluster(
@@ -43,7 +51,7 @@ final class Script {
                         Cluster.Wrapping.NONE,
                         10_000,
                         false);
-        Checks.install(cluster);
+        checks = Checks.install(cluster, strict);
         for (String name : names) {
             cluster.add(name, io.matriarch.engine.model.Tags.NONE, Map.of()).startDaemon();
         }
@@ -110,6 +118,10 @@ final class Script {
 
     Cluster cluster() {
         return cluster;
+    }
+
+    Checks checks() {
+        return checks;
     }
 
     Node node(String name) {

@@ -48,22 +48,26 @@ final class Simulation {
     private final Cluster cluster;
     private final Checks checks;
     private final Faults faults;
+    private final StrictFaults strictFaults;
+    private final LostMemberCheck lostMembers;
     private long leftForOperator;
 
     Simulation(
             long seed, int traceLines, ManagedMember.Factory factory, Cluster.Wrapping wrapping) {
-        this(seed, traceLines, factory, wrapping, FAILSAFE || seed % 5 == 3);
+        this(seed, traceLines, factory, wrapping, FAILSAFE || seed % 5 == 3, false);
     }
 
     /**
      * @param failsafe writes may go on without the store
+     * @param strict adds {@link StrictFaults}, and counts known defects as violations
      */
     Simulation(
             long seed,
             int traceLines,
             ManagedMember.Factory factory,
             Cluster.Wrapping wrapping,
-            boolean failsafe) {
+            boolean failsafe,
+            boolean strict) {
         this.seed = seed;
         this.failsafe = failsafe;
         this.world = new World(seed, traceLines);
@@ -90,8 +94,10 @@ final class Simulation {
                         drifting);
         cluster.store().behaveLike(store);
         world.trace("##", "the store is like " + store + ", with " + timing.json(false));
-        this.checks = Checks.install(cluster);
+        this.checks = Checks.install(cluster, strict);
         this.faults = new Faults(cluster, timing);
+        this.strictFaults = new StrictFaults(cluster, faults);
+        this.lostMembers = new LostMemberCheck(cluster, checks.verdicts(), timing);
     }
 
     /** One run in ten has a second site, between which and this one the writes are moved. */
@@ -107,6 +113,7 @@ final class Simulation {
      * @param helplessOverlapNanos see {@link Checks#helplessOverlapNanos}
      * @param leftForOperator members with a twin timeline or after a failed rewind
      * @param rules numbers of those that decided something
+     * @param verdicts the assumptions that were used
      */
     record Result(
             long seed,
@@ -115,10 +122,23 @@ final class Simulation {
             long events,
             long helplessOverlapNanos,
             long leftForOperator,
-            BitSet rules) {}
+            BitSet rules,
+            Verdicts verdicts) {}
 
     static Result run(long seed, int traceLines) {
-        return new Simulation(seed, traceLines, RealMember.FACTORY, Cluster.Wrapping.NONE).run();
+        return run(seed, traceLines, false);
+    }
+
+    static Result run(long seed, int traceLines, boolean strict) {
+        boolean failsafe = FAILSAFE || seed % 5 == 3;
+        return new Simulation(
+                        seed,
+                        traceLines,
+                        RealMember.FACTORY,
+                        Cluster.Wrapping.NONE,
+                        failsafe,
+                        strict)
+                .run();
     }
 
     Cluster cluster() {
@@ -148,6 +168,10 @@ final class Simulation {
         elsewhere.ifPresent(SecondSite::end);
         recover(elsewhere.isPresent());
         checks.finish();
+        if (isStrict() && world.violation().isEmpty()) {
+            lostMembers.losePrimary();
+            checks.finish();
+        }
         return new Result(
                 seed,
                 world.violation(),
@@ -155,7 +179,12 @@ final class Simulation {
                 world.events(),
                 checks.helplessOverlapNanos(),
                 leftForOperator,
-                cluster.rules());
+                cluster.rules(),
+                checks.verdicts());
+    }
+
+    private boolean isStrict() {
+        return checks.verdicts().isStrict();
     }
 
     private void awaitBirth(String check, Duration patience) {
@@ -214,13 +243,16 @@ final class Simulation {
     }
 
     private void trouble() {
-        long lasts = world.millis(30_000, 200_000);
+        long lasts = world.millis(isStrict() ? 120_000 : 30_000, 200_000);
         int strikes = (CROWDED ? 10 : 2) + world.pick(18);
         if (CROWDED) {
             faults.crowd();
         }
         for (int i = 0; i < strikes; i++) {
             world.after(world.millis(0, lasts / 1_000_000), faults::strike);
+        }
+        for (int i = isStrict() ? 1 + world.pick(2) : 0; i > 0; i--) {
+            world.after(world.millis(0, lasts / 2_000_000), strictFaults::strike);
         }
         if (failsafe) {
             world.after(world.millis(0, lasts / 1_000_000), faults::loseStoreForMinutes);
@@ -239,6 +271,11 @@ final class Simulation {
             return;
         }
         faults.end();
+        if (isStrict()) {
+            strictFaults.end();
+            lostMembers.checkAfterFaults();
+            cluster.nodes().stream().filter(Node::isLost).forEach(Node::repairMachine);
+        }
         Duration bound = RECOVERY.plusSeconds(timing.ttl()).plusSeconds(timing.loopWait());
         BooleanSupplier serves = () -> cluster.servingPrimary().isPresent();
         boolean served =
@@ -258,7 +295,7 @@ final class Simulation {
         }
         settleDown();
         if (world.violation().isEmpty()) {
-            Aftermath aftermath = new Aftermath(cluster, world);
+            Aftermath aftermath = new Aftermath(cluster, checks.verdicts());
             aftermath.check();
             leftForOperator = aftermath.leftForOperator();
         }
@@ -320,7 +357,7 @@ final class Simulation {
     /** A switchover may be under way, or a rewind; but not for long. */
     private void settleDown() {
         world.runFor(Duration.ofSeconds(60));
-        Aftermath aftermath = new Aftermath(cluster, world);
+        Aftermath aftermath = new Aftermath(cluster, checks.verdicts());
         world.runUntil(aftermath::isSettled, SETTLING);
     }
 }

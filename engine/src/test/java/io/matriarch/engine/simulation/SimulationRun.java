@@ -12,8 +12,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Runs many seeds: {@code --seeds N [--first S] [--trace LINES]}. A violation is printed with its
- * seed, what led to it, and how to run it again; the last line is {@code seeds N, violations K}.
+ * Runs many seeds: {@code --seeds N [--first S] [--trace LINES] [--strict]}. A violation is printed
+ * with its seed, what led to it, and how to run it again; the last line is {@code seeds N,
+ * violations K}.
  */
 public final class SimulationRun {
     private static final int TRACE_LINES = 40;
@@ -30,7 +31,8 @@ public final class SimulationRun {
         long seeds = option(args, "--seeds").orElse(2_000L);
         long first = option(args, "--first").orElse(1L);
         int trace = option(args, "--trace").orElse((long) TRACE_LINES).intValue();
-        long violations = run(seeds, first, trace, System.out).size();
+        boolean strict = List.of(args).contains("--strict");
+        long violations = run(seeds, first, Long.MAX_VALUE, trace, strict, System.out).size();
         System.out.println("seeds " + seeds + ", violations " + violations);
         System.exit(violations > 0 ? 1 : 0);
     }
@@ -44,17 +46,12 @@ public final class SimulationRun {
         return Optional.empty();
     }
 
-    /** The violations, each printed when it is found. */
-    static List<Simulation.Result> run(long seeds, long first, int trace, PrintStream out) {
-        return run(seeds, first, Long.MAX_VALUE, trace, out);
-    }
-
     /**
-     * The same, but no seed begins after so much time; {@code out} is told how many have been run,
-     * which are successive ones.
+     * The violations, each printed when it is found. No seed begins after so much time; {@code out}
+     * is told how many have been run, which are successive ones.
      */
     static List<Simulation.Result> run(
-            long seeds, long first, long nanos, int trace, PrintStream out) {
+            long seeds, long first, long nanos, int trace, boolean strict, PrintStream out) {
         Quiet.engine();
         long begun = System.nanoTime();
         Tally tally = new Tally(seeds);
@@ -67,7 +64,7 @@ public final class SimulationRun {
                         if (index >= seeds) {
                             return;
                         }
-                        tally.add(Simulation.run(first + index, trace), out);
+                        tally.add(Simulation.run(first + index, trace, strict), out);
                     }
                 };
         IntStream.range(0, Runtime.getRuntime().availableProcessors())
@@ -82,6 +79,7 @@ public final class SimulationRun {
                 tally.helplessNanos / 1_000_000,
                 tally.left);
         out.println("rules that decided nothing in these seeds: " + silent(tally.rules));
+        tally.summary.print(out);
         return tally.found.stream()
                 .sorted(Comparator.comparingLong(Simulation.Result::seed))
                 .toList();
@@ -104,6 +102,7 @@ public final class SimulationRun {
         private long left;
         private final BitSet rules = new BitSet();
 
+        private final RunSummary summary = new RunSummary();
         private final long seeds;
 
         Tally(long seeds) {
@@ -118,6 +117,7 @@ public final class SimulationRun {
             helplessNanos += result.helplessOverlapNanos();
             left += result.leftForOperator();
             rules.or(result.rules());
+            summary.add(result);
             result.violation()
                     .ifPresent(
                             violation -> {
@@ -132,6 +132,9 @@ public final class SimulationRun {
         out.println("seed " + result.seed() + ": " + violation);
         result.trace().forEach(line -> out.println("  " + line));
         out.println(
-                "replay: ./test simulation --seeds 1 --first " + result.seed() + " --trace 400");
+                "replay: ./test simulation --seeds 1 --first "
+                        + result.seed()
+                        + " --trace 400"
+                        + (result.verdicts().isStrict() ? " --strict" : ""));
     }
 }

@@ -77,6 +77,19 @@ final class Timeline {
         return this == other || parent.filter(p -> p.descendsFrom(other)).isPresent();
     }
 
+    /** How far WAL that ends at {@code end} on this timeline contains the branch; else 0. */
+    long extentOf(Timeline branch, long end) {
+        if (this == branch) {
+            return end;
+        }
+        return parent.map(p -> p.extentOf(branch, Math.min(end, begins))).orElse(0L);
+    }
+
+    /** The first timeline of this history. Each initdb makes a new one. */
+    Timeline root() {
+        return parent.map(Timeline::root).orElse(this);
+    }
+
     /** Where the history file says that the numbered ancestor ended. */
     Optional<Long> leftAt(int ancestor) {
         Timeline at = this;

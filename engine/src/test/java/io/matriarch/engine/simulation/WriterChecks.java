@@ -122,7 +122,8 @@ final class WriterChecks implements Observer, World.Watcher {
 
     /** Neither a daemon nor a guardian could end its server. */
     private static boolean isAbandoned(Node node) {
-        return Checks.helpless(node) && node.guardian().isOff();
+        return Checks.helpless(node) && node.guardian().isOff()
+                || node.server().machine().thawedWithin(Checks.GUARDIAN_REACTION);
     }
 
     /**

@@ -1,0 +1,31 @@
+package io.matriarch.engine.simulation;
+
+/**
+ * A condition of the world, or a choice of the operator, under which a promise does not hold. These
+ * are the only exemptions of {@link LedgerChecks}, {@link SplitBrainCheck} and {@link
+ * LostMemberCheck}. Never add a weakness of the product here.
+ */
+enum Assumption {
+    /** The operator chose asynchronous replication, and no reachable standby had the commit. */
+    ASYNCHRONOUS_MODE,
+    /** The operator named a candidate and no leader, and so accepted the consequences. */
+    FORCED_FAILOVER,
+    /** Disk failures or the operator destroyed every copy of the commit. */
+    ALL_COPIES_DESTROYED,
+    /** The DCS was restored or emptied, and no reachable member had seen the newer state. */
+    UNDETECTABLE_DCS_ROLLBACK,
+    /** The operator made this a standby cluster, which has no synchronous replication. */
+    STANDBY_CLUSTER,
+    /** The operator turned fencing off with maintenance mode. */
+    MAINTENANCE_MODE,
+    /** The daemon of a primary was dead or frozen, and the guardian is not installed. */
+    NO_GUARDIAN,
+    /** The machine of a primary has just thawed, and the guardian could not act yet. */
+    FROZEN_MACHINE,
+    /** Patroni, not Matriarch, manages the member that is responsible. */
+    PATRONI_MEMBER,
+    /** A member stays dead, and the operator's settings let no surviving member lead. */
+    NO_ELIGIBLE_SURVIVOR,
+    /** pg_rewind was interrupted, so the operator must reinitialize the member. */
+    INTERRUPTED_REWIND
+}

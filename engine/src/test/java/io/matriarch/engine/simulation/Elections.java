@@ -1,0 +1,140 @@
+package io.matriarch.engine.simulation;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+
+/** Records what a member could have known when it acquired the lease. */
+final class Elections implements Observer {
+    /** A member counts as reachable only if it has been reachable for this long. */
+    private static final long STEADY = Duration.ofSeconds(4).toNanos();
+
+    /** A member can act on a request of the operator that it read this long ago. */
+    private static final long STALE_READ = Duration.ofSeconds(15).toNanos();
+
+    private static final long SAMPLE = Duration.ofSeconds(1).toNanos();
+    private static final long NEVER = Long.MIN_VALUE / 2;
+
+    private final Cluster cluster;
+    private final World world;
+    private final Deque<Sample> samples = new ArrayDeque<>();
+    private final Map<Node, Map<Node, WalEnd>> standbysAtElection = new HashMap<>();
+    private final Map<Node, Long> namedAt = new HashMap<>();
+    private final Set<Node> forced = new HashSet<>();
+    private final Map<Node, Long> readAt = new HashMap<>();
+    private Map<Node, Long> readBeforeRollback = Map.of();
+    private long rolledBackAt = NEVER;
+
+    /** The WAL of each running standby at one time. */
+    private record Sample(long at, Map<Node, WalEnd> standbys) {}
+
+    Elections(Cluster cluster) {
+        this.cluster = cluster;
+        this.world = cluster.world();
+    }
+
+    /** Call after each event. */
+    void update() {
+        StoreService store = cluster.store();
+        if (store.rolledBackAt() != rolledBackAt) {
+            rolledBackAt = store.rolledBackAt();
+            readBeforeRollback = Map.copyOf(readAt);
+        }
+        if (store.awaitsForcedLeader()) {
+            cluster.nodes().stream()
+                    .filter(node -> store.isForced(node.name()))
+                    .forEach(node -> namedAt.put(node, world.nanos()));
+        }
+        if (samples.isEmpty() || world.nanos() - samples.getFirst().at() >= SAMPLE) {
+            sample();
+        }
+    }
+
+    private void sample() {
+        Map<Node, WalEnd> standbys = new LinkedHashMap<>();
+        for (Node node : cluster.nodes()) {
+            if (node.server().phase() == Server.Phase.STANDBY) {
+                standbys.put(node, WalEnd.of(node.server()));
+            }
+        }
+        samples.addFirst(new Sample(world.nanos(), standbys));
+        if (samples.size() > STEADY / SAMPLE + 1) {
+            samples.removeLast();
+        }
+    }
+
+    @Override
+    public void answered(Node node, StoreCall.Operation operation) {
+        if (operation.verb() == StoreCall.Verb.READ) {
+            readAt.put(node, operation.sentAt());
+        }
+    }
+
+    @Override
+    public void atStore(Node node, StoreCall.Operation operation) {
+        if (operation.proves() == 0) {
+            return;
+        }
+        if (operation.sentAt() - namedAt.getOrDefault(node, NEVER) < STALE_READ) {
+            forced.add(node);
+        }
+        if (operation.holderBefore().isEmpty() && !samples.isEmpty()) {
+            Map<Node, WalEnd> standbys = new LinkedHashMap<>(samples.getLast().standbys());
+            standbys.keySet().removeIf(other -> !isReachableStandby(node, other));
+            standbysAtElection.put(node, standbys);
+        }
+    }
+
+    /** Forgets the elections that led to this primary, once it has been judged. */
+    void concluded(Node primary) {
+        standbysAtElection.remove(primary);
+        forced.removeIf(node -> !node.server().isBeingPromoted());
+    }
+
+    /** Whether the member took the lease as the candidate of a forced failover. */
+    boolean isForced(Node node) {
+        return forced.contains(node);
+    }
+
+    /**
+     * The standbys that the winner could reach from shortly before its election until now, each
+     * with the WAL that it had at the start of that time.
+     */
+    Map<Node, WalEnd> reachableStandbys(Node winner) {
+        Map<Node, WalEnd> standbys =
+                new LinkedHashMap<>(standbysAtElection.getOrDefault(winner, Map.of()));
+        standbys.keySet().removeIf(other -> !isReachableStandby(winner, other));
+        return standbys;
+    }
+
+    private boolean isReachableStandby(Node from, Node other) {
+        return other != from
+                && other.server().phase() == Server.Phase.STANDBY
+                && world.nanos() - other.server().enteredAt() > STEADY + SAMPLE
+                && responds(from, other);
+    }
+
+    /** The other member's daemon runs, and this member can reach it and can know its address. */
+    private boolean responds(Node from, Node other) {
+        return !other.isHelpless(STEADY, STEADY)
+                && cluster.network().talksFor(from.name(), other.name(), STEADY)
+                && (from.hasMet(other) || !other.mayNotReachStore(STEADY));
+    }
+
+    /**
+     * Whether the DCS lost the state that it had at this time, and neither the winner nor a member
+     * that responds to it had read that state.
+     */
+    boolean isRollbackUndetectable(Node winner, long time) {
+        return rolledBackAt > time
+                && cluster.nodes().stream()
+                        .filter(node -> node == winner || responds(winner, node))
+                        .filter(node -> !node.lostDiskSince(time))
+                        .noneMatch(node -> readBeforeRollback.getOrDefault(node, NEVER) >= time);
+    }
+}

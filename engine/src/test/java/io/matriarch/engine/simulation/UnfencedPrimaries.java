@@ -1,0 +1,57 @@
+package io.matriarch.engine.simulation;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/** Knows which primaries nothing could have stopped in time, and under which assumption. */
+final class UnfencedPrimaries implements Observer {
+    private final Cluster cluster;
+
+    /** An entry lasts until the member renews its lease or stops accepting writes. */
+    private final Map<Node, Assumption> reasons = new HashMap<>();
+
+    UnfencedPrimaries(Cluster cluster) {
+        this.cluster = cluster;
+    }
+
+    Optional<Assumption> reason(Node node) {
+        if (node.isPeer()) {
+            return Optional.of(Assumption.PATRONI_MEMBER);
+        }
+        if (!reasons.containsKey(node)
+                && node.server().machine().thawedWithin(Checks.GUARDIAN_REACTION)) {
+            return Optional.of(Assumption.FROZEN_MACHINE);
+        }
+        return Optional.ofNullable(reasons.get(node));
+    }
+
+    @Override
+    public void answered(Node node, StoreCall.Operation operation) {
+        if (operation.proves() > 0) {
+            reasons.remove(node);
+        }
+    }
+
+    /** Call after each event. */
+    void update() {
+        for (Node node : cluster.nodes()) {
+            Server server = node.server();
+            if (!server.isAlive()) {
+                reasons.remove(node);
+            } else if (server.isOrWasPrimary() || server.isBeingPromoted()) {
+                if (!node.guardian().isArmed() && wasLastToldToPause(node)) {
+                    reasons.put(node, Assumption.MAINTENANCE_MODE);
+                } else if (!node.guardian().isInstalled() && !node.isDaemonRunning()) {
+                    reasons.put(node, Assumption.NO_GUARDIAN);
+                }
+            }
+        }
+    }
+
+    private boolean wasLastToldToPause(Node node) {
+        return cluster.store().pauseBeganAt() > 0
+                && (node.seesPause()
+                        || Boolean.TRUE.equals(node.server().remembered().get("pause")));
+    }
+}
