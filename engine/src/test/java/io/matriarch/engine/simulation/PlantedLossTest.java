@@ -1,0 +1,266 @@
+package io.matriarch.engine.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.engine.model.StandbyNames;
+import io.matriarch.engine.port.PostgresAction;
+import io.matriarch.engine.port.StopMode;
+import io.matriarch.spi.EntryKind;
+import io.matriarch.spi.Guard;
+import io.matriarch.spi.LeaderUpdate;
+import io.matriarch.spi.Lease;
+import io.matriarch.spi.MemberEntry;
+import io.matriarch.spi.Value;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** Scripted members lose commits. The right check must notice, or name the right assumption. */
+class PlantedLossTest {
+    private static final String SYNCHRONOUS =
+            Timing.COMMON.get(0).with(Map.of("synchronous_mode", true)).json(false);
+
+    private Script script;
+    private StoreService dcs;
+
+    @Test
+    void s1TheSyncKeyPromisesWhatTheNewPrimaryLacks() {
+        start(false);
+        dcs.put(EntryKind.CONFIG, SYNCHRONOUS);
+        dcs.put(EntryKind.SYNC, "{\"leader\":\"a\",\"sync_standby\":\"b\"}");
+        losePrimaryWhileCIsBehind();
+        promote("c");
+
+        assertCaught("S1");
+    }
+
+    @Test
+    void s3DoesNotNeedASyncKey() {
+        startSynchronous();
+        losePrimaryWhileCIsBehind();
+        promote("c");
+
+        assertCaught("S3");
+    }
+
+    @Test
+    void s3AcceptsTheSynchronousStandby() {
+        startSynchronous();
+        losePrimaryWhileCIsBehind();
+        promote("b");
+
+        assertOnlyAssumed();
+    }
+
+    @Test
+    void s3SurvivesAnEmptiedDcs() {
+        startSynchronous();
+        losePrimaryWhileCIsBehind();
+        script.ask("b", (client, deadline) -> client.read(StoreService.SCOPE, deadline));
+        dcs.replaceWithEmpty();
+        script.pass(15);
+        promote("c");
+
+        assertCaught("S3");
+    }
+
+    @Test
+    void s3FindsAtTheEndWhatASecondPrimaryAcknowledged() {
+        start(false);
+        dcs.put(EntryKind.CONFIG, SYNCHRONOUS);
+        script.postgres("a").awaitStandbys(StandbyNames.all(List.of("b")));
+        keepLease(10);
+        // c is promoted on a lease that has ended early, after a has taken the key back.
+        dcs.deleteLeaderKey();
+        script.acquire("c");
+        dcs.deleteLeaderKey();
+        script.renew("a");
+        script.act("c", new PostgresAction.Promote());
+        script.pass(2);
+        script.node("c").loseMachine();
+        Verdicts verdicts = script.checks().verdicts();
+        assertThat(verdicts.unreported()).containsExactly("S6");
+
+        script.checks().finish();
+
+        assertThat(verdicts.unreported()).containsExactly("S3", "S6");
+    }
+
+    @Test
+    void s3HoldsForAPrimaryThatNeverWaitsForAStandby() {
+        start(true);
+        dcs.put(EntryKind.CONFIG, SYNCHRONOUS);
+        keepLease(70);
+        losePrimaryWhileCIsBehind();
+        promote("b");
+
+        assertCaught("S3");
+    }
+
+    @Test
+    void s3ExemptsARollbackThatNoReachableMemberCanDetect() {
+        startSynchronous();
+        losePrimaryWhileCIsBehind();
+        script.node("b").loseMachine();
+        dcs.replaceWithEmpty();
+        promote("c");
+
+        assertOnlyAssumed(Assumption.UNDETECTABLE_DCS_ROLLBACK);
+    }
+
+    @Test
+    void s3ExemptsAForcedFailover() {
+        startSynchronous();
+        losePrimaryWhileCIsBehind();
+        dcs.put(EntryKind.FAILOVER, "{\"member\":\"c\"}");
+        promote("c");
+
+        assertOnlyAssumed(Assumption.FORCED_FAILOVER);
+    }
+
+    @Test
+    void s3ExemptsCommitsWhoseCopiesAreAllDestroyed() {
+        startSynchronous();
+        losePrimaryWhileCIsBehind();
+        script.node("a").loseDisk();
+        script.node("b").loseDisk();
+        promote("c");
+
+        assertOnlyAssumed(Assumption.ALL_COPIES_DESTROYED);
+    }
+
+    @Test
+    void s4AReachableStandbyHasMore() {
+        start(true);
+        losePrimaryWhileCIsBehind();
+        promote("c");
+
+        assertCaught("S4");
+    }
+
+    @Test
+    void s4ExemptsWhatOnlyUnreachableMembersHave() {
+        start(true);
+        losePrimaryWhileCIsBehind();
+        script.cluster().network().cutBoth("b", "c");
+        promote("c");
+
+        assertOnlyAssumed(Assumption.ASYNCHRONOUS_MODE);
+    }
+
+    @Test
+    void r1AnIsolatedPrimaryKeepsWriting() {
+        start(false);
+        publish("b");
+        new Faults(script.cluster(), Timing.COMMON.get(0)).cutOff(script.node("a"));
+        script.pass(28);
+
+        assertCaught("R1");
+    }
+
+    @Test
+    void r2AStandbyWithLessWalTakesTheLease() {
+        start(false);
+        dcs.put(EntryKind.FAILSAFE, "{\"a\":\"\",\"b\":\"\",\"c\":\"\"}");
+        losePrimaryWhileCIsBehind();
+        script.acquire("c");
+
+        assertCaught("R2");
+    }
+
+    @Test
+    void r3APlannedStopReleasesTheLeaseWhileAllStandbysAreBehind() {
+        start(false);
+        publish("b");
+        script.server("b").tempo().mute = true;
+        script.server("c").tempo().mute = true;
+        script.act("a", new PostgresAction.Stop(StopMode.FAST, false, Optional.empty(), "stop"));
+        script.ask(
+                "a",
+                (client, deadline) -> {
+                    Lease lease =
+                            client.renew(dcs.snapshot(), LeaderUpdate.NONE, deadline)
+                                    .applied()
+                                    .orElseThrow();
+                    return client.release(lease, Optional.empty(), deadline);
+                });
+
+        assertCaught("R3");
+    }
+
+    @Test
+    void r4AMemberBootstrapsBesideARunningCluster() {
+        start(false);
+        script.node("c").loseDisk();
+        script.node("c").startDaemon();
+        dcs.delete(EntryKind.INITIALIZE);
+        script.ask(
+                "c",
+                (client, deadline) ->
+                        client.write(
+                                EntryKind.INITIALIZE,
+                                Optional.of(Value.of("")),
+                                Guard.absent(),
+                                deadline));
+        script.begin("c", new PostgresAction.Bootstrap());
+
+        assertCaught("R4");
+    }
+
+    /** a is the primary, and b and c stream from it. */
+    private void start(boolean strict) {
+        script = new Script(3, strict, "a", "b", "c");
+        dcs = script.cluster().store();
+        script.makePrimary("a");
+        script.makeStandby("b", "a");
+        script.makeStandby("c", "a");
+        keepLease(10);
+    }
+
+    private void startSynchronous() {
+        start(true);
+        dcs.put(EntryKind.CONFIG, SYNCHRONOUS);
+        script.postgres("a").awaitStandbys(StandbyNames.all(List.of("b")));
+        keepLease(10);
+    }
+
+    private void keepLease(int seconds) {
+        for (int i = 0; i < seconds; i += 5) {
+            script.pass(5);
+            script.renew("a");
+        }
+    }
+
+    private void publish(String name) {
+        MemberEntry entry = new MemberEntry(name, Value.of("{}"), "", "");
+        script.ask(name, (client, deadline) -> client.touch(entry, deadline));
+    }
+
+    private void losePrimaryWhileCIsBehind() {
+        script.server("c").tempo().mute = true;
+        script.pass(5);
+        script.node("a").loseMachine();
+        script.pass(31);
+    }
+
+    private void promote(String name) {
+        script.pass(1);
+        script.acquire(name);
+        // The model lets an occasional pre_promote script fail.
+        for (int i = 0; i < 2 && !script.server(name).takesWrites(); i++) {
+            script.act(name, new PostgresAction.Promote());
+        }
+    }
+
+    private void assertCaught(String check) {
+        assertThat(script.world().violation().map(Violation::invariant)).contains(check);
+    }
+
+    private void assertOnlyAssumed(Assumption... assumptions) {
+        assertThat(script.world().violation()).isEmpty();
+        assertThat(script.cluster().servingPrimary()).isPresent();
+        assertThat(script.checks().verdicts().assumptions().keySet())
+                .containsExactlyInAnyOrder(assumptions);
+    }
+}
