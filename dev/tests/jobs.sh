@@ -30,7 +30,7 @@ await_job() {
 }
 
 start_progress() {
-    local file files=("$log" "$logs/background.log" "$logs/example.log")
+    local file files=("$log" "$logs/simulator.log" "$logs/example.log" "$logs/self-tests.log")
     for file in "${files[@]}" "$logs/format.log" "$logs/lint.log"; do
         : >"$file"
     done
@@ -67,20 +67,28 @@ check_sources() {
     cat "$logs/lint.log"
 }
 
-# Maven makes a module wait for the tests of the modules that it depends on. So the simulator and the slow self-tests of the
-# conformance suite run in a second Maven process, on the classes that the main build (process $1) has compiled.
-run_background_tests() {
+
+# Maven makes a module wait for the tests of the modules that it depends on. So the slow tests of the first modules run in a second
+# Maven process, on the classes that the main build has compiled. The arguments select them.
+run_compiled_tests() {
     # The compile phase is entered but does nothing: only then does Maven find the classes of the other modules.
-    local only_tests=(-am compile surefire:test -Dmaven.main.skip -Dmaven.resources.skip -DtempDir=surefire-background
-        -Dsurefire.failIfNoSpecifiedTests=false "${default_settings[@]}" "${places[@]}" "${common[@]}")
+    maven -am compile surefire:test -Dmaven.main.skip -Dmaven.resources.skip -DtempDir=surefire-background \
+        -Dsurefire.failIfNoSpecifiedTests=false "${default_settings[@]}" "${places[@]}" "${common[@]}" "$@"
+}
+
+# Runs the simulator as soon as the main build (process $1) has compiled the engine.
+run_simulator() {
     await_log "$1" 'module finished: matriarch-engine$' || return 0 # the main build reports its own failure
-    if [ ! -d "$known/conformance-tests" ]; then
-        maven -pl conformance-tests "${only_tests[@]}" -Dtest=BrokenStoresTest,HistoriesTest,MemoryConformanceTest || return
-    fi
-    # The simulator uses every CPU, beside tests whose leases can expire, so it gets the lowest priority. It runs long enough
-    # to profit from the optimizing compiler.
-    nice -n 19 mvn -B -Dstyle.color=never -pl engine "${only_tests[@]}" -Dtest=SimulationTest -Dtests.jvm= \
-        -Dsimulation.seeds=1000 -Dsimulation.seconds=180
+    # It uses every CPU, beside tests whose leases can expire, so it gets the lowest priority.
+    renice -n 19 -p "$BASHPID" >/dev/null
+    # It runs long enough to profit from the optimizing compiler.
+    run_compiled_tests -pl engine -Dtest=SimulationTest -Dtests.jvm= -Dsimulation.seeds=1000 -Dsimulation.seconds=180
+}
+
+# The conformance suite's slow tests of itself need an idle machine. The suite excuses delays while processes wait for a CPU, so
+# under load it does not detect a planted delay.
+run_self_tests() {
+    run_compiled_tests -pl conformance-tests -Dtest=BrokenStoresTest,HistoriesTest,MemoryConformanceTest
 }
 
 # Builds and tests the sample plug-in as its author would, as soon as the main build (process $1) has made the distribution.

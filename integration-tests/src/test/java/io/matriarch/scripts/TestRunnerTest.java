@@ -124,7 +124,8 @@ class TestRunnerTest {
     void failedJobsCountAsFailures() throws Exception {
         assertThat(tree.run("LINT_CODE=1 BACKGROUND_CODE=1 ./test").output())
                 .contains("FAILED: linters", "FAILED: the simulator")
-                .endsWith("2 passed, 2 failed, 0 skipped\n");
+                .contains("FAILED: the conformance suite's self-tests")
+                .endsWith("2 passed, 3 failed, 0 skipped\n");
     }
 
     @Test
