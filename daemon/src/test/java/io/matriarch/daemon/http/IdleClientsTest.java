@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,6 +25,7 @@ import org.slf4j.LoggerFactory;
 
 /** Clients that send nothing, or too slowly, take nobody's turn and are cut off in time. */
 @Timeout(60)
+@Tag("slow")
 class IdleClientsTest {
     private static final Logger LOG = LoggerFactory.getLogger(IdleClientsTest.class);
     private static final Limits SHORT =

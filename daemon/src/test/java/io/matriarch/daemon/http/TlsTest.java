@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** TLS from PEM files, for the server and for the client that members and the ctl use. */
 @Timeout(60)
+@Tag("slow")
 class TlsTest {
     private static final Duration BUDGET = Duration.ofSeconds(5);
 

@@ -7,12 +7,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A seed that was printed with a violation is played again by another process, in which the sets
  * and maps of {@code Set.of} and {@code Map.of} may have another order.
  */
+@Tag("slow")
 class ReplayTest {
     /**
      * Every second process has one of two orders, so one other process would often prove nothing.
