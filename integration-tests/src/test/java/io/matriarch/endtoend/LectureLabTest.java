@@ -9,6 +9,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The first half of the lab, on data that somebody has made by hand. */
 @Tag("real")
+@Tag("long")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class LectureLabTest implements LectureSteps {
     @RegisterExtension

@@ -42,6 +42,7 @@ class FaultRoundsTest {
 
     /** One round loses the leader's machine, one its role; what they leave behind is looked for. */
     @Test
+    @Tag("long")
     @DisplayName("the cluster heals by itself from two failovers, and a subscriber goes on")
     void aFewRounds() {
         run(

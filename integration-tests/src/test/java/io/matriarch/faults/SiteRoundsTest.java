@@ -91,17 +91,9 @@ class SiteRoundsTest {
     }
 
     @Test
-    void oneSiteAtMostTakesWritesAndMovesLoseNoRow() throws Exception {
-        play(1);
-    }
-
-    @Test
     @Tag("long")
-    void alsoInManyRounds() throws Exception {
-        play(Integer.getInteger("sites.rounds", 20));
-    }
-
-    private void play(int rounds) throws Exception {
+    void oneSiteAtMostTakesWritesAndMovesLoseNoRow() throws Exception {
+        int rounds = Integer.getInteger("sites.rounds", 20);
         for (int round = 1; round <= rounds; round++) {
             say("round %d of %d", round, rounds);
             loseLeader(second, first);

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Tags;
 import org.junit.jupiter.api.Test;
 
 /** Checks {@code dev/tests/long-suites.ini} against the compiled tests of all modules. */
+@Tag("slow")
 class LongSuitesTest {
     private static final Path ROOT = Path.of("..");
 
@@ -64,7 +65,7 @@ class LongSuitesTest {
         List<String> longTests = classes.stream().flatMap(LongSuitesTest::longTests).toList();
         List<Entry> entries = entries();
 
-        assertThat(longTests).contains("PackageTest", "LectureLabTest#aSwitchoverWaitsForItsTime");
+        assertThat(longTests).contains("PackageTest", "FaultRoundsTest#manyRounds");
         for (String test : longTests) {
             assertThat(entries.stream().filter(entry -> overlap(entry.withoutPackage(), test)))
                     .as("entries for %s in long-suites.ini", test)

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code ./test} with a stub of Maven that writes the report of one test of postgres. */
-@Tag("slow")
+@Tag("long")
 class TestRunnerTest {
     private static final String MAVEN =
             """

@@ -9,11 +9,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** S1 and S2: at most {@code quorum} of the published voters lack an acknowledged commit. */
+@Tag("slow")
 class SyncStepTest {
     private static final int EVENTS = 1_000;
 

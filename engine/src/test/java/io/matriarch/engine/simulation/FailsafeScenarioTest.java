@@ -7,11 +7,13 @@ import io.matriarch.spi.EntryKind;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Failsafe mode in virtual time, with the times that leave the least room. */
+@Tag("slow")
 class FailsafeScenarioTest {
     private static final Timing TIMING =
             new Timing(20, 10, 5, 300).with(Map.of("failsafe_mode", true));

@@ -14,9 +14,11 @@ import io.matriarch.spi.Lease;
 import io.matriarch.spi.Value;
 import java.time.Duration;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Each check finds the misbehaviour that it is there for. */
+@Tag("slow")
 class PlantedBugsTest {
     private final Script script = new Script(3, "a", "b", "c");
 

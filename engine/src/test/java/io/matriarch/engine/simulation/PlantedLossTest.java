@@ -14,9 +14,11 @@ import io.matriarch.spi.Value;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Scripted members lose commits. The right check must notice, or name the right assumption. */
+@Tag("slow")
 class PlantedLossTest {
     private static final String SYNCHRONOUS =
             Timing.COMMON.get(0).with(Map.of("synchronous_mode", true)).json(false);

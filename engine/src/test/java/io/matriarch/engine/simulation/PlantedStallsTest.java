@@ -8,9 +8,11 @@ import io.matriarch.spi.EntryKind;
 import java.util.Optional;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Each liveness check finds a cluster that makes no progress. */
+@Tag("slow")
 class PlantedStallsTest {
     private static final Timing TIMING = new Timing(20, 2, 3, 300);
 
