@@ -5,10 +5,13 @@ import io.matriarch.engine.config.dynamic.DynamicConfig;
 import io.matriarch.engine.config.value.ConfigException;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.HistoryLine;
+import io.matriarch.engine.model.ServerState;
 import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.model.StandbyNames;
+import io.matriarch.engine.model.Term;
 import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.Agreement;
+import io.matriarch.engine.port.FormerMembers;
 import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.PostgresPort;
@@ -408,6 +411,31 @@ public final class LocalPostgres implements PostgresPort {
     @Override
     public Optional<String> connUrl() {
         return instance.lastSeen().map(server -> instance.config().connUrl()); // reads no disk
+    }
+
+    @Override
+    public String memberId() {
+        return "stand-in";
+    }
+
+    @Override
+    public Optional<Term> inheritedTerm() {
+        return Optional.empty();
+    }
+
+    @Override
+    public void saveTerm(Term term, Runnable done) {
+        done.run();
+    }
+
+    @Override
+    public FormerMembers formerMembers() {
+        return FormerMembers.NONE;
+    }
+
+    @Override
+    public void probeServer(String connUrl, Duration budget, Consumer<ServerState> to) {
+        to.accept(ServerState.UNKNOWN);
     }
 
     @Override

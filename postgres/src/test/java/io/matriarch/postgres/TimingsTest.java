@@ -84,7 +84,7 @@ class TimingsTest {
                             a.mustRun(
                                     new PostgresAction.Stop(
                                             StopMode.FAST, false, Optional.empty(), "stop")));
-            took("promote", 3_000, () -> b.mustRun(new PostgresAction.Promote()));
+            took("promote", 3_000, () -> b.mustRun(new PostgresAction.Promote(0)));
             took("first write", 1_000, () -> b.sql("CREATE TABLE t ()"));
             took(
                     "rejoin without rewind",

@@ -84,7 +84,7 @@ final class SimulatedMember implements AutoCloseable, ObservedDcs.Observer {
                         false,
                         false,
                         false,
-                        List.of());
+                        List.of(), Map.of());
         return document -> options;
     }
 

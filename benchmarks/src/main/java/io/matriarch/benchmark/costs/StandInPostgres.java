@@ -1,5 +1,8 @@
 package io.matriarch.benchmark.costs;
 
+import io.matriarch.engine.port.FormerMembers;
+import io.matriarch.engine.model.ServerState;
+import io.matriarch.engine.model.Term;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.Lsn;
@@ -111,7 +114,7 @@ final class StandInPostgres implements PostgresPort {
                 SynchronousStandbys.NONE,
                 Map.of(),
                 "2026-01-01 00:00:00.000000+00:00",
-                SERVER_VERSION);
+                SERVER_VERSION, Optional.empty());
     }
 
     /** What its daemon tells other members; empty while no server answers. */
@@ -193,6 +196,31 @@ final class StandInPostgres implements PostgresPort {
     @Override
     public void history(int timeline, Consumer<List<HistoryLine>> to) {
         lane.execute(() -> to.accept(wal.history()));
+    }
+
+    @Override
+    public String memberId() {
+        return "stand-in";
+    }
+
+    @Override
+    public Optional<Term> inheritedTerm() {
+        return Optional.empty();
+    }
+
+    @Override
+    public void saveTerm(Term term, Runnable done) {
+        done.run();
+    }
+
+    @Override
+    public FormerMembers formerMembers() {
+        return FormerMembers.NONE;
+    }
+
+    @Override
+    public void probeServer(String connUrl, Duration budget, Consumer<ServerState> to) {
+        to.accept(ServerState.UNKNOWN);
     }
 
     @Override

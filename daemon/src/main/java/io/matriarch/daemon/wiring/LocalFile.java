@@ -111,7 +111,8 @@ public final class LocalFile implements MemberOptions.Source {
                 postgres.removeOnDivergedTimelines(),
                 postgres.removeOnRewindFailure(),
                 !postgres.methodsWithoutLeader().isEmpty(),
-                SettingsWithoutEffect.unkept(local, document));
+                SettingsWithoutEffect.unkept(local, document),
+                Map.of());
     }
 
     /** Reads again what may change while the daemon runs; name and cluster may not. */

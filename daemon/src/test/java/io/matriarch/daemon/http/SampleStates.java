@@ -127,7 +127,8 @@ final class SampleStates {
                         SynchronousStandbys.NONE,
                         Map.of("old", new Lsn(1)),
                         "2026-11-23 02:24:37.768886+00:00",
-                        150018);
+                        150018,
+                        Optional.empty());
         return local(MemberState.RUNNING, role, Optional.of(status));
     }
 

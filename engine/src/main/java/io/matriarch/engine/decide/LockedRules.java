@@ -251,7 +251,7 @@ final class LockedRules {
                                 s.leadingStill()
                                         ? "promoted self to leader because I had the session lock"
                                         : "promoted self to leader by acquiring session lock")
-                        .then(new Effect.Start(new PostgresAction.Promote()));
+                        .then(new Effect.Start(new PostgresAction.Promote(0)));
         return s.cluster()
                 .failoverVersion()
                 .filter(version -> s.lease().found() && s.isForced(s.me().name()) && !s.paused())

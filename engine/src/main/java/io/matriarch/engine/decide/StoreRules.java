@@ -51,7 +51,7 @@ final class StoreRules {
                 .onSuccess(
                         "promoted self to leader because all members acknowledged it in"
                                 + " failsafe mode")
-                .then(new Effect.Start(new PostgresAction.Promote()));
+                .then(new Effect.Start(new PostgresAction.Promote(0)));
     }
 
     private static Move goOnByConsent(Situation s) {

@@ -178,7 +178,8 @@ final class Viewpoint {
                 false,
                 isHere(name)
                         ? me.unkept()
-                        : unkept ? List.of("see its log for the name") : List.of());
+                        : unkept ? List.of("see its log for the name") : List.of(),
+                Map.of());
     }
 
     /** Who led in maintenance mode is known to all. */
@@ -227,7 +228,8 @@ final class Viewpoint {
                         SynchronousStandbys.NONE,
                         Map.of(),
                         "",
-                        0);
+                        0,
+                        Optional.empty());
         return new LocalState(
                 LocalState.DataDirectory.PRESENT,
                 "",

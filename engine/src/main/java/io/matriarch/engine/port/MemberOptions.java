@@ -21,6 +21,8 @@ import java.util.Optional;
  * @param copiesWithoutLeader a method of making replicas needs nobody to copy from
  * @param unkept settings that protect data, are on, and cannot be kept here: a member with one
  *     neither founds nor takes over a cluster
+ * @param configuredMembers the other members that the configuration names, each with a URL at which
+ *     {@link PeerPort#probe} gets a response if its daemon runs
  */
 public record MemberOptions(
         String name,
@@ -34,7 +36,8 @@ public record MemberOptions(
         boolean removeOnDivergedTimelines,
         boolean removeOnRewindFailure,
         boolean copiesWithoutLeader,
-        List<String> unkept) {
+        List<String> unkept,
+        Map<String, String> configuredMembers) {
     /** Makes the options anew for each dynamic document, and after a reload of the local one. */
     @FunctionalInterface
     public interface Source {

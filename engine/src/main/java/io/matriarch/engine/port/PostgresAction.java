@@ -1,6 +1,7 @@
 package io.matriarch.engine.port;
 
 import io.matriarch.engine.model.Member;
+import io.matriarch.engine.model.WalPosition;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -89,8 +90,25 @@ public sealed interface PostgresAction {
         }
     }
 
-    /** Ends recovery: pre_promote script, pg_promote, then waits for "in production". */
-    record Promote() implements PostgresAction {
+    /**
+     * Lets a running standby fetch WAL from another standby before an election. It returns within a
+     * few seconds: it succeeds if the local WAL has reached the target, and is not yet done
+     * otherwise. The standby keeps streaming from the source until it follows a leader or is
+     * promoted.
+     */
+    record FetchWal(Member source, WalPosition target) implements PostgresAction {
+        @Override
+        public String title() {
+            return "fetching missing WAL from " + source.name();
+        }
+    }
+
+    /**
+     * Ends recovery: pre_promote script, pg_promote, then waits for "in production".
+     *
+     * @param highestTimeline the new timeline gets a higher number than this
+     */
+    record Promote(int highestTimeline) implements PostgresAction {
         @Override
         public String title() {
             return "promote";

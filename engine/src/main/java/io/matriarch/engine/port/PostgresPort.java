@@ -2,8 +2,10 @@ package io.matriarch.engine.port;
 
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.HistoryLine;
+import io.matriarch.engine.model.ServerState;
 import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.model.StandbyNames;
+import io.matriarch.engine.model.Term;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -95,6 +97,28 @@ public interface PostgresPort {
     default Map<String, String> inheritedFailsafe() {
         return Map.of();
     }
+
+    /**
+     * Identifies this member's data directory, and stays the same across restarts, rewinds and
+     * reinitializations by this daemon. Two members that have the same name have different IDs.
+     */
+    String memberId();
+
+    /** The term that an earlier daemon saved last. */
+    Optional<Term> inheritedTerm();
+
+    /**
+     * Writes the term and the member ID to disk, with fsync. Lease renewal never waits for this.
+     *
+     * @param done runs when the attempt has ended; a failure has been logged
+     */
+    void saveTerm(Term term, Runnable done);
+
+    /** As the last observation of an empty data directory found them. Reads no disk. */
+    FormerMembers formerMembers();
+
+    /** Connects to the PostgreSQL of another member, and responds within the budget. */
+    void probeServer(String connUrl, Duration budget, Consumer<ServerState> to);
 
     /**
      * The dynamic configuration that an earlier daemon of this member last had in force, kept with

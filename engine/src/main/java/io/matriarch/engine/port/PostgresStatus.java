@@ -1,6 +1,7 @@
 package io.matriarch.engine.port;
 
 import io.matriarch.engine.model.Lsn;
+import io.matriarch.engine.model.WalPosition;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,6 +28,8 @@ import java.util.Optional;
  * @param slots slot name to position
  * @param postmasterStartTime as the REST API prints it
  * @param serverVersion server_version_num
+ * @param wal the end of the WAL on disk; empty while it is not known, and then the member neither
+ *     runs for leader nor counts towards a quorum
  */
 public record PostgresStatus(
         boolean inRecovery,
@@ -45,7 +48,35 @@ public record PostgresStatus(
         SynchronousStandbys synchronous,
         Map<String, Lsn> slots,
         String postmasterStartTime,
-        int serverVersion) {
+        int serverVersion,
+        Optional<WalPosition> wal) {
+
+    /**
+     * The same with the end of the WAL on disk. A restarted standby has more WAL than SQL shows, so
+     * this also corrects {@code received}.
+     */
+    public PostgresStatus withWal(WalPosition onDisk) {
+        return new PostgresStatus(
+                inRecovery,
+                timeline,
+                position,
+                flushAwaited,
+                confirmed,
+                inRecovery && onDisk.end().after(lastPosition()) ? onDisk.end() : received,
+                replayed,
+                replayPaused,
+                replayedTimestamp,
+                streaming,
+                latestEnd,
+                archiveRecovery,
+                senders,
+                synchronous,
+                slots,
+                postmasterStartTime,
+                serverVersion,
+                Optional.of(onDisk));
+    }
+
     /** What counts in a race and in the member key. */
     public Lsn lastPosition() {
         return inRecovery ? received.max(replayed) : position;

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class DeciderTest {
     private static final Duration FRESH = Duration.ofSeconds(2);
     private static final Duration LATE = Duration.ofSeconds(25);
-    private static final PostgresAction PROMOTE = new PostgresAction.Promote();
+    private static final PostgresAction PROMOTE = new PostgresAction.Promote(0);
     private static final PostgresAction STOP =
             new PostgresAction.Stop(StopMode.FAST, true, Optional.empty(), "switchover: demote");
     private static final Handover HANDOVER = Handover.begun(Situations.NOW - 1);

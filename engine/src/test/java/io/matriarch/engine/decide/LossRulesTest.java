@@ -41,7 +41,7 @@ class LossRulesTest {
                 .ledBy("a")
                 .leaseProvenBefore(FRESH)
                 .remembering(uselessFor(Duration.ofSeconds(301)))
-                .doing(new PostgresAction.Promote(), progress);
+                .doing(new PostgresAction.Promote(0), progress);
     }
 
     /** In synchronous mode, by a key that names only this member. */

@@ -137,7 +137,8 @@ final class Situations {
                         SynchronousStandbys.NONE,
                         Map.of(),
                         "2026-11-23 02:24:37+00:00",
-                        150018);
+                        150018,
+                        Optional.empty());
         return new LocalState(
                 LocalState.DataDirectory.PRESENT,
                 "",
@@ -243,7 +244,8 @@ final class Situations {
                         SynchronousStandbys.NONE,
                         Map.of(),
                         s.postmasterStartTime(),
-                        s.serverVersion()));
+                        s.serverVersion(),
+                        Optional.empty()));
     }
 
     private Situations status(PostgresStatus status) {
@@ -321,7 +323,8 @@ final class Situations {
                         s.synchronous(),
                         Map.of(),
                         s.postmasterStartTime(),
-                        s.serverVersion()));
+                        s.serverVersion(),
+                        Optional.empty()));
     }
 
     /** A standby that was told of nobody to stream from. */
@@ -420,7 +423,8 @@ final class Situations {
                         new SynchronousStandbys(names, standbys),
                         s.slots(),
                         s.postmasterStartTime(),
-                        s.serverVersion()));
+                        s.serverVersion(),
+                        Optional.empty()));
     }
 
     Situations startTimeout(Duration timeout) {
@@ -799,7 +803,8 @@ final class Situations {
                         wipe,
                         wipe,
                         backup,
-                        unkept),
+                        unkept,
+                        Map.of()),
                 DynamicConfig.settings(dynamic).settings(),
                 NOW,
                 WALL,

@@ -153,7 +153,8 @@ class StandbyRulesTest {
                         SynchronousStandbys.NONE,
                         Map.of(),
                         status.postmasterStartTime(),
-                        status.serverVersion());
+                        status.serverVersion(),
+                        Optional.empty());
         return new LocalState(
                 s.dataDirectory(),
                 s.problem(),

@@ -354,7 +354,7 @@ class SynchronousRulesTest {
         Memory written = first.memory().withSynchrony(first.memory().synchrony().written());
         Situations named = chosen.published("a", 0).remembering(written);
         assertThat(named.decide().effects())
-                .containsExactly(new Effect.Start(new PostgresAction.Promote()));
+                .containsExactly(new Effect.Start(new PostgresAction.Promote(0)));
         assertThat(named.configured("synchronous_mode_strict", true).decide().effects())
                 .as("no commit is acknowledged before a standby is there")
                 .containsExactly(new Effect.AwaitStandbys(StandbyNames.nobody(false)));

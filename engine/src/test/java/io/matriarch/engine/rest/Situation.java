@@ -162,7 +162,8 @@ final class Situation {
                 SynchronousStandbys.NONE,
                 Map.of(),
                 startTime,
-                150018);
+                150018,
+                Optional.empty());
     }
 
     String document() {

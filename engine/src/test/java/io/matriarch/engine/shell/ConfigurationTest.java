@@ -26,7 +26,8 @@ class ConfigurationTest {
                 false,
                 false,
                 false,
-                List.of());
+                List.of(),
+                Map.of());
     }
 
     /** It is what a leader writes into a store that was rebuilt meanwhile. */

@@ -8,9 +8,12 @@ import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.PeerStatus;
+import io.matriarch.engine.model.ServerState;
 import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.model.StandbyNames;
+import io.matriarch.engine.model.Term;
 import io.matriarch.engine.port.FailsafeQuestion;
+import io.matriarch.engine.port.FormerMembers;
 import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.PeerPort;
 import io.matriarch.engine.port.PostgresAction;
@@ -123,6 +126,31 @@ class FailsafeQuestionsTest {
 
     /** Notes what it is given, and is asked for nothing else. */
     private static final class Untouched implements PostgresPort {
+        @Override
+        public String memberId() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public Optional<Term> inheritedTerm() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public void saveTerm(Term term, Runnable done) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public FormerMembers formerMembers() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public void probeServer(String connUrl, Duration budget, Consumer<ServerState> to) {
+            throw new UnsupportedOperationException();
+        }
+
         @Override
         public void observe(Consumer<LocalState> to) {
             throw new UnsupportedOperationException();

@@ -4,10 +4,13 @@ import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.PeerStatus;
+import io.matriarch.engine.model.ServerState;
 import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.model.StandbyNames;
+import io.matriarch.engine.model.Term;
 import io.matriarch.engine.port.Agreement;
 import io.matriarch.engine.port.FailsafeQuestion;
+import io.matriarch.engine.port.FormerMembers;
 import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.PeerPort;
 import io.matriarch.engine.port.PostgresAction;
@@ -159,6 +162,31 @@ final class Meddling implements PostgresPort {
     @Override
     public void history(int timeline, Consumer<List<HistoryLine>> to) {
         port.history(timeline, to);
+    }
+
+    @Override
+    public String memberId() {
+        return port.memberId();
+    }
+
+    @Override
+    public Optional<Term> inheritedTerm() {
+        return port.inheritedTerm();
+    }
+
+    @Override
+    public void saveTerm(Term term, Runnable done) {
+        port.saveTerm(term, done);
+    }
+
+    @Override
+    public FormerMembers formerMembers() {
+        return port.formerMembers();
+    }
+
+    @Override
+    public void probeServer(String connUrl, Duration budget, Consumer<ServerState> to) {
+        port.probeServer(connUrl, budget, to);
     }
 
     @Override

@@ -373,7 +373,7 @@ final class ModelPatroni implements ManagedMember {
             promoting = true;
             agreedUntil = 0;
             act(
-                    new PostgresAction.Promote(),
+                    new PostgresAction.Promote(0),
                     result -> {
                         promoting = false;
                         wake();

@@ -5,10 +5,13 @@ import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.model.Role;
+import io.matriarch.engine.model.ServerState;
 import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.model.StandbyNames;
+import io.matriarch.engine.model.Term;
 import io.matriarch.engine.port.Agreement;
 import io.matriarch.engine.port.ControlData;
+import io.matriarch.engine.port.FormerMembers;
 import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.PostgresPort;
@@ -225,7 +228,8 @@ final class ModelPostgres implements PostgresPort {
                 new SynchronousStandbys(server.commits().names(), standbys()),
                 server.slots(),
                 lane.wall().minusNanos(world.nanos() - server.startedAt()).toString(),
-                SERVER_VERSION);
+                SERVER_VERSION,
+                Optional.empty());
     }
 
     private List<Standby> standbys() {
@@ -440,6 +444,31 @@ final class ModelPostgres implements PostgresPort {
                             Optional.of(node.name())));
         }
         return lines;
+    }
+
+    @Override
+    public String memberId() {
+        return "stand-in";
+    }
+
+    @Override
+    public Optional<Term> inheritedTerm() {
+        return Optional.empty();
+    }
+
+    @Override
+    public void saveTerm(Term term, Runnable done) {
+        done.run();
+    }
+
+    @Override
+    public FormerMembers formerMembers() {
+        return FormerMembers.NONE;
+    }
+
+    @Override
+    public void probeServer(String connUrl, Duration budget, Consumer<ServerState> to) {
+        to.accept(ServerState.UNKNOWN);
     }
 
     @Override

@@ -92,7 +92,7 @@ class ModelTest {
         script.server("a").crash();
         script.pass(31);
         script.acquire("b");
-        script.act("b", new PostgresAction.Promote());
+        script.act("b", new PostgresAction.Promote(0));
 
         assertThat(look("b").status().orElseThrow().timeline()).isEqualTo(2);
         script.act("a", new PostgresAction.CheckDivergence(Member.named("b")));

@@ -81,7 +81,8 @@ final class Node {
                 mending == Mending.COPY,
                 false,
                 false,
-                unkept);
+                unkept,
+                Map.of());
     }
 
     /** The operator changes its file, and has it read. */

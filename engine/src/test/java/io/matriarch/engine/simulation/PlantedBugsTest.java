@@ -38,7 +38,7 @@ class PlantedBugsTest {
         script.act("a", stop());
         release("a");
         script.acquire("b");
-        script.act("b", new PostgresAction.Promote());
+        script.act("b", new PostgresAction.Promote(0));
         script.renew("b");
         script.pass(20);
         assertFine();
@@ -71,7 +71,7 @@ class PlantedBugsTest {
     void i2PromotionWithoutALease() {
         script.makePrimary("a");
         script.makeStandby("b", "a");
-        script.act("b", new PostgresAction.Promote());
+        script.act("b", new PostgresAction.Promote(0));
         assertCaught("I2");
     }
 
@@ -83,7 +83,7 @@ class PlantedBugsTest {
         release("a");
         script.acquire("b");
         script.pass(31);
-        script.act("b", new PostgresAction.Promote());
+        script.act("b", new PostgresAction.Promote(0));
         assertCaught("I2");
     }
 
@@ -361,7 +361,7 @@ class PlantedBugsTest {
         release("a");
         script.pass(50);
         script.acquire("b");
-        script.act("b", new PostgresAction.Promote());
+        script.act("b", new PostgresAction.Promote(0));
         assertCaught("T1");
     }
 
@@ -399,7 +399,7 @@ class PlantedBugsTest {
         script.pass(20);
         script.cluster().store().put(EntryKind.CONFIG, "{}");
         script.acquire("b");
-        script.act("b", new PostgresAction.Promote());
+        script.act("b", new PostgresAction.Promote(0));
         assertCaught("T2");
     }
 
@@ -461,7 +461,7 @@ class PlantedBugsTest {
                 Meddling.replacing(
                         action ->
                                 action instanceof PostgresAction.Follow
-                                        ? new PostgresAction.Promote()
+                                        ? new PostgresAction.Promote(0)
                                         : action),
                 "I2",
                 "I3");

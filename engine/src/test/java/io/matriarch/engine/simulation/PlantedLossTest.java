@@ -78,7 +78,7 @@ class PlantedLossTest {
         script.acquire("c");
         dcs.deleteLeaderKey();
         script.renew("a");
-        script.act("c", new PostgresAction.Promote());
+        script.act("c", new PostgresAction.Promote(0));
         script.pass(2);
         script.node("c").loseMachine();
         Verdicts verdicts = script.checks().verdicts();
@@ -251,7 +251,7 @@ class PlantedLossTest {
         script.acquire(name);
         // The model lets an occasional pre_promote script fail.
         for (int i = 0; i < 2 && !script.server(name).takesWrites(); i++) {
-            script.act(name, new PostgresAction.Promote());
+            script.act(name, new PostgresAction.Promote(0));
         }
     }
 

@@ -146,7 +146,8 @@ final class StatusQuery {
                                 StandbyNames.parse(row.getString(21)), standbys(row.getString(22))),
                         slots(row.getString(18)),
                         row.getString(15),
-                        row.getInt(16));
+                        row.getInt(16),
+                        Optional.empty());
         return new Answer(
                 status,
                 Optional.ofNullable(row.getString(13)).orElse(""),
@@ -209,6 +210,7 @@ final class StatusQuery {
                 s.synchronous(),
                 s.slots(),
                 s.postmasterStartTime(),
-                s.serverVersion());
+                s.serverVersion(),
+                s.wal());
     }
 }

@@ -109,7 +109,7 @@ class AdoptionTest {
             assertThat(a.sql("SHOW work_mem")).isEqualTo("6MB");
             assertThat(a.sql("SHOW data_directory")).isEqualTo(a.data().toString());
             assertThat(etc.resolve("postgresql.conf")).as("left as it was").exists();
-            a.mustRun(new PostgresAction.Promote());
+            a.mustRun(new PostgresAction.Promote(0));
 
             // The root of another volume, as a file system makes it.
             Path remains = Files.createDirectories(b.data().resolve("lost+found"));

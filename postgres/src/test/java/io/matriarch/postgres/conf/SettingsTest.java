@@ -196,11 +196,11 @@ class SettingsTest {
             a.mustRun(new PostgresAction.Bootstrap());
             b.mustRun(new PostgresAction.Clone(a.member(Role.PRIMARY), true, a.upstream()));
             await().atMost(LIMIT).until(() -> Files.exists(calls));
-            assertThat(b.run(new PostgresAction.Promote()))
+            assertThat(b.run(new PostgresAction.Promote(0)))
                     .isInstanceOf(ActionResult.PrePromoteFailed.class);
             assertThat(b.progress).isEmpty();
             Files.createFile(b.home.resolve("allowed"));
-            b.mustRun(new PostgresAction.Promote());
+            b.mustRun(new PostgresAction.Promote(0));
             assertThat(b.observe().role()).isEqualTo(Role.PRIMARY);
             lines(calls, 2);
             b.mustRun(new PostgresAction.Stop(StopMode.FAST, false, Optional.empty(), "stopping"));
@@ -244,7 +244,7 @@ class SettingsTest {
             reopen(b);
             a.mustRun(new PostgresAction.Bootstrap());
             b.mustRun(new PostgresAction.Clone(a.member(Role.PRIMARY), true, a.upstream()));
-            b.mustRun(new PostgresAction.Promote());
+            b.mustRun(new PostgresAction.Promote(0));
             assertThat(b.observe().role()).isEqualTo(Role.PRIMARY);
             b.parameters.put("work_mem", "7MB");
             b.postgres.apply(settings(Map.of("x", 1)), Optional.empty());
@@ -279,7 +279,7 @@ class SettingsTest {
             // A frozen startup process never ends recovery, so the fence comes in time.
             long startup = startup(b);
             kill("STOP", startup);
-            CompletableFuture<ActionResult> promotion = b.begin(new PostgresAction.Promote());
+            CompletableFuture<ActionResult> promotion = b.begin(new PostgresAction.Promote(0));
             await().atMost(LIMIT).until(() -> !b.progress.isEmpty());
             CompletableFuture<Void> fenced = new CompletableFuture<>();
             b.postgres.fence(StopMode.KILL, Duration.ofSeconds(3), () -> fenced.complete(null));

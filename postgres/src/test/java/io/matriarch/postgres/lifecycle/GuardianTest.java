@@ -170,9 +170,10 @@ class GuardianTest {
                                     assertThat(failed.reason())
                                             .contains("requires watchdog", "/dev/none"));
             a.mustRun(new PostgresAction.StartStandby(Optional.empty(), SOON, "starting"));
-            assertThat(a.run(new PostgresAction.Promote())).isInstanceOf(ActionResult.Failed.class);
+            assertThat(a.run(new PostgresAction.Promote(0)))
+                    .isInstanceOf(ActionResult.Failed.class);
             a.watchdog = new WatchdogConfig(Mode.AUTOMATIC, "/dev/none", 5, false);
-            a.mustRun(new PostgresAction.Promote());
+            a.mustRun(new PostgresAction.Promote(0));
         }
     }
 

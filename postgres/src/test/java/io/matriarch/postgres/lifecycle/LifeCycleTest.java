@@ -58,7 +58,7 @@ class LifeCycleTest {
 
             a.mustRun(stop(StopMode.KILL));
             assertThat(a.observe().role()).isEqualTo(Role.DEMOTED);
-            b.mustRun(new PostgresAction.Promote());
+            b.mustRun(new PostgresAction.Promote(0));
             assertThat(b.progress)
                     .containsExactly(new ActionProgress.Promoting(), new ActionProgress.Promoted());
             await().atMost(LIMIT).until(() -> b.observe().takesWrites());

@@ -79,7 +79,7 @@ class OtherSiteTest {
             fetchTheLast(site, node, fetch, elsewhere);
             stop(site);
             assertThat(node.run(fetch)).as("it does not answer").isInstanceOf(succeeded());
-            node.mustRun(new PostgresAction.Promote());
+            node.mustRun(new PostgresAction.Promote(0));
             assertThat(node.sql("SELECT sum(a) FROM t")).isEqualTo("3");
             await().atMost(LIMIT)
                     .until(
@@ -104,11 +104,11 @@ class OtherSiteTest {
             follow(node, site);
             Upstream elsewhere = Upstream.of(node.site.orElseThrow());
             node.mustRun(new PostgresAction.CloneOtherSite(elsewhere));
-            node.mustRun(new PostgresAction.Promote());
+            node.mustRun(new PostgresAction.Promote(0));
             site.sql("CREATE TABLE t AS SELECT 1 AS a");
             stop(site);
             site.mustRun(start(Optional.empty()));
-            site.mustRun(new PostgresAction.Promote());
+            site.mustRun(new PostgresAction.Promote(0));
             site.sql("CHECKPOINT");
 
             assertThat(node.run(new PostgresAction.CheckDivergence(elsewhere.asPrimary())))
@@ -132,7 +132,7 @@ class OtherSiteTest {
                 copy.mustRun(
                         new PostgresAction.CloneOtherSite(Upstream.of(copy.site.orElseThrow())));
             }
-            heir.mustRun(new PostgresAction.Promote());
+            heir.mustRun(new PostgresAction.Promote(0));
             site.sql("CREATE TABLE t AS SELECT 1 AS a");
             await().atMost(LIMIT).until(() -> "t".equals(node.sql("SELECT to_regclass('t')")));
             stop(site);

@@ -44,7 +44,7 @@ class PausedReplayTest {
                             () -> b.sql("SELECT pg_last_wal_receive_lsn() >= '" + end + "'"),
                             "t"::equals);
             resumesByItself(b);
-            b.mustRun(new PostgresAction.Promote());
+            b.mustRun(new PostgresAction.Promote(0));
             assertThat(b.sql("SELECT count(*) FROM t")).isEqualTo("1");
         }
     }
@@ -78,10 +78,10 @@ class PausedReplayTest {
             a.open();
             a.mustRun(new PostgresAction.Restart(LIMIT));
             await().atMost(LIMIT).until(b::standsStill);
-            ActionResult result = b.run(new PostgresAction.Promote());
+            ActionResult result = b.run(new PostgresAction.Promote(0));
             assertThat(result).isInstanceOf(ActionResult.Failed.class);
             b.mustRun(new PostgresAction.StartStandby(Optional.empty(), LIMIT, "starting"));
-            b.mustRun(new PostgresAction.Promote());
+            b.mustRun(new PostgresAction.Promote(0));
         }
     }
 }

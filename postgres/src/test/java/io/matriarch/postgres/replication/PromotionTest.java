@@ -51,7 +51,7 @@ public class PromotionTest {
             node.mustRun(STANDBY);
             assertThat(node.observe().status().orElseThrow().inRecovery()).isTrue();
 
-            node.mustRun(new PostgresAction.Promote());
+            node.mustRun(new PostgresAction.Promote(0));
             await().atMost(LIMIT).until(() -> node.observe().takesWrites());
             assertThat(request).doesNotExist();
         }
@@ -68,7 +68,7 @@ public class PromotionTest {
             LocalPostgres earlier = node.postgres;
             try {
                 CompletableFuture<ActionResult> promotion =
-                        node.begin(new PostgresAction.Promote());
+                        node.begin(new PostgresAction.Promote(0));
                 await().atMost(LIMIT).until(() -> Files.exists(gate));
 
                 node.open();
@@ -96,14 +96,14 @@ public class PromotionTest {
             signal("STOP", recovery);
             LocalPostgres earlier = node.postgres;
             try {
-                CompletableFuture<ActionResult> first = node.begin(new PostgresAction.Promote());
+                CompletableFuture<ActionResult> first = node.begin(new PostgresAction.Promote(0));
                 await().atMost(LIMIT)
                         .until(() -> node.progress.contains(new ActionProgress.Promoted()));
                 node.open();
                 signal("CONT", recovery);
                 assertThat(node.observe().role()).isEqualTo(Role.PROMOTED);
 
-                node.mustRun(new PostgresAction.Promote());
+                node.mustRun(new PostgresAction.Promote(0));
                 await().atMost(LIMIT).until(() -> node.observe().takesWrites());
                 first.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
             } finally {
@@ -126,7 +126,7 @@ public class PromotionTest {
         CompletableFuture<ActionResult> result = new CompletableFuture<>();
         PostgresPort.Running promotion =
                 node.postgres.start(
-                        new PostgresAction.Promote(),
+                        new PostgresAction.Promote(0),
                         new PostgresPort.ActionListener() {
                             @Override
                             public void progress(ActionProgress step) {

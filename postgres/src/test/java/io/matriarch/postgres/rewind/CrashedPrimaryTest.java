@@ -33,7 +33,7 @@ class CrashedPrimaryTest {
             await().atMost(LIMIT).until(() -> b.sql("SELECT count(*) FROM t").equals("1"));
 
             a.mustRun(stop(StopMode.KILL));
-            b.mustRun(new PostgresAction.Promote());
+            b.mustRun(new PostgresAction.Promote(0));
             b.sql("INSERT INTO t VALUES (2)");
             assertThat(a.observe().control().orElseThrow().clusterState())
                     .isEqualTo("in production");
@@ -47,7 +47,7 @@ class CrashedPrimaryTest {
             b.sql("INSERT INTO t VALUES (3)");
             b.mustRun(stop(StopMode.KILL));
             a.mustRun(standbyOf(b));
-            a.mustRun(new PostgresAction.Promote());
+            a.mustRun(new PostgresAction.Promote(0));
             assertThat(b.run(new PostgresAction.CheckDivergence(a.member(Role.PRIMARY))))
                     .as("a row that nobody has received")
                     .isEqualTo(new ActionResult.Divergence(true));

@@ -51,7 +51,7 @@ class RewindTest {
             b.useSlots = false;
             reopen(b);
             b.mustRun(new PostgresAction.Clone(a.member(Role.PRIMARY), true, a.upstream()));
-            b.mustRun(new PostgresAction.Promote());
+            b.mustRun(new PostgresAction.Promote(0));
             b.sql("CREATE TABLE t AS SELECT 1 AS a");
             b.sql("CHECKPOINT");
             leavesTheTimeline(a, archive);

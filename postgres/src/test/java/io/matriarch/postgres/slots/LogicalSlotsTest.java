@@ -281,7 +281,7 @@ class LogicalSlotsTest {
     }
 
     private void leads(Node next, Node outside) throws Exception {
-        next.mustRun(new PostgresAction.Promote());
+        next.mustRun(new PostgresAction.Promote(0));
         hearAnew();
         cluster.leads(next);
         outside.sql("ALTER SUBSCRIPTION s CONNECTION " + connection(next));

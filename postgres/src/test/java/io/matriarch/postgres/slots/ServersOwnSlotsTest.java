@@ -43,7 +43,7 @@ class ServersOwnSlotsTest {
             until(cluster, a, b, "a own(synced)");
 
             a.mustRun(new PostgresAction.Stop(StopMode.FAST, true, Optional.empty(), "stop"));
-            b.mustRun(new PostgresAction.Promote());
+            b.mustRun(new PostgresAction.Promote(0));
             cluster.leads(b);
             cluster.with(a);
             until(cluster, b, b, "a own(synced)");

@@ -86,7 +86,7 @@ class SlotsTest {
             b.mustRun(new PostgresAction.Clone(a.member(Role.PRIMARY), true, a.upstream()));
             await().atMost(LIMIT).until(() -> holdingRows(a).equals("b"));
             a.mustRun(new PostgresAction.Stop(StopMode.FAST, false, Optional.empty(), "stop"));
-            b.mustRun(new PostgresAction.Promote());
+            b.mustRun(new PostgresAction.Promote(0));
             b.sql("SELECT pg_create_physical_replication_slot('a', true)");
             a.mustRun(new PostgresAction.StartStandby(Optional.of(b.upstream()), LIMIT, "rejoin"));
             b.sql("CREATE TABLE t AS SELECT generate_series(1, 100000) x");

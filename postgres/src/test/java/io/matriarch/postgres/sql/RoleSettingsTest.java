@@ -47,7 +47,7 @@ class RoleSettingsTest {
             assertThat(ruled(b)).isEqualTo("{as_replica}");
             assertThat(b.sql("SHOW primary_conninfo")).contains(" krbsrvname=pg ");
 
-            b.mustRun(new PostgresAction.Promote());
+            b.mustRun(new PostgresAction.Promote(0));
             await().atMost(LIMIT)
                     .until(
                             () -> {

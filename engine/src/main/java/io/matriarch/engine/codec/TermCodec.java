@@ -1,0 +1,182 @@
+package io.matriarch.engine.codec;
+
+import io.matriarch.engine.model.Branch;
+import io.matriarch.engine.model.ElectionReport;
+import io.matriarch.engine.model.Lsn;
+import io.matriarch.engine.model.SyncState;
+import io.matriarch.engine.model.Term;
+import io.matriarch.engine.model.WalPosition;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * The JSON form of a term, which is the same in the member key, in {@code /patroni} and on disk.
+ * Unknown fields are ignored, and a malformed term reads as absent.
+ */
+public final class TermCodec {
+    private TermCodec() {}
+
+    /** One line of JSON. */
+    public static String text(Term term) {
+        return Json.compact(values(term));
+    }
+
+    /** The reverse of {@link #text}. */
+    public static Optional<Term> parse(String text) {
+        return Fields.parse(text).flatMap(TermCodec::term);
+    }
+
+    /** The object {@code matriarch.election} of {@code /patroni}. */
+    public static Map<String, Object> values(ElectionReport report) {
+        Map<String, Object> values = new LinkedHashMap<>();
+        values.put("id", report.id());
+        report.term().ifPresent(term -> values.put("term", values(term)));
+        report.wal().ifPresent(wal -> values.put("wal_branch", values(wal.branch())));
+        report.wal().ifPresent(wal -> values.put("wal_end", wal.end().bytes()));
+        values.put("has_data", report.hasData());
+        values.put("may_write", report.mayWrite());
+        values.put("abstains", report.abstains());
+        values.put("diverged", report.diverged());
+        return values;
+    }
+
+    static Map<String, Object> values(Term term) {
+        Map<String, Object> values = new LinkedHashMap<>();
+        values.put("system_id", term.systemId());
+        values.put("number", term.number());
+        values.put("revision", term.revision());
+        values.put("leader", term.leader());
+        values.put("branch", values(term.timelines().current()));
+        values.put("highest_timeline", term.timelines().highest());
+        term.timelines().inDcs().ifPresent(tip -> values.put("history_key", values(tip)));
+        if (!term.sync().isEmpty()) {
+            values.put("sync", values(term.sync()));
+        }
+        if (!term.failsafe().isEmpty()) {
+            values.put("failsafe", List.copyOf(term.failsafe()));
+        }
+        Map<String, Object> members = new LinkedHashMap<>();
+        term.members().forEach((name, identity) -> members.put(name, values(identity)));
+        values.put("members", members);
+        return values;
+    }
+
+    private static Map<String, Object> values(Branch branch) {
+        Map<String, Object> values = new LinkedHashMap<>();
+        values.put("timeline", branch.timeline());
+        values.put(
+                "switchpoints",
+                branch.switchpoints().stream()
+                        .map(point -> List.<Number>of(point.timeline(), point.end().bytes()))
+                        .toList());
+        return values;
+    }
+
+    private static Map<String, Object> values(SyncState sync) {
+        Map<String, Object> values = new LinkedHashMap<>();
+        values.put("leader", sync.leader().orElseThrow());
+        values.put("standbys", sync.voters());
+        values.put("quorum", sync.quorum());
+        return values;
+    }
+
+    private static Map<String, Object> values(Term.Identity identity) {
+        Map<String, Object> values = new LinkedHashMap<>();
+        identity.id().ifPresent(id -> values.put("id", id));
+        values.put("api_url", identity.apiUrl());
+        values.put("conn_url", identity.connUrl());
+        return values;
+    }
+
+    static Optional<ElectionReport> report(Fields fields) {
+        Optional<WalPosition> wal =
+                fields.object("wal_branch")
+                        .flatMap(TermCodec::branch)
+                        .flatMap(b -> fields.position("wal_end").map(e -> new WalPosition(b, e)));
+        return fields.text("id")
+                .map(
+                        id ->
+                                new ElectionReport(
+                                        id,
+                                        fields.object("term").flatMap(TermCodec::term),
+                                        wal,
+                                        fields.truthy("has_data"),
+                                        fields.truthy("may_write"),
+                                        fields.truthy("abstains"),
+                                        fields.truthy("diverged")));
+    }
+
+    static Optional<Term> term(Fields fields) {
+        Optional<String> systemId = fields.text("system_id");
+        Optional<Long> number = fields.number("number");
+        Optional<Long> revision = fields.number("revision");
+        Optional<String> leader = fields.text("leader");
+        Optional<Branch> branch = fields.object("branch").flatMap(TermCodec::branch);
+        if (systemId.isEmpty()
+                || number.isEmpty()
+                || revision.isEmpty()
+                || leader.isEmpty()
+                || branch.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                new Term(
+                        systemId.get(),
+                        number.get(),
+                        revision.get(),
+                        leader.get(),
+                        new Term.Timelines(
+                                branch.get(),
+                                fields.integer("highest_timeline"),
+                                fields.object("history_key").flatMap(TermCodec::branch)),
+                        fields.object("sync").map(TermCodec::sync).orElse(SyncState.NONE),
+                        new TreeSet<>(names(fields, "failsafe")),
+                        members(fields.object("members").orElse(Fields.NONE))));
+    }
+
+    private static Optional<Branch> branch(Fields fields) {
+        List<Branch.Switchpoint> points = new ArrayList<>();
+        for (Object row : list(fields.values().get("switchpoints"))) {
+            List<Long> pair = list(row).stream().flatMap(n -> Fields.number(n).stream()).toList();
+            if (pair.size() != 2) {
+                return Optional.empty();
+            }
+            points.add(new Branch.Switchpoint(pair.get(0).intValue(), new Lsn(pair.get(1))));
+        }
+        int timeline = fields.integer("timeline");
+        return timeline > 0 ? Optional.of(new Branch(timeline, points)) : Optional.empty();
+    }
+
+    private static SyncState sync(Fields fields) {
+        return new SyncState(
+                fields.text("leader"), names(fields, "standbys"), fields.integer("quorum"));
+    }
+
+    private static SortedMap<String, Term.Identity> members(Fields fields) {
+        SortedMap<String, Term.Identity> members = new TreeMap<>();
+        for (String name : fields.values().keySet()) {
+            Fields member = fields.object(name).orElse(Fields.NONE);
+            members.put(
+                    name,
+                    new Term.Identity(
+                            member.text("id"),
+                            member.text("api_url").orElse(""),
+                            member.text("conn_url").orElse("")));
+        }
+        return members;
+    }
+
+    private static List<String> names(Fields fields, String key) {
+        return list(fields.values().get(key)).stream().map(String::valueOf).toList();
+    }
+
+    private static List<?> list(Object value) {
+        return value instanceof List<?> items ? items : List.of();
+    }
+}

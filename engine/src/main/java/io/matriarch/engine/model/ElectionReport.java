@@ -1,0 +1,29 @@
+package io.matriarch.engine.model;
+
+import java.util.Optional;
+
+/**
+ * What a Matriarch member reports for a leader election, in addition to Patroni's fields.
+ *
+ * @param id identifies its data directory
+ * @param term the newest term that it knows
+ * @param wal empty if its PostgreSQL does not run, or the end of its WAL is not known yet
+ * @param hasData its data directory is not empty
+ * @param mayWrite it holds the lease, or its PostgreSQL accepts writes or is about to
+ * @param abstains it stays out of the election for a reason that only it can see
+ * @param diverged its WAL is not on the current branch, so it needs a rewind
+ */
+public record ElectionReport(
+        String id,
+        Optional<Term> term,
+        Optional<WalPosition> wal,
+        boolean hasData,
+        boolean mayWrite,
+        boolean abstains,
+        boolean diverged) {
+
+    /** The same with a newer observation of the local PostgreSQL. */
+    public ElectionReport withWal(Optional<WalPosition> observed) {
+        return new ElectionReport(id, term, observed, hasData, mayWrite, abstains, diverged);
+    }
+}

@@ -1,0 +1,71 @@
+package io.matriarch.engine.model;
+
+import java.util.Collections;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * One uninterrupted leadership, and the facts that the next election needs. The leader publishes it
+ * in its member key, and each member keeps the newest term that it has seen on disk.
+ *
+ * @param systemId the cluster; a term of another system identifier is ignored
+ * @param number higher than that of every term that the leader knew
+ * @param revision increases with each change within the term
+ * @param leader the name of the member that leads in this term
+ * @param timelines what is known about the cluster's timelines
+ * @param sync the value that the leader last wrote to the {@code /sync} key
+ * @param failsafe the names in the {@code /failsafe} key
+ * @param members the members that the leader has seen recently, by name
+ */
+public record Term(
+        String systemId,
+        long number,
+        long revision,
+        String leader,
+        Timelines timelines,
+        SyncState sync,
+        SortedSet<String> failsafe,
+        SortedMap<String, Identity> members) {
+
+    /**
+     * The timelines of a term.
+     *
+     * @param current the leader's branch; before its promotion, the branch of the previous leader
+     * @param highest the highest timeline number that any member is known to have used
+     * @param inDcs the tip of the {@code /history} key as the leader last read it
+     */
+    public record Timelines(Branch current, int highest, Optional<Branch> inDcs) {}
+
+    /**
+     * Who is behind a member name.
+     *
+     * @param id identifies the data directory; empty for Patroni and for older releases
+     * @param apiUrl the address of its REST API
+     * @param connUrl the address of its PostgreSQL
+     */
+    public record Identity(Optional<String> id, String apiUrl, String connUrl) {}
+
+    public Term {
+        failsafe = Collections.unmodifiableSortedSet(new TreeSet<>(failsafe));
+        members = Collections.unmodifiableSortedMap(new TreeMap<>(members));
+    }
+
+    /** Compares by number, then by revision. */
+    public boolean isNewerThan(Term other) {
+        return number != other.number ? number > other.number : revision > other.revision;
+    }
+
+    /** The same facts under another number and revision. */
+    public Term numbered(long newNumber, long newRevision) {
+        return new Term(
+                systemId, newNumber, newRevision, leader, timelines, sync, failsafe, members);
+    }
+
+    /** The ID of the member with this name, if it has one. */
+    public Optional<String> idOf(String name) {
+        return Optional.ofNullable(members.get(name)).flatMap(Identity::id);
+    }
+}
