@@ -1,5 +1,6 @@
 package io.matriarch.daemon.http;
 
+import io.matriarch.engine.codec.TermCodec;
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.codec.Product;
 import io.matriarch.engine.model.ClusterView;
@@ -124,7 +125,8 @@ final class StatusEndpoints {
         if (report.failsafe().isOn()) {
             own.put("failsafe", report.failsafe().sentence());
         }
-        own.putAll(facts);
+        report.currentElection().ifPresent(it -> own.put("election", TermCodec.values(it)));
+own.putAll(facts);
         document.put("matriarch", own);
         return document;
     }

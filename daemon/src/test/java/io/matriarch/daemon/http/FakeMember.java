@@ -67,7 +67,7 @@ final class FakeMember implements MemberControl {
                 Optional.empty(),
                 List.of(),
                 failsafeReport,
-                System.nanoTime());
+                System.nanoTime(), Optional.empty());
     }
 
     private static LocalState local() {

@@ -55,7 +55,7 @@ class FreshReportsTest {
                 Optional.empty(),
                 List.of(),
                 FailsafeReport.OFF,
-                0);
+                0, Optional.empty());
     }
 
     private static LocalState state(MemberState state) {

@@ -2,6 +2,7 @@ package io.matriarch.engine.codec;
 
 import io.matriarch.engine.model.ClusterStatus;
 import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.ElectionReport;
 import io.matriarch.engine.model.FailoverRequest;
 import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.Lsn;
@@ -44,6 +45,9 @@ public final class ClusterCodec {
 
     /** A field of the status that the peer neither writes nor looks at. */
     static final String FOLLOWED_SITE = "matriarch_followed_site";
+
+    /** Likewise; it marks a clean handover. */
+    static final String RELEASED_TERM = "matriarch_released_term";
 
     private static final Parsed<Map.Entry<String, String>, Member> MEMBERS =
             new Parsed<>(61, named -> MemberCodec.read(named.getKey(), named.getValue()));
@@ -127,7 +131,7 @@ public final class ClusterCodec {
         if (state.isEmpty()) {
             return Value.of("{}");
         }
-        String voters = String.join(",", state.voters().stream().sorted().toList());
+        String voters = String.join(",", state.voters());
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("leader", state.leader().orElseThrow());
         fields.put("quorum", state.quorum());
@@ -152,6 +156,10 @@ public final class ClusterCodec {
         }
         status.followedSite().ifPresent(url -> fields.put(FOLLOWED_SITE, url));
         status.followedSite().ifPresent(url -> flat.put(FOLLOWED_SITE, url));
+        if (status.releasedTerm() > 0) {
+            fields.put(RELEASED_TERM, status.releasedTerm());
+            flat.put(RELEASED_TERM, Long.toString(status.releasedTerm()));
+        }
         return new Value(Json.compact(fields), flat);
     }
 
@@ -188,29 +196,47 @@ public final class ClusterCodec {
 
     /**
      * A member's answer to {@code GET /patroni}. Without a WAL position its PostgreSQL is down.
-     * Empty if it is no such answer, or its PostgreSQL is on the way up or down.
+     * Empty if it is no such answer, or if it does not show whether that PostgreSQL may accept
+     * writes.
      */
     public static Optional<PeerStatus> peerStatus(String json) {
         Optional<Fields> answer = Fields.parse(json);
         Optional<Fields> wal = answer.flatMap(a -> a.object("xlog").or(() -> a.object("wal")));
         return wal.isPresent()
                 ? Optional.of(peerStatus(answer.orElseThrow(), wal.get()))
-                : answer.filter(a -> a.text("state").filter(ClusterCodec::atRest).isPresent())
-                        .map(ClusterCodec::stopped);
+                : answer.filter(ClusterCodec::isConclusive).map(ClusterCodec::stopped);
     }
 
     private static PeerStatus stopped(Fields answer) {
         return new PeerStatus(
-                false, false, Lsn.ZERO, Lsn.ZERO, 0, tags(answer), false, isPatroni(answer));
+                false,
+                false,
+                Lsn.ZERO,
+                Lsn.ZERO,
+                0,
+                tags(answer),
+                false,
+                isPatroni(answer),
+                election(answer));
     }
 
     private static boolean isPatroni(Fields answer) {
         return answer.object("matriarch").isEmpty();
     }
 
-    /** One that starts or stops may take writes in a moment, or still. */
-    private static boolean atRest(String state) {
-        return MemberState.parse(state).filter(AT_REST::contains).isPresent();
+    /** A server that starts or stops may accept writes, and only an election report says so. */
+    private static boolean isConclusive(Fields answer) {
+        return election(answer).isPresent()
+                || answer.text("state")
+                        .flatMap(MemberState::parse)
+                        .filter(AT_REST::contains)
+                        .isPresent();
+    }
+
+    private static Optional<ElectionReport> election(Fields answer) {
+        return answer.object("matriarch")
+                .flatMap(own -> own.object("election"))
+                .flatMap(TermCodec::report);
     }
 
     private static Tags tags(Fields answer) {
@@ -233,7 +259,8 @@ public final class ClusterCodec {
                 answer.integer("timeline"),
                 tags(answer),
                 answer.truthy("watchdog_failed"),
-                isPatroni(answer));
+                isPatroni(answer),
+                election(answer));
     }
 
     private static Map<String, String> flat(Map<String, Object> fields) {

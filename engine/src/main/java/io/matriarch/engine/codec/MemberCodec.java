@@ -14,6 +14,9 @@ import java.util.Optional;
 
 /** The value of {@code members/NAME}. */
 final class MemberCodec {
+    private static final String ID = "matriarch_id";
+    private static final String TERM = "matriarch_term";
+
     private MemberCodec() {}
 
     static Member read(String name, String text) {
@@ -41,7 +44,9 @@ final class MemberCodec {
                 pendingRestart(fields),
                 fields.object("scheduled_restart").flatMap(MemberCodec::scheduledRestart),
                 fields.truthy("pause"),
-                CopyProgress.of(fields.values().get(CopyProgress.KEY)));
+                CopyProgress.of(fields.values().get(CopyProgress.KEY)),
+                fields.text(ID),
+                fields.object(TERM).flatMap(TermCodec::term));
     }
 
     /** Before JSON, the value was the connection URL, with the API's URL in its query. */
@@ -129,6 +134,8 @@ final class MemberCodec {
         }
         fields.put("matriarch_version", Product.version());
         member.copy().ifPresent(copy -> fields.put(CopyProgress.KEY, copy.values()));
+        member.id().ifPresent(id -> fields.put(ID, id));
+        member.term().ifPresent(term -> fields.put(TERM, TermCodec.values(term)));
         return new MemberEntry(
                 member.name(),
                 new Value(Json.compact(fields), addresses(member)),

@@ -82,7 +82,8 @@ final class ValueReader {
                                         slots(unwrapped(fields.values().get("slots"))),
                                         names(unwrapped(fields.values().get("retain_slots"))),
                                         fields.text(ClusterCodec.FOLLOWED_SITE)
-                                                .filter(url -> url.startsWith("postgres://"))))
+                                                .filter(url -> url.startsWith("postgres://")),
+                                        fields.number(ClusterCodec.RELEASED_TERM).orElse(0L)))
                 .orElse(ClusterStatus.NONE);
     }
 

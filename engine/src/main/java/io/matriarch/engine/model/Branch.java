@@ -64,6 +64,10 @@ public record Branch(int timeline, List<Switchpoint> switchpoints) {
      */
     public Optional<Lsn> shareOf(WalPosition wal) {
         Branch other = wal.branch();
+        if (switchpoints.isEmpty() && other.timeline < timeline) {
+            // The history file was unreadable: assume that the other timeline is an ancestor.
+            return Optional.of(wal.end());
+        }
         if (!switchpoints.isEmpty() && other.timeline < switchpoints.get(0).timeline) {
             // Older than the switchpoints that were kept: assume that it is an ancestor.
             return Optional.of(min(wal.end(), switchpoints.get(0).end));

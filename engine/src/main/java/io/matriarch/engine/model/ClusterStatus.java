@@ -13,12 +13,15 @@ import java.util.TreeMap;
  * @param retainSlots slots of members that vanished lately
  * @param followedSite URL of the site that the cluster follows, or did: it stays until a primary
  *     writes its status
+ * @param releasedTerm the term whose leader stopped writing and released the lease; zero while the
+ *     status is that of a running leader
  */
 public record ClusterStatus(
         Lsn optime,
         Map<String, Lsn> slots,
         List<String> retainSlots,
-        Optional<String> followedSite) {
+        Optional<String> followedSite,
+        long releasedTerm) {
     public static final ClusterStatus NONE = new ClusterStatus(Lsn.ZERO, Map.of(), List.of());
 
     public ClusterStatus {
@@ -28,21 +31,26 @@ public record ClusterStatus(
 
     /** Of a cluster that follows no other site. */
     public ClusterStatus(Lsn optime, Map<String, Lsn> slots, List<String> retainSlots) {
-        this(optime, slots, retainSlots, Optional.empty());
+        this(optime, slots, retainSlots, Optional.empty(), 0);
     }
 
     public ClusterStatus withRetainSlots(List<String> names) {
-        return new ClusterStatus(optime, slots, names, followedSite);
+        return new ClusterStatus(optime, slots, names, followedSite, releasedTerm);
     }
 
     /** The same with these, where they are newer. */
     public ClusterStatus withSlots(Map<String, Lsn> newer) {
         Map<String, Lsn> all = new TreeMap<>(slots);
         newer.forEach((name, position) -> all.merge(name, position, Lsn::max));
-        return new ClusterStatus(optime, all, retainSlots, followedSite);
+        return new ClusterStatus(optime, all, retainSlots, followedSite, releasedTerm);
     }
 
     public ClusterStatus withOptime(Lsn position) {
-        return new ClusterStatus(position, slots, retainSlots, followedSite);
+        return new ClusterStatus(position, slots, retainSlots, followedSite, releasedTerm);
+    }
+
+    /** The status that a leader leaves behind in a clean handover. */
+    public ClusterStatus releasedIn(long term) {
+        return new ClusterStatus(optime, slots, retainSlots, followedSite, term);
     }
 }

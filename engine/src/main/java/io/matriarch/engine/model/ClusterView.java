@@ -146,23 +146,6 @@ public record ClusterView(
         return snapshot.entry(EntryKind.INITIALIZE).map(Entry::version);
     }
 
-    /**
-     * How far a server has what is the cluster's. What it wrote on after the cluster had left its
-     * timeline was given up then, and so was a timeline that the history skips.
-     *
-     * @param position the last that it has
-     * @param replayed what was only received may belong to a later timeline than the server tells
-     */
-    public Lsn common(int timeline, Lsn position, Lsn replayed) {
-        return history.stream()
-                .flatMap(List::stream)
-                .filter(line -> line.timeline() <= timeline && timeline < timeline())
-                .reduce((earlier, later) -> later)
-                .map(HistoryLine::switchedAt)
-                .filter(replayed::after)
-                .orElse(position);
-    }
-
     /** The cluster's timeline by its history; 0 when unknown. */
     public int timeline() {
         return history.map(

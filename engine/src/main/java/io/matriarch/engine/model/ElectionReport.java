@@ -23,7 +23,7 @@ public record ElectionReport(
         boolean diverged) {
 
     /** The same with a newer observation of the local PostgreSQL. */
-    public ElectionReport withWal(Optional<WalPosition> observed) {
-        return new ElectionReport(id, term, observed, hasData, mayWrite, abstains, diverged);
+    public ElectionReport with(Optional<WalPosition> observed, boolean writes) {
+        return new ElectionReport(id, term, observed, hasData, writes, abstains, diverged);
     }
 }

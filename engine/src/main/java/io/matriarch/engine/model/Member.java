@@ -27,6 +27,8 @@ import java.util.Optional;
  * @param scheduledRestart if one waits
  * @param pause whether the member has seen maintenance mode
  * @param copy how far the copy is that fills its data directory
+ * @param id identifies its data directory; empty for Patroni and for older releases
+ * @param term the newest term that it knows, unless the leader's key has that term
  */
 public record Member(
         String name,
@@ -45,7 +47,9 @@ public record Member(
         Map<String, PendingChange> pendingRestart,
         Optional<ScheduledRestart> scheduledRestart,
         boolean pause,
-        Optional<CopyProgress> copy) {
+        Optional<CopyProgress> copy,
+        Optional<String> id,
+        Optional<Term> term) {
     public Member {
         Objects.requireNonNull(name, "name");
         Objects.requireNonNull(tags, "tags");
@@ -61,9 +65,14 @@ public record Member(
 
     /** The same, but for where it may be asked. */
     public static Member answeringAt(String name, Optional<String> apiUrl) {
+        return at(name, Optional.empty(), apiUrl);
+    }
+
+    /** A member of which only the addresses are known. */
+    public static Member at(String name, Optional<String> connUrl, Optional<String> apiUrl) {
         return new Member(
                 name,
-                Optional.empty(),
+                connUrl,
                 apiUrl,
                 "unknown",
                 Optional.empty(),
@@ -78,6 +87,8 @@ public record Member(
                 Map.of(),
                 Optional.empty(),
                 false,
+                Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
     }
 
@@ -104,6 +115,8 @@ public record Member(
                 Map.of(),
                 Optional.empty(),
                 false,
+                Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
     }
 

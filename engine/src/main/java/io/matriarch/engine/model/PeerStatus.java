@@ -1,5 +1,7 @@
 package io.matriarch.engine.model;
 
+import java.util.Optional;
+
 /**
  * A member's answer to {@code GET /patroni}, as far as a race reads it.
  *
@@ -11,6 +13,7 @@ package io.matriarch.engine.model;
  * @param tags its tags
  * @param watchdogFailed it requires a watchdog and has none
  * @param patroni its daemon is not one of Matriarch
+ * @param election empty for Patroni and for older releases
  */
 public record PeerStatus(
         boolean running,
@@ -20,7 +23,8 @@ public record PeerStatus(
         int timeline,
         Tags tags,
         boolean watchdogFailed,
-        boolean patroni) {
+        boolean patroni,
+        Optional<ElectionReport> election) {
     /** Of a member of Matriarch whose server has replayed all that it received. */
     public PeerStatus(
             boolean running,
@@ -29,6 +33,33 @@ public record PeerStatus(
             int timeline,
             Tags tags,
             boolean watchdogFailed) {
-        this(running, runningAsPrimary, lsn, lsn, timeline, tags, watchdogFailed, false);
+        this(
+                running,
+                runningAsPrimary,
+                lsn,
+                lsn,
+                timeline,
+                tags,
+                watchdogFailed,
+                false,
+                Optional.empty());
+    }
+
+    /** The end of its WAL, if it is known. */
+    public Optional<WalPosition> wal() {
+        return election.isPresent()
+                ? election.get().wal()
+                : Optional.of(WalPosition.withoutHistory(timeline, lsn))
+                        .filter(any -> !lsn.isZero());
+    }
+
+    /** It accepts writes, or may start to without another election. */
+    public boolean mayWrite() {
+        return runningAsPrimary || election.filter(ElectionReport::mayWrite).isPresent();
+    }
+
+    /** Its data directory is known not to be empty. */
+    public boolean hasData() {
+        return running || election.filter(ElectionReport::hasData).isPresent();
     }
 }

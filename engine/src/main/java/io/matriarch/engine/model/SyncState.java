@@ -14,7 +14,7 @@ public record SyncState(Optional<String> leader, List<String> voters, int quorum
     public static final SyncState NONE = new SyncState(Optional.empty(), List.of(), 0);
 
     public SyncState {
-        voters = List.copyOf(voters);
+        voters = voters.stream().sorted().toList();
     }
 
     public boolean isEmpty() {

@@ -37,7 +37,12 @@ public record Term(
      * @param highest the highest timeline number that any member is known to have used
      * @param inDcs the tip of the {@code /history} key as the leader last read it
      */
-    public record Timelines(Branch current, int highest, Optional<Branch> inDcs) {}
+    public record Timelines(Branch current, int highest, Optional<Branch> inDcs) {
+        /** The timelines after the leader has moved to this branch. */
+        public Timelines on(Branch branch, Optional<Branch> historyKey) {
+            return new Timelines(branch, Math.max(highest, branch.timeline()), historyKey);
+        }
+    }
 
     /**
      * Who is behind a member name.
@@ -53,9 +58,33 @@ public record Term(
         members = Collections.unmodifiableSortedMap(new TreeMap<>(members));
     }
 
-    /** Compares by number, then by revision. */
+    /**
+     * Compares by highest timeline, then by number and revision. None of them ever decreases. The
+     * timeline comes first because the DCS keeps it, so it increases even if a leader knew no
+     * earlier term.
+     */
     public boolean isNewerThan(Term other) {
+        if (timelines.highest != other.timelines.highest) {
+            return timelines.highest > other.timelines.highest;
+        }
         return number != other.number ? number > other.number : revision > other.revision;
+    }
+
+    /** The same term, renumbered so that it is newer than the other one. */
+    public Term overtaking(Term other) {
+        int highest = Math.max(timelines.highest, other.timelines.highest);
+        return with(new Timelines(timelines.current, highest, timelines.inDcs))
+                .numbered(Math.max(number, other.number) + 1, 0);
+    }
+
+    /** The same revision with other timelines. */
+    public Term with(Timelines next) {
+        return new Term(systemId, number, revision, leader, next, sync, failsafe, members);
+    }
+
+    /** The next revision, after the leader has written the {@code /sync} key. */
+    public Term afterWriting(SyncState next) {
+        return new Term(systemId, number, revision + 1, leader, timelines, next, failsafe, members);
     }
 
     /** The same facts under another number and revision. */

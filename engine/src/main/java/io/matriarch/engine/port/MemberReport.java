@@ -1,6 +1,7 @@
 package io.matriarch.engine.port;
 
 import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.ElectionReport;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.ScheduledRestart;
 import io.matriarch.engine.model.Settings;
@@ -29,6 +30,7 @@ import java.util.Optional;
  * @param unkept settings for whose sake this member takes over no cluster
  * @param failsafe whether the store may be lost without an end of writes
  * @param nextRun monotonic nanoseconds by which the loop should have run again
+ * @param election as of the last decision; empty before the first observation
  */
 public record MemberReport(
         String name,
@@ -46,7 +48,19 @@ public record MemberReport(
         Optional<ScheduledRestart> scheduledRestart,
         List<String> unkept,
         FailsafeReport failsafe,
-        long nextRun) {
+        long nextRun,
+        Optional<ElectionReport> election) {
+
+    /** The election report with this report's observation, which can be newer than the decision. */
+    public Optional<ElectionReport> currentElection() {
+        boolean alive = local.filter(LocalState::postmasterAlive).isPresent();
+        return election.map(
+                report ->
+                        report.with(
+                                local.flatMap(LocalState::status).flatMap(PostgresStatus::wal),
+                                holdsLease || report.mayWrite() && alive));
+    }
+
     /**
      * A promotion that was begun with the lease and has outlived it: the server opens for writes at
      * any moment. In maintenance mode, where nothing ends it, also one that believes in its lease:
@@ -84,6 +98,7 @@ public record MemberReport(
                 scheduledRestart,
                 unkept,
                 failsafe,
-                nextRun);
+                nextRun,
+                election);
     }
 }

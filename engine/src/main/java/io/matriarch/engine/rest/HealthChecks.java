@@ -1,6 +1,7 @@
 package io.matriarch.engine.rest;
 
 import io.matriarch.engine.config.value.GucNumber;
+import io.matriarch.engine.model.ElectionReport;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.Settings.SynchronousMode;
@@ -154,6 +155,7 @@ public final class HealthChecks {
                 && reported.role() == Role.REPLICA
                 && reported.running()
                 && !lagging()
+                && report.election().filter(ElectionReport::diverged).isEmpty()
                 && (wanted.isEmpty() || wanted.equals(reported.replicationState()));
     }
 

@@ -1,6 +1,6 @@
 package io.matriarch.engine.shell;
 
-import io.matriarch.engine.decide.RunningAction;
+import io.matriarch.engine.decide.state.RunningAction;
 import io.matriarch.engine.port.ActionProgress;
 import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.PostgresAction;

@@ -1,8 +1,8 @@
 package io.matriarch.engine.shell;
 
 import io.matriarch.engine.codec.ClusterCodec;
-import io.matriarch.engine.decide.RunningAction;
-import io.matriarch.engine.decide.Situation;
+import io.matriarch.engine.decide.state.RunningAction;
+import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.model.ClusterStatus;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.HeldWal;
@@ -14,6 +14,7 @@ import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.ScheduledRestart;
 import io.matriarch.engine.model.SlotName;
 import io.matriarch.engine.model.Tags;
+import io.matriarch.engine.model.Term;
 import io.matriarch.engine.port.FailsafeQuestion;
 import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.MemberOptions;
@@ -59,6 +60,8 @@ final class Bookkeeper {
     private final Configuration configuration;
     private final Runnable changed;
     private final Publisher publisher;
+    private final TermAnnouncer announcer;
+    private final StrictModeLog strictMode = new StrictModeLog();
     private final RetainedSlots retained = new RetainedSlots();
     private final HeldWalLog heldWal = new HeldWalLog();
     private final TimelineHistory history;
@@ -82,6 +85,7 @@ final class Bookkeeper {
             Configuration configuration,
             FailsafeKey failsafe,
             Consumer<Member> published,
+            TermAnnouncer announcer,
             Runnable changed) {
         this.scheduler = scheduler;
         this.postgres = postgres;
@@ -91,7 +95,12 @@ final class Bookkeeper {
         this.history = new TimelineHistory(scheduler, store, postgres, configuration);
         this.publisher =
                 new Publisher(
-                        scheduler, store, () -> configuration.settings().retryTimeout(), published);
+                        scheduler,
+                        store,
+                        () -> configuration.settings().retryTimeout(),
+                        published,
+                        announcer::published);
+        this.announcer = announcer;
     }
 
     void viewed(ClusterView view) {
@@ -130,6 +139,8 @@ final class Bookkeeper {
     void after(Entry entry) {
         Situation s = entry.situation();
         s.local().status().ifPresent(status -> heldWal.tell(held(status)));
+        s.term().ifPresent(announcer::save);
+        strictMode.update(s);
         boolean idle = entry.action().isEmpty() && !s.fencing();
         Optional<ClusterView> view = told.isEmpty() ? s.view() : s.view().or(s::lastView);
         // While something may be missing here PostgreSQL is left as it was set up to follow.
@@ -137,7 +148,7 @@ final class Bookkeeper {
             Optional<ClusterView> shown = view.map(seen -> retained.shownTo(s.me().name(), seen));
             postgres.apply(configuration.settings(), shown.map(this::withTold));
         }
-        if (s.view().isEmpty()) {
+        if (s.view().isEmpty() || s.isLeaseOfNamesake()) {
             return;
         }
         if (entry.leading() && idle && s.local().takesWrites()) {
@@ -150,7 +161,7 @@ final class Bookkeeper {
         }
         // A proof may outlive a lease that the store has ended early.
         boolean named = s.view().get().isLeader(s.me().name());
-        if (entry.leading() && named && idle && s.local().takesWrites()) {
+        if (entry.leading() && named && s.hasOwnTerm() && idle && s.local().takesWrites()) {
             history.keep(
                     s.view().get(), s.local().status().map(PostgresStatus::timeline).orElse(0));
         }
@@ -205,7 +216,16 @@ final class Bookkeeper {
                 local.pendingRestart(),
                 entry.scheduledRestart(),
                 s.settings().pause(),
-                local.copy());
+                local.copy(),
+                Optional.of(s.memory().terms().memberId()),
+                s.term().filter(term -> !isPublishedByLeader(s, term)));
+    }
+
+    /** Then a change of the term costs one write to the DCS, and not one for each member. */
+    private static boolean isPublishedByLeader(Situation s, Term term) {
+        return !s.named()
+                && !s.leading()
+                && s.cluster().leaderMember().flatMap(Member::term).equals(Optional.of(term));
     }
 
     /** Whoever leaves asks the leader in the peer's words not to wait for it. */
@@ -235,7 +255,8 @@ final class Bookkeeper {
                                                     s.lastPosition(),
                                                     slots(s),
                                                     retained.names(),
-                                                    followedSite()));
+                                                    followedSite(),
+                                                    0));
                             return new LeaderUpdate(Optional.of(value), failsafe.update());
                         })
                 .orElse(LeaderUpdate.NONE);

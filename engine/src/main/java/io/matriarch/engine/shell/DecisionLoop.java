@@ -1,17 +1,18 @@
 package io.matriarch.engine.shell;
 
-import io.matriarch.engine.decide.Decider;
-import io.matriarch.engine.decide.Decision;
-import io.matriarch.engine.decide.Effect;
-import io.matriarch.engine.decide.LeaseBelief;
-import io.matriarch.engine.decide.Memory;
-import io.matriarch.engine.decide.Situation;
+import io.matriarch.engine.decide.rules.Decider;
+import io.matriarch.engine.decide.rules.Decision;
+import io.matriarch.engine.decide.rules.Effect;
+import io.matriarch.engine.decide.state.LeaseBelief;
+import io.matriarch.engine.decide.state.Memory;
+import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.model.SlotName;
 import io.matriarch.engine.model.StandbyNames;
+import io.matriarch.engine.model.Term;
 import io.matriarch.engine.port.ActionProgress;
 import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.FailsafeQuestion;
@@ -103,7 +104,7 @@ final class DecisionLoop implements Parts.Loop {
             memory = memory.following(Upstream.followedBy(settings()));
             if (settings().pause()) {
                 // Somebody led then, and may lead still.
-                memory = memory.withPausedLeaders(Set.of(""));
+                memory = memory.withElection(it -> it.withPausedLeaders(Set.of("")));
             }
         }
         this.decidedAt = scheduler.nanos();
@@ -117,7 +118,13 @@ final class DecisionLoop implements Parts.Loop {
     /** Call once. */
     void begin() {
         started = true;
-        postgres.inheritedAgreement().ifPresent(word -> memory = memory.withAgreement(word));
+        memory =
+                memory.withTerms(
+                        it ->
+                                it.withMemberId(postgres.memberId())
+                                        .withNewest(postgres.inheritedTerm()));
+        postgres.inheritedAgreement()
+                .ifPresent(word -> memory = memory.withAgreement(Optional.of(word)));
         postgres.inheritedLease()
                 .ifPresent(end -> parts.leases.inherit(parts.configuration.options().name(), end));
         look();
@@ -204,7 +211,7 @@ final class DecisionLoop implements Parts.Loop {
     private boolean provesNothing() {
         LeaseBelief belief = parts.leases.belief();
         return belief.state() == LeaseBelief.State.REFUSED
-                || memory.unprovenFor(settings().retryTimeout(), scheduler.nanos())
+                || memory.leader().unprovenFor(settings().retryTimeout(), scheduler.nanos())
                 || (belief.state() == LeaseBelief.State.INHERITED
                         && scheduler.nanos() - belief.stopAt() >= 0);
     }
@@ -234,7 +241,7 @@ final class DecisionLoop implements Parts.Loop {
             parts.leases.renewPaced();
         }
         parts.naps.sleep(decision.nextWake(), takesWrites());
-        parts.naps.awaitProof(fencing ? OptionalLong.empty() : memory.unprovenSince());
+        parts.naps.awaitProof(fencing ? OptionalLong.empty() : memory.leader().unprovenSince());
         parts.portrait.renew(fencing, last);
         decidedAt = scheduler.nanos();
     }
@@ -251,7 +258,7 @@ final class DecisionLoop implements Parts.Loop {
 
     private Bookkeeper.Entry bookEntry(Situation s) {
         return new Bookkeeper.Entry(
-                s,
+                s.withMemory(memory),
                 parts.leases.belief().proven(scheduler.nanos()),
                 parts.actions.running(),
                 parts.requests.scheduled(),
@@ -262,6 +269,12 @@ final class DecisionLoop implements Parts.Loop {
     /** Before the first look at PostgreSQL the configuration that was kept with it decides. */
     private boolean paused() {
         return parts.locals.current().isEmpty() ? settings().pause() : situation().paused();
+    }
+
+    @Override
+    public void announced(Term term) {
+        memory = memory.withTerms(it -> it.withAnnounced(Optional.of(term)));
+        decideSoon();
     }
 
     @Override
@@ -281,6 +294,8 @@ final class DecisionLoop implements Parts.Loop {
                 parts.actions.running(),
                 fencing,
                 parts.peers.answers(),
+                parts.peers.servers(),
+                postgres.formerMembers(),
                 parts.orders.current(),
                 memory);
     }

@@ -1,17 +1,19 @@
 package io.matriarch.engine.shell;
 
 import io.matriarch.engine.codec.ClusterCodec;
-import io.matriarch.engine.decide.Decision;
-import io.matriarch.engine.decide.Effect;
-import io.matriarch.engine.decide.Memory;
-import io.matriarch.engine.decide.Situation;
-import io.matriarch.engine.decide.Synchrony;
+import io.matriarch.engine.decide.rules.Decision;
+import io.matriarch.engine.decide.rules.Effect;
+import io.matriarch.engine.decide.state.Memory;
+import io.matriarch.engine.decide.state.Situation;
+import io.matriarch.engine.decide.state.Synchrony;
 import io.matriarch.engine.model.ClusterStatus;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.FailoverRequest;
 import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.StandbyNames;
+import io.matriarch.engine.model.SyncState;
+import io.matriarch.engine.model.Term;
 import io.matriarch.engine.port.StopMode;
 import io.matriarch.engine.port.StoreAnswer;
 import io.matriarch.engine.port.StorePort;
@@ -133,6 +135,13 @@ final class Executor {
             release(release.position(), s, onSuccess);
         } else if (effect instanceof Effect.Probe probe) {
             probe(probe, s);
+        } else if (effect instanceof Effect.ProbeServers probe) {
+            probe.members()
+                    .forEach(name -> peers.askServer(name, s.serverAddress(name).orElseThrow()));
+        } else if (effect instanceof Effect.ReadDcs) {
+            views.invalidate();
+        } else if (effect instanceof Effect.DecideAgain) {
+            member.decide();
         } else if (effect instanceof Effect.AwaitStandbys await) {
             member.awaitStandbys(await.names());
         } else if (effect instanceof Effect.WriteHistory history) {
@@ -142,7 +151,7 @@ final class Executor {
         } else if (effect instanceof Effect.Exit exit) {
             member.end(new Ended(exit.code(), exit.message()));
         } else if (effect instanceof Effect.PublishSync publish) {
-            putSync(Optional.of(ClusterCodec.sync(publish.state())), publish.version(), onSuccess);
+            putSync(Optional.of(publish.state()), publish.version(), onSuccess);
         } else if (effect instanceof Effect.DropSync drop) {
             putSync(Optional.empty(), drop.version(), onSuccess);
         } else {
@@ -194,7 +203,8 @@ final class Executor {
     }
 
     /** What the key says is relied on: a write that may still take effect is not forgotten. */
-    private void putSync(Optional<Value> value, Optional<Version> version, Runnable onSuccess) {
+    private void putSync(Optional<SyncState> state, Optional<Version> version, Runnable onSuccess) {
+        Optional<Value> value = state.map(ClusterCodec::sync);
         submit(
                 EntryKind.SYNC,
                 value,
@@ -203,6 +213,12 @@ final class Executor {
                     Synchrony known = member.memory().synchrony();
                     member.remember(member.memory().withSynchrony(learned(known, answer)));
                     if (answer.answer().filter(Outcome::isApplied).isPresent()) {
+                        member.remember(
+                                member.memory()
+                                        .withTerms(
+                                                it ->
+                                                        it.afterWriting(
+                                                                state.orElse(SyncState.NONE))));
                         onSuccess.run();
                     }
                     afterWrite(EntryKind.SYNC, value, answer);
@@ -264,7 +280,8 @@ final class Executor {
                 answer -> {
                     Optional<Version> mine = answer.answer().flatMap(outcome -> outcome.applied());
                     if (mine.isPresent()) {
-                        member.remember(member.memory().withClaim(mine.get()));
+                        member.remember(
+                                member.memory().withBootstrap(it -> it.withClaim(mine.get())));
                     } else {
                         LOG.info("failed to acquire initialize lock: {}", answer.describe());
                     }
@@ -324,16 +341,8 @@ final class Executor {
     }
 
     private void release(Optional<Lsn> position, Situation s, Runnable onSuccess) {
-        Optional<Value> status =
-                position.map(
-                        lsn ->
-                                ClusterCodec.status(
-                                        s.lastView()
-                                                .map(ClusterView::status)
-                                                .orElse(ClusterStatus.NONE)
-                                                .withOptime(lsn)));
         leases.release(
-                status,
+                lastStatus(position, s).map(ClusterCodec::status),
                 answer -> {
                     if (answer.answer().isEmpty()) {
                         LOG.warn(
@@ -347,5 +356,17 @@ final class Executor {
                     }
                     views.invalidate();
                 });
+    }
+
+    /** Tells the other members that they need not wait for this one to stop writing. */
+    private static Optional<ClusterStatus> lastStatus(Optional<Lsn> position, Situation s) {
+        Optional<Term> ended =
+                s.term().filter(term -> s.isThisMember(term.leader()) && !s.mayTakeWrites());
+        if (position.isEmpty() && ended.isEmpty()) {
+            return Optional.empty();
+        }
+        ClusterStatus last = s.lastView().map(ClusterView::status).orElse(ClusterStatus.NONE);
+        ClusterStatus status = position.map(last::withOptime).orElse(last);
+        return Optional.of(ended.map(term -> status.releasedIn(term.number())).orElse(status));
     }
 }

@@ -1,11 +1,11 @@
 package io.matriarch.engine.shell;
 
-import io.matriarch.engine.decide.Chronicle;
-import io.matriarch.engine.decide.Decision;
-import io.matriarch.engine.decide.Foresight;
-import io.matriarch.engine.decide.PeerAnswer;
-import io.matriarch.engine.decide.Rehearsals;
-import io.matriarch.engine.decide.Situation;
+import io.matriarch.engine.decide.explain.Chronicle;
+import io.matriarch.engine.decide.explain.Foresight;
+import io.matriarch.engine.decide.explain.Rehearsals;
+import io.matriarch.engine.decide.rules.Decision;
+import io.matriarch.engine.decide.state.PeerAnswer;
+import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Explanation;
 import io.matriarch.engine.model.FailoverRequest;

@@ -1,8 +1,8 @@
 package io.matriarch.engine.shell;
 
-import io.matriarch.engine.decide.Consent;
-import io.matriarch.engine.decide.Failsafe;
-import io.matriarch.engine.decide.Situation;
+import io.matriarch.engine.decide.rules.Failsafe;
+import io.matriarch.engine.decide.state.Consent;
+import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.port.Agreement;
 import io.matriarch.engine.port.FailsafeQuestion;
@@ -63,7 +63,7 @@ final class FailsafeAnswers {
         }
         Duration binds = Consent.binds(configuration.settings().ttl());
         Agreement agreement = new Agreement(question.leader(), scheduler.nanos() + binds.toNanos());
-        member.remember(member.memory().withAgreement(agreement));
+        member.remember(member.memory().withAgreement(Optional.of(agreement)));
         slots.accept(question.slots());
         postgres.noteAgreement(
                 agreement,

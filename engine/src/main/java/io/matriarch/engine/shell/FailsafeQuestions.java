@@ -1,7 +1,7 @@
 package io.matriarch.engine.shell;
 
-import io.matriarch.engine.decide.Consent;
-import io.matriarch.engine.decide.LeaseBelief;
+import io.matriarch.engine.decide.state.Consent;
+import io.matriarch.engine.decide.state.LeaseBelief;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.port.FailsafeQuestion;
 import io.matriarch.engine.port.PeerPort;

@@ -1,7 +1,7 @@
 package io.matriarch.engine.shell;
 
-import io.matriarch.engine.decide.Order;
-import io.matriarch.engine.decide.Restarts;
+import io.matriarch.engine.decide.rules.Restarts;
+import io.matriarch.engine.decide.state.Order;
 import io.matriarch.engine.model.ScheduledRestart;
 import io.matriarch.engine.port.MemberControl.Reply;
 import io.matriarch.engine.port.MemberControl.RestartOrder;

@@ -1,6 +1,6 @@
 package io.matriarch.engine.shell;
 
-import io.matriarch.engine.decide.Order;
+import io.matriarch.engine.decide.state.Order;
 import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.MemberControl.Reply;
 import io.matriarch.engine.port.PostgresAction;

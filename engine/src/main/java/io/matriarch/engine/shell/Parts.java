@@ -1,6 +1,7 @@
 package io.matriarch.engine.shell;
 
-import io.matriarch.engine.decide.Situation;
+import io.matriarch.engine.decide.state.Situation;
+import io.matriarch.engine.model.Term;
 import io.matriarch.engine.port.Journal;
 import io.matriarch.engine.port.MemberOptions;
 import io.matriarch.engine.port.PeerPort;
@@ -50,6 +51,9 @@ final class Parts {
         /** A fact has changed. */
         void decideSoon();
 
+        /** The term has been saved and published. */
+        void announced(Term term);
+
         /** As it is now; only asked for after the first look at PostgreSQL. */
         Situation situation();
 
@@ -93,7 +97,7 @@ final class Parts {
                         () -> configuration.settings().ttl(),
                         () -> configuration.settings().loopWait());
         actions = new ActionSlot(scheduler, postgres, loop.actionListener());
-        peers = new Peers(scheduler, peerPort, loop::decideSoon);
+        peers = new Peers(scheduler, peerPort, postgres::probeServer, loop::decideSoon);
         requests =
                 new OperatorRequests(scheduler, configuration, locals, actions, orders, loop::look);
         failsafe =
@@ -107,6 +111,7 @@ final class Parts {
                         configuration,
                         failsafe,
                         views::published,
+                        new TermAnnouncer(postgres, loop::announced),
                         loop::decideSoon);
         questions = new FailsafeQuestions(scheduler, peerPort, failsafe, leases, loop.leader());
         Supplier<Optional<Situation>> situation =

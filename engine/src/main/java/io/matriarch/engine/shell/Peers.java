@@ -1,8 +1,10 @@
 package io.matriarch.engine.shell;
 
-import io.matriarch.engine.decide.PeerAnswer;
+import io.matriarch.engine.decide.state.PeerAnswer;
+import io.matriarch.engine.decide.state.ServerAnswer;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Member;
+import io.matriarch.engine.model.ServerState;
 import io.matriarch.engine.port.PeerPort;
 import io.matriarch.engine.port.Scheduler;
 import io.matriarch.spi.Version;
@@ -10,6 +12,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** Asks peers and keeps their answers. Lives on the decision lane. */
 final class Peers {
@@ -27,14 +30,22 @@ final class Peers {
 
     private final Scheduler scheduler;
     private final PeerPort port;
+    private final ServerProbe serverProbe;
     private final Runnable changed;
+    private final Map<String, ServerAnswer> servers = new HashMap<>();
     private final Map<String, PeerAnswer> answers = new HashMap<>();
     private Optional<Version> syncKey = Optional.empty();
 
     /** The last request for a switchover or failover that was seen. */
     private Optional<Version> requested = Optional.empty();
 
-    Peers(Scheduler scheduler, PeerPort port, Runnable changed) {
+    /** See {@link io.matriarch.engine.port.PostgresPort#probeServer}. */
+    interface ServerProbe {
+        void probe(String connUrl, Duration budget, Consumer<ServerState> to);
+    }
+
+    Peers(Scheduler scheduler, PeerPort port, ServerProbe serverProbe, Runnable changed) {
+        this.serverProbe = serverProbe;
         this.scheduler = scheduler;
         this.port = port;
         this.changed = changed;
@@ -59,6 +70,23 @@ final class Peers {
                         changed.run();
                     }
                 });
+    }
+
+    /** Connects to the PostgreSQL of a former leader. */
+    void askServer(String member, String connUrl) {
+        long askedAt = scheduler.nanos();
+        servers.put(member, new ServerAnswer(askedAt, Optional.empty()));
+        serverProbe.probe(
+                connUrl,
+                GONE,
+                state -> {
+                    servers.put(member, new ServerAnswer(askedAt, Optional.of(state)));
+                    changed.run();
+                });
+    }
+
+    Map<String, ServerAnswer> servers() {
+        return servers;
     }
 
     /** Forgets the answers that this view makes void. */

@@ -1,9 +1,10 @@
 package io.matriarch.engine.shell;
 
-import io.matriarch.engine.decide.Decision;
-import io.matriarch.engine.decide.Failsafe;
-import io.matriarch.engine.decide.LeaseBelief;
-import io.matriarch.engine.decide.Situation;
+import io.matriarch.engine.decide.rules.Decision;
+import io.matriarch.engine.decide.rules.ElectionReports;
+import io.matriarch.engine.decide.rules.Failsafe;
+import io.matriarch.engine.decide.state.LeaseBelief;
+import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.port.FailsafeReport;
 import io.matriarch.engine.port.MemberReport;
 import io.matriarch.engine.port.PostgresAction;
@@ -85,6 +86,7 @@ final class Portrait {
                         requests.scheduled(),
                         configuration.options().unkept(),
                         situation.get().map(Failsafe::report).orElse(FailsafeReport.OFF),
-                        naps.nextRun());
+                        naps.nextRun(),
+                        situation.get().map(ElectionReports::of));
     }
 }

@@ -27,6 +27,7 @@ final class Publisher {
     private final StorePort store;
     private final Supplier<Duration> budget;
     private final Consumer<Member> applied;
+    private final Consumer<Member> attempted;
 
     private Optional<Member> published = Optional.empty();
     private long publishedAt;
@@ -39,12 +40,15 @@ final class Publisher {
 
     /**
      * @param applied hears of each record that the store has taken
+     * @param attempted hears of each record whose write has ended, with any outcome
      */
     Publisher(
             Scheduler scheduler,
             StorePort store,
             Supplier<Duration> budget,
-            Consumer<Member> applied) {
+            Consumer<Member> applied,
+            Consumer<Member> attempted) {
+        this.attempted = attempted;
         this.scheduler = scheduler;
         this.store = store;
         this.budget = budget;
@@ -102,6 +106,7 @@ final class Publisher {
             LOG.warn("could not update the member key: {}", answer.describe());
             published = Optional.empty();
         }
+        attempted.accept(me);
         next.ifPresent(wish -> send(wish.me(), wish.proxyUrl()));
     }
 
@@ -125,6 +130,8 @@ final class Publisher {
                 Map.copyOf(m.pendingRestart()),
                 m.scheduledRestart(),
                 m.pause(),
-                Optional.empty());
+                Optional.empty(),
+                m.id(),
+                m.term());
     }
 }

@@ -1,8 +1,8 @@
 package io.matriarch.engine.shell;
 
-import io.matriarch.engine.decide.Order;
-import io.matriarch.engine.decide.Situation;
-import io.matriarch.engine.decide.SlotRestart;
+import io.matriarch.engine.decide.rules.SlotRestart;
+import io.matriarch.engine.decide.state.Order;
+import io.matriarch.engine.decide.state.Situation;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;

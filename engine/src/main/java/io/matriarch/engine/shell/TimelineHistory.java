@@ -1,6 +1,7 @@
 package io.matriarch.engine.shell;
 
 import io.matriarch.engine.codec.ClusterCodec;
+import io.matriarch.engine.codec.IsoTime;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.port.PostgresPort;
@@ -12,6 +13,8 @@ import io.matriarch.spi.Guard;
 import io.matriarch.spi.Outcome;
 import io.matriarch.spi.Version;
 import java.time.Duration;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -120,8 +123,28 @@ final class TimelineHistory {
         if (timeline == 1) {
             put(view, timeline, List.of());
         } else {
-            postgres.history(timeline, lines -> read(view, timeline, lines, told));
+            postgres.history(
+                    timeline, lines -> read(view, timeline, withSkipped(lines, timeline), told));
         }
+    }
+
+    /**
+     * Readers take the cluster's timeline from the last line, so that line must be its number - 1.
+     */
+    private List<HistoryLine> withSkipped(List<HistoryLine> lines, int timeline) {
+        Optional<HistoryLine> parent = last(lines).filter(line -> line.timeline() < timeline - 1);
+        if (parent.isEmpty()) {
+            return lines;
+        }
+        List<HistoryLine> all = new ArrayList<>(lines);
+        all.add(
+                new HistoryLine(
+                        timeline - 1,
+                        parent.get().switchedAt(),
+                        "skipped because another server had used this number",
+                        Optional.of(IsoTime.text(scheduler.wall().atOffset(ZoneOffset.UTC))),
+                        Optional.of(configuration.options().name())));
+        return all;
     }
 
     /** Writes the history of the site that this cluster has followed, unless that is under way. */

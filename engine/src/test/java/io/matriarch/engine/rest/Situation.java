@@ -123,7 +123,8 @@ final class Situation {
                 scheduled,
                 List.of(),
                 FailsafeReport.OFF,
-                nextRun);
+                nextRun,
+                Optional.empty());
     }
 
     private LocalState local() {

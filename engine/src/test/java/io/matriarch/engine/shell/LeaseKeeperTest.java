@@ -2,8 +2,8 @@ package io.matriarch.engine.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.engine.decide.Consent;
-import io.matriarch.engine.decide.LeaseBelief;
+import io.matriarch.engine.decide.state.Consent;
+import io.matriarch.engine.decide.state.LeaseBelief;
 import io.matriarch.engine.port.StoreAnswer;
 import io.matriarch.spi.LeaderUpdate;
 import io.matriarch.spi.Lease;

@@ -2,7 +2,7 @@ package io.matriarch.engine.shell;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.engine.decide.Order;
+import io.matriarch.engine.decide.state.Order;
 import io.matriarch.engine.model.ScheduledRestart;
 import java.time.Duration;
 import java.time.ZoneOffset;

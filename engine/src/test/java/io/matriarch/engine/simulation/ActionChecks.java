@@ -1,6 +1,7 @@
 package io.matriarch.engine.simulation;
 
 import io.matriarch.engine.codec.ClusterCodec;
+import io.matriarch.engine.decide.rules.Effect;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.spi.EntryKind;
 import java.time.Duration;

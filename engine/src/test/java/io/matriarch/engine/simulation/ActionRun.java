@@ -1,6 +1,7 @@
 package io.matriarch.engine.simulation;
 
 import io.matriarch.engine.model.Lsn;
+import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.port.ActionProgress;
 import io.matriarch.engine.port.ActionResult;
@@ -66,9 +67,13 @@ final class ActionRun {
             stop(stop);
         } else if (action instanceof PostgresAction.Restart restart) {
             restart(restart.timeout());
-        } else if (action instanceof PostgresAction.Promote) {
+        } else if (action instanceof PostgresAction.FetchWal fetch) {
+            fetchWal(fetch);
+        } else if (action instanceof PostgresAction.Promote promote) {
             long usual = world.chance(0.1) ? 3_000 : 250;
-            later(server.tempo().slowPrePromote ? 600_000 : usual, this::promote);
+            later(
+                    server.tempo().slowPrePromote ? 600_000 : usual,
+                    () -> promote(promote.highestTimeline()));
         } else if (action instanceof PostgresAction.Follow follow) {
             later(150, () -> follow(follow.upstream()));
         } else if (action instanceof PostgresAction.CheckDivergence check) {
@@ -178,6 +183,7 @@ final class ActionRun {
                         return;
                     }
                     server.copyFrom(from.get());
+                    port.restoreTermFile();
                     server.configure(true, Optional.of(follow));
                     launch(
                             Optional.empty(),
@@ -335,7 +341,7 @@ final class ActionRun {
 
     // ---- changing roles
 
-    private void promote() {
+    private void promote(int highestTimeline) {
         if (server.phase() != Server.Phase.STANDBY) {
             fail("PostgreSQL is not a running standby");
             return;
@@ -348,7 +354,7 @@ final class ActionRun {
         port.engage();
         progress(new ActionProgress.Promoting());
         node.observer().promotes(node);
-        server.promote(() -> lane.execute(() -> finish(SUCCEEDED)));
+        server.promote(highestTimeline, () -> lane.execute(() -> finish(SUCCEEDED)));
         port.changed();
         progress(new ActionProgress.Promoted());
         server.whenDown(() -> lane.execute(() -> fail("PostgreSQL ended while it was promoted")));
@@ -369,6 +375,28 @@ final class ActionRun {
         } else {
             finish(SUCCEEDED);
         }
+    }
+
+    private void fetchWal(PostgresAction.FetchWal fetch) {
+        Member source = fetch.source();
+        Optional<Upstream> upstream = source.connUrl().map(url -> new Upstream(source.name(), url));
+        if (!server.upstream().equals(upstream)) {
+            server.configure(true, upstream);
+        }
+        later(
+                2_000,
+                () -> {
+                    reachable(source.name())
+                            .filter(from -> from.phase() == Server.Phase.STANDBY)
+                            .ifPresent(server::fetchFrom);
+                    boolean done =
+                            fetch.target()
+                                    .branch()
+                                    .shareOf(server.wal())
+                                    .filter(share -> !fetch.target().end().after(share))
+                                    .isPresent();
+                    finish(done ? SUCCEEDED : new ActionResult.NotYet(source.name() + " has more"));
+                });
     }
 
     private void catchUp(Upstream site) {
@@ -403,6 +431,9 @@ final class ActionRun {
         }
         Timeline theirs = found.get().timeline();
         Timeline mine = server.timeline();
+        if (!theirs.branch().includes(mine.branch())) {
+            return new ActionResult.Divergence(true);
+        }
         if (mine.number() == theirs.number()) {
             return new ActionResult.Divergence(false);
         }

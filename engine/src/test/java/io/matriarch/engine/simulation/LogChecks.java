@@ -4,7 +4,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
-import io.matriarch.engine.decide.MessagePatterns;
+import io.matriarch.engine.decide.rules.MessagePatterns;
 import io.matriarch.engine.simulation.StoreCall.Verb;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -9,6 +9,7 @@ import java.util.List;
  */
 final class Machine {
     private final World world;
+    private boolean off;
     private final List<Runnable> postponed = new ArrayList<>();
     private boolean frozen;
     private long thawedAt = Long.MIN_VALUE / 2;
@@ -39,6 +40,14 @@ final class Machine {
         thawedAt = world.nanos();
         postponed.forEach(task -> after(0, task));
         postponed.clear();
+    }
+
+    boolean isOff() {
+        return off;
+    }
+
+    void setOff(boolean value) {
+        off = value;
     }
 
     boolean isFrozen() {

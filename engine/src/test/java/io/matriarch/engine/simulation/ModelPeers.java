@@ -1,6 +1,7 @@
 package io.matriarch.engine.simulation;
 
-import io.matriarch.engine.decide.Consent;
+import io.matriarch.engine.decide.state.Consent;
+import io.matriarch.engine.model.ElectionReport;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.PeerStatus;
@@ -110,9 +111,10 @@ final class ModelPeers implements PeerPort {
         lane.after(budget.isNegative() ? Duration.ZERO : budget, () -> to.accept(Optional.empty()));
     }
 
-    private static Optional<PeerStatus> status(Node peer) {
+    private Optional<PeerStatus> status(Node peer) {
         Server server = peer.server();
-        if (!server.isUp() && (server.isAlive() || peer.isRestarting())) {
+        Optional<ElectionReport> election = node.isPeer() ? Optional.empty() : election(peer);
+        if (election.isEmpty() && !server.isUp() && (server.isAlive() || peer.isRestarting())) {
             return Optional.empty();
         }
         if (!server.isUp()) {
@@ -125,7 +127,8 @@ final class ModelPeers implements PeerPort {
                             0,
                             peer.options().tags(),
                             false,
-                            peer.isPeer()));
+                            peer.isPeer(),
+                            election));
         }
         boolean primary = server.phase() == Server.Phase.PRIMARY || opensWithoutLease(peer);
         return Optional.of(
@@ -137,7 +140,30 @@ final class ModelPeers implements PeerPort {
                         server.shownTimeline().number(),
                         peer.options().tags(),
                         false,
-                        peer.isPeer()));
+                        peer.isPeer(),
+                        election));
+    }
+
+    /** As the REST API makes it, from the last decision and a new observation. */
+    private static Optional<ElectionReport> election(Node peer) {
+        Server server = peer.server();
+        return peer.control()
+                .map(MemberControl::report)
+                .flatMap(
+                        report ->
+                                report.election()
+                                        .map(
+                                                last ->
+                                                        last.with(
+                                                                Optional.of(server.wal())
+                                                                        .filter(
+                                                                                any ->
+                                                                                        server
+                                                                                                .isUp()),
+                                                                report.holdsLease()
+                                                                        || last.mayWrite()
+                                                                                && server
+                                                                                        .isAlive())));
     }
 
     private static boolean opensWithoutLease(Node peer) {

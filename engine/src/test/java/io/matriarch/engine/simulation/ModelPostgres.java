@@ -20,6 +20,7 @@ import io.matriarch.engine.port.StopMode;
 import io.matriarch.engine.port.SynchronousStandbys;
 import io.matriarch.engine.port.SynchronousStandbys.Standby;
 import io.matriarch.engine.port.Upstream;
+import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,6 +41,9 @@ final class ModelPostgres implements PostgresPort {
     private Optional<ActionRun> running = Optional.empty();
     private Optional<Proof> proof = Optional.empty();
     private boolean engaged;
+    private final String memberId;
+    private Optional<Term> saved = Optional.empty();
+    private long savedAt;
     private long notedAt;
     private EventListener listener = why -> {};
     private boolean seenAlive;
@@ -58,6 +62,10 @@ final class ModelPostgres implements PostgresPort {
         this.lane = lane;
         this.stateSince = lane.nanos();
         this.lastRole = server.isOrWasPrimary() ? Role.PRIMARY : Role.REPLICA;
+        this.memberId =
+                server.termFile()
+                        .map(Server.TermFile::memberId)
+                        .orElse(node.name() + "@" + world.nanos());
         server.withdrawPromotion();
     }
 
@@ -212,24 +220,25 @@ final class ModelPostgres implements PostgresPort {
         Lsn position = new Lsn(server.position());
         Lsn received = standby && server.reportsReceived() ? position : Lsn.ZERO;
         return new PostgresStatus(
-                standby,
-                server.shownTimeline().number(),
-                standby ? Lsn.ZERO : position,
-                false,
-                standby ? Optional.empty() : server.confirmed().map(Lsn::new),
-                received,
-                standby ? new Lsn(server.replayed()) : Lsn.ZERO,
-                false,
-                Optional.empty(),
-                standby && server.isStreaming(),
-                received,
-                false,
-                server.senders(),
-                new SynchronousStandbys(server.commits().names(), standbys()),
-                server.slots(),
-                lane.wall().minusNanos(world.nanos() - server.startedAt()).toString(),
-                SERVER_VERSION,
-                Optional.empty());
+                        standby,
+                        server.shownTimeline().number(),
+                        standby ? Lsn.ZERO : position,
+                        false,
+                        standby ? Optional.empty() : server.confirmed().map(Lsn::new),
+                        received,
+                        standby ? new Lsn(server.replayed()) : Lsn.ZERO,
+                        false,
+                        Optional.empty(),
+                        standby && server.isStreaming(),
+                        received,
+                        false,
+                        server.senders(),
+                        new SynchronousStandbys(server.commits().names(), standbys()),
+                        server.slots(),
+                        lane.wall().minusNanos(world.nanos() - server.startedAt()).toString(),
+                        SERVER_VERSION,
+                        Optional.empty())
+                .withWal(server.wal());
     }
 
     private List<Standby> standbys() {
@@ -448,27 +457,58 @@ final class ModelPostgres implements PostgresPort {
 
     @Override
     public String memberId() {
-        return "stand-in";
+        return memberId;
     }
 
     @Override
     public Optional<Term> inheritedTerm() {
-        return Optional.empty();
+        return server.termFile().map(Server.TermFile::term);
     }
 
     @Override
     public void saveTerm(Term term, Runnable done) {
-        done.run();
+        savedAt = Math.max(savedAt + 1, world.nanos() + world.millis(1, 20));
+        lane.timer(
+                savedAt - world.nanos(),
+                () -> {
+                    saved = Optional.of(term);
+                    restoreTermFile();
+                    done.run();
+                });
+    }
+
+    /** Writes the last term into the data directory, which may be a new one. */
+    void restoreTermFile() {
+        saved.ifPresent(term -> server.saveTerm(new Server.TermFile(memberId, term)));
     }
 
     @Override
     public FormerMembers formerMembers() {
-        return FormerMembers.NONE;
+        return server.formerMembers();
     }
 
     @Override
     public void probeServer(String connUrl, Duration budget, Consumer<ServerState> to) {
-        to.accept(ServerState.UNKNOWN);
+        ServerState state =
+                node.fleet()
+                        .find(URI.create(connUrl).getHost())
+                        .filter(other -> !other.machine().isFrozen())
+                        .filter(other -> node.fleet().network().talks(node.name(), other.name()))
+                        .map(ModelPostgres::stateOf)
+                        .orElse(ServerState.UNKNOWN);
+        lane.timer(
+                state == ServerState.UNKNOWN ? budget.toNanos() : world.millis(2, 30),
+                () -> to.accept(state));
+    }
+
+    /** A server that is down may be on a machine without power, which refuses nothing. */
+    private static ServerState stateOf(Server other) {
+        return switch (other.phase()) {
+            case PRIMARY -> ServerState.PRIMARY;
+            case STANDBY -> ServerState.STANDBY;
+            case DOWN -> other.machine().isOff() ? ServerState.UNKNOWN : ServerState.DOWN;
+            default -> ServerState.UNKNOWN;
+        };
     }
 
     @Override

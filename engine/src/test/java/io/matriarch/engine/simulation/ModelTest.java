@@ -226,6 +226,8 @@ class ModelTest {
                         named.pendingRestart(),
                         named.scheduledRestart(),
                         named.pause(),
+                        Optional.empty(),
+                        Optional.empty(),
                         Optional.empty());
         script.peers(from).probe(peer, Duration.ofSeconds(2), answers::add);
         script.pass(3);

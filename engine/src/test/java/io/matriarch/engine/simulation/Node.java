@@ -34,7 +34,7 @@ final class Node {
     private long bootedAt = NEVER;
     private boolean leaving;
     private boolean peer;
-    private boolean lost;
+
     private long sawPauseAt = NEVER;
     private long toldPauseAt = NEVER;
     private String lastMessage = "";
@@ -153,7 +153,7 @@ final class Node {
     }
 
     void startDaemon() {
-        if (lost || life.filter(l -> !l.lane().isDead()).isPresent()) {
+        if (isLost() || life.filter(l -> !l.lane().isDead()).isPresent()) {
             return;
         }
         if (server.machine().isFrozen()) {
@@ -296,18 +296,18 @@ final class Node {
     /** The machine loses power, and nothing starts on it until {@link #repairMachine}. */
     void loseMachine() {
         world.trace(name, "machine lost");
-        lost = true;
+        server.machine().setOff(true);
         killDaemon();
         server.crash();
     }
 
     void repairMachine() {
-        lost = false;
+        server.machine().setOff(false);
         startDaemon();
     }
 
     boolean isLost() {
-        return lost;
+        return server.machine().isOff();
     }
 
     Optional<DaemonLane> lane() {

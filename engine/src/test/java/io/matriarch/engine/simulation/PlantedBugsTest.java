@@ -388,7 +388,7 @@ class PlantedBugsTest {
         script.pass(5);
         script.act("a", stop());
         release("a");
-        other.promote(() -> {});
+        other.promote(0, () -> {});
         script.pass(10);
         other.stop(StopMode.FAST, () -> {});
         other.whenDown(

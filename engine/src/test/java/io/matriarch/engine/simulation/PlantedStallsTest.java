@@ -36,7 +36,7 @@ class PlantedStallsTest {
     @Test
     void p2AStandbyStaysOnAnotherBranch() {
         Script script = primaryAndStandby(true);
-        script.server("b").promote(script.server("b")::crash);
+        script.server("b").promote(0, script.server("b")::crash);
         script.pass(2);
         new Aftermath(script.cluster(), script.checks().verdicts()).check();
 

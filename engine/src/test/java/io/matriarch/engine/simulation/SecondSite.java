@@ -110,7 +110,7 @@ final class SecondSite {
         }
         if (stage == Stage.LEAVING && isDemoted()) {
             stage = Stage.THERE;
-            server.promote(server::checkpointNow);
+            server.promote(0, server::checkpointNow);
         } else if (stage == Stage.RETURNING && server.phase() == Server.Phase.STANDBY) {
             world.trace("##", "operator: promote this site");
             stage = Stage.HERE;

@@ -159,7 +159,7 @@ class SecondSiteTest {
         astray.forEach(SecondSiteTest::lose);
         Stream.of(faithful.server(), site).forEach(server -> server.tempo().mute = false);
         sites.faults.configure(TIMING.with(SecondSite.SECTION));
-        site.promote(site::checkpointNow);
+        site.promote(0, site::checkpointNow);
         stage.await(PATIENCE, "its timeline", () -> faithful.server().timeline().number() == 2);
 
         faithful.killDaemon();

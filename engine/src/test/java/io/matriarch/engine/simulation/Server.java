@@ -1,7 +1,10 @@
 package io.matriarch.engine.simulation;
 
 import io.matriarch.engine.model.Lsn;
+import io.matriarch.engine.model.Term;
+import io.matriarch.engine.model.WalPosition;
 import io.matriarch.engine.port.Agreement;
+import io.matriarch.engine.port.FormerMembers;
 import io.matriarch.engine.port.StopMode;
 import io.matriarch.engine.port.Upstream;
 import java.util.ArrayList;
@@ -21,6 +24,9 @@ import java.util.function.Consumer;
 final class Server {
     /** Bytes that a shutdown checkpoint adds. */
     private static final long CHECKPOINT_RECORD = 120;
+
+    /** Bytes that the end of recovery adds. */
+    private static final long PROMOTION_RECORD = 42;
 
     private final World world;
     private final String name;
@@ -66,6 +72,9 @@ final class Server {
     private Map<String, String> failsafe = Map.of();
     private Map<String, Object> remembered = Map.of();
     private Map<String, Lsn> slotTargets = Map.of();
+    private Optional<TermFile> termFile = Optional.empty();
+    private Map<String, String> formerMembers = Map.of();
+    private boolean bootstrapOrdered;
     private boolean rewindFailed;
     private OptionalLong slotAddedAt = OptionalLong.empty();
     private Optional<Replayed> heldUp = Optional.empty();
@@ -78,6 +87,9 @@ final class Server {
         this.commits = new Commits(world);
         this.machine = new Machine(world);
     }
+
+    /** The file in the data directory. */
+    record TermFile(String memberId, Term term) {}
 
     /** Where the replay of a standby stands still, which goes on receiving. */
     private record Replayed(long position, Timeline timeline) {}
@@ -208,6 +220,11 @@ final class Server {
     long position() {
         fleet.settle();
         return position;
+    }
+
+    WalPosition wal() {
+        Lsn end = new Lsn(position());
+        return new WalPosition(timeline.branch(), end);
     }
 
     /** A query keeps it from replaying more. */
@@ -396,6 +413,29 @@ final class Server {
         failsafe = hasData() ? members : Map.of();
     }
 
+    Optional<TermFile> termFile() {
+        return termFile;
+    }
+
+    /** The members are kept beside the data directory, and survive its loss. */
+    void saveTerm(TermFile file) {
+        termFile = Optional.of(file).filter(any -> hasData());
+        formerMembers = new TreeMap<>();
+        file.term().members().forEach((member, known) -> formerMembers.put(member, known.apiUrl()));
+        formerMembers.remove(name);
+    }
+
+    FormerMembers formerMembers() {
+        return hasData()
+                ? FormerMembers.NONE
+                : new FormerMembers(formerMembers, bootstrapOrdered, "touch bootstrap");
+    }
+
+    /** The operator runs the command that lets this member bootstrap regardless of others. */
+    void orderBootstrap() {
+        bootstrapOrdered = true;
+    }
+
     /** The dynamic configuration that a daemon last had in force here. */
     Map<String, Object> remembered() {
         return hasData() ? remembered : Map.of();
@@ -439,6 +479,7 @@ final class Server {
         standbySignal = false;
         checkpointed = Optional.of(timeline);
         bootstrapping = true;
+        bootstrapOrdered = false;
         world.trace(name, "data directory initialised, system id " + newSystemId);
     }
 
@@ -481,6 +522,7 @@ final class Server {
         bootstrapping = false;
         notedLease = OptionalLong.empty();
         failsafe = Map.of();
+        termFile = Optional.empty();
         wasPrimary = false;
         control = "";
         upstream = Optional.empty();
@@ -560,8 +602,8 @@ final class Server {
         }
     }
 
-    /** Ends recovery. */
-    void promote(Runnable ended) {
+    /** Ends recovery, on a timeline with a higher number than the given one. */
+    void promote(int highestTimeline, Runnable ended) {
         long me = life;
         promotedIn = me;
         world.trace(name, "promote signalled");
@@ -571,7 +613,7 @@ final class Server {
                     me,
                     () -> {
                         if (request == withdrawals) {
-                            promote(ended);
+                            promote(highestTimeline, ended);
                         }
                     });
             return;
@@ -588,7 +630,8 @@ final class Server {
                     }
                     fleet.settle();
                     resumeReplay();
-                    timeline = timeline.next(position, newest);
+                    timeline = timeline.next(position, Math.max(newest, highestTimeline));
+                    position += PROMOTION_RECORD;
                     newest = timeline.number();
                     wasPrimary = true;
                     standbySignal = false;
@@ -819,6 +862,19 @@ final class Server {
         position = Math.max(position, sent - behind);
         if (position >= source.timeline.begins()) {
             timeline = source.timeline;
+        }
+    }
+
+    /** Gets all WAL that another standby has on disk, by streaming or as files. */
+    void fetchFrom(Server source) {
+        fleet.settle();
+        if (phase == Phase.STANDBY
+                && !tempo.mute
+                && source.systemId.equals(systemId)
+                && source.timeline.continues(timeline, position, source.position)) {
+            position = source.position;
+            timeline = source.timeline;
+            newest = Math.max(newest, timeline.number());
         }
     }
 

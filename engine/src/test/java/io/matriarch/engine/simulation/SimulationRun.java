@@ -1,6 +1,6 @@
 package io.matriarch.engine.simulation;
 
-import io.matriarch.engine.decide.Decider;
+import io.matriarch.engine.decide.rules.Decider;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.BitSet;

@@ -1,5 +1,6 @@
 package io.matriarch.engine.simulation;
 
+import io.matriarch.engine.model.Branch;
 import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.Lsn;
 import java.util.ArrayList;
@@ -15,11 +16,13 @@ final class Timeline {
     private final int number;
     private final Optional<Timeline> parent;
     private final long begins;
+    private final Branch branch;
 
     private Timeline(int number, Optional<Timeline> parent, long begins) {
         this.number = number;
         this.parent = parent;
         this.begins = begins;
+        this.branch = Branch.of(number, history());
     }
 
     static Timeline first() {
@@ -37,6 +40,11 @@ final class Timeline {
 
     int number() {
         return number;
+    }
+
+    /** What its number and its history file tell. */
+    Branch branch() {
+        return branch;
     }
 
     /** Where it left its parent; zero for the first. */

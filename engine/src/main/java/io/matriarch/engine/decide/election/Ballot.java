@@ -1,0 +1,70 @@
+package io.matriarch.engine.decide.election;
+
+import io.matriarch.engine.model.FailoverRequest;
+import io.matriarch.engine.model.Lsn;
+import io.matriarch.engine.model.SyncState;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Everything that an election depends on, as one member sees it after it has asked all others.
+ *
+ * @param request the operator's switchover or failover, if one is due
+ * @param deferralOver members that this one has waited for long enough
+ * @param catchUpOver members that this one has fetched WAL from for long enough
+ */
+public record Ballot(
+        Contender me,
+        List<Contender> others,
+        RecordedState recorded,
+        Policy policy,
+        Optional<FailoverRequest> request,
+        Set<String> deferralOver,
+        Set<String> catchUpOver) {
+
+    /**
+     * The settings that matter in an election.
+     *
+     * @param synchronous {@code synchronous_mode} is on or quorum
+     * @param standbyCluster the primary cluster has the WAL that the members lack
+     * @param checkTimeline {@code check_timeline}
+     * @param maximumLag {@code maximum_lag_on_failover}
+     * @param leaderPosition the position that the last leader published; zero if unknown
+     */
+    public record Policy(
+            boolean synchronous,
+            boolean standbyCluster,
+            boolean checkTimeline,
+            long maximumLag,
+            Lsn leaderPosition) {}
+
+    public Ballot {
+        others = List.copyOf(others);
+    }
+
+    /** This member and the others. */
+    List<Contender> all() {
+        return Stream.concat(Stream.of(me), others.stream()).toList();
+    }
+
+    /** The synchronous sets that the winner must satisfy; none with asynchronous replication. */
+    List<SyncState> syncSets() {
+        return policy.synchronous() ? recorded.syncSets() : List.of();
+    }
+
+    boolean isRequested(Contender member) {
+        return request.flatMap(FailoverRequest::candidate).equals(Optional.of(member.name()));
+    }
+
+    /** The operator named this member and no leader, and so accepts data loss. */
+    boolean isForced(Contender member) {
+        return request.filter(failover -> failover.forces(member.name())).isPresent();
+    }
+
+    /** The operator asked for a switchover away from this member. */
+    boolean isSteppingDown(Contender member) {
+        return request.flatMap(FailoverRequest::leader).equals(Optional.of(member.name()));
+    }
+}

@@ -1,0 +1,198 @@
+package io.matriarch.engine.decide.election;
+
+import io.matriarch.engine.decide.election.Verdict.Preference;
+import io.matriarch.engine.model.Lsn;
+import io.matriarch.engine.model.SyncState;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Decides whether this member may acquire the free lease and be promoted. The stages are those of
+ * {@code docs/election.md}. The ranking only chooses who leads; catch-up and the data loss check
+ * decide which commits survive, so a wait for a preferred member can end without harm.
+ */
+public final class Election {
+    private final Ballot ballot;
+    private final Contender me;
+    private final CurrentBranch current;
+
+    private Election(Ballot ballot) {
+        this.ballot = ballot;
+        this.me = ballot.me();
+        this.current = CurrentBranch.of(ballot.recorded(), ballot.all());
+    }
+
+    /** The same ballot always gives the same verdict. */
+    public static Verdict decide(Ballot ballot) {
+        return new Election(ballot).decide();
+    }
+
+    private Verdict decide() {
+        Optional<Obstacle> obstacle = otherPrimary().or(() -> ineligibility(me));
+        if (obstacle.isPresent()) {
+            return new Verdict.Blocked(obstacle.get());
+        }
+        if (ballot.isForced(me) || ballot.isRequested(me) && ballot.policy().standbyCluster()) {
+            return new Verdict.Lead(Optional.empty());
+        }
+
+        Optional<Contender> source = catchUpSource();
+        Lsn reachable = share(source.orElse(me));
+        Optional<Obstacle> lossNow = dataLoss(share(me), reachable);
+
+        Optional<Verdict> deferral = deferral(lossNow);
+        if (deferral.isPresent()) {
+            return deferral.get();
+        }
+        Optional<Obstacle> lossAfterCatchUp = dataLoss(reachable, reachable);
+        if (lossAfterCatchUp.isPresent()) {
+            return new Verdict.Blocked(lossAfterCatchUp.get());
+        }
+        boolean timeLeft = source.filter(s -> !ballot.catchUpOver().contains(s.name())).isPresent();
+        return timeLeft || lossNow.isPresent()
+                ? new Verdict.CatchUp(source.orElseThrow())
+                : new Verdict.Lead(source);
+    }
+
+    // ---- 1. No other primary
+
+    private Optional<Obstacle> otherPrimary() {
+        return ballot.others().stream()
+                .filter(Contender::primary)
+                .findFirst()
+                .map(other -> new Obstacle.OtherPrimary(other.name()));
+    }
+
+    // ---- 2. Eligibility
+
+    private Optional<Obstacle> ineligibility(Contender member) {
+        if (ballot.isForced(member)) {
+            return Optional.empty();
+        }
+        if (member.wal().isEmpty()) {
+            return Optional.of(new Obstacle.UnknownPosition());
+        }
+        int newest = current.branch().timeline();
+        if (!current.standingOf(member).onBranch() && !ballot.policy().standbyCluster()) {
+            return Optional.of(new Obstacle.AbandonedBranch(member.timeline(), newest));
+        }
+        return ballot.policy().checkTimeline() && member.timeline() < newest
+                ? Optional.of(new Obstacle.OlderTimeline(member.timeline(), newest))
+                : Optional.empty();
+    }
+
+    // ---- 3. Ranking
+
+    private Optional<Verdict> deferral(Optional<Obstacle> lossNow) {
+        return ballot.others().stream()
+                .filter(other -> other.willing() && ineligibility(other).isEmpty())
+                .filter(other -> !ballot.deferralOver().contains(other.name()))
+                // A member that does not respond is worth waiting for only if it has more WAL.
+                .filter(other -> other.responds() || share(other).after(share(me)))
+                .flatMap(other -> preference(other).map(p -> defer(other, p, lossNow)).stream())
+                .findFirst();
+    }
+
+    private static Verdict defer(Contender to, Preference preference, Optional<Obstacle> lossNow) {
+        return new Verdict.Defer(to, preference, lossNow);
+    }
+
+    /** The first criterion in which the two members differ, if it favors the other one. */
+    private Optional<Preference> preference(Contender other) {
+        for (Preference criterion : Preference.values()) {
+            int order = compare(criterion, other, me);
+            if (order != 0) {
+                return order > 0 ? Optional.of(criterion) : Optional.empty();
+            }
+        }
+        return Optional.empty();
+    }
+
+    private int compare(Preference criterion, Contender a, Contender b) {
+        return switch (criterion) {
+            case REQUESTED -> Boolean.compare(ballot.isRequested(a), ballot.isRequested(b));
+            case STEPPING_DOWN ->
+                    Boolean.compare(ballot.isSteppingDown(b), ballot.isSteppingDown(a));
+            case SYNCHRONOUS -> Boolean.compare(isSynchronous(a), isSynchronous(b));
+            case POSITION -> current.standingOf(a).compareTo(current.standingOf(b));
+            case PRIORITY -> Integer.compare(a.priority(), b.priority());
+        };
+    }
+
+    private boolean isSynchronous(Contender member) {
+        return ballot.syncSets().stream()
+                .allMatch(set -> isLeaderOf(set, member) || isStandbyOf(set, member));
+    }
+
+    // ---- 4. Catch-up
+
+    /** The responding member that has the most of the current branch, if this member has less. */
+    private Optional<Contender> catchUpSource() {
+        return ballot.others().stream()
+                .filter(other -> !ballot.policy().standbyCluster())
+                .filter(other -> other.responds() && current.standingOf(other).onBranch())
+                .filter(other -> share(other).after(share(me)))
+                .max(Comparator.comparing(current::standingOf));
+    }
+
+    private Lsn share(Contender member) {
+        return current.standingOf(member).share();
+    }
+
+    // ---- 5. Data loss
+
+    /**
+     * Whether a promotion would lose more than the replication mode allows.
+     *
+     * @param position how much of the current branch this member has at its promotion
+     * @param reachable the most that any responding member has
+     */
+    private Optional<Obstacle> dataLoss(Lsn position, Lsn reachable) {
+        if (!ballot.syncSets().isEmpty()) {
+            return ballot.syncSets().stream()
+                    .flatMap(set -> missingQuorum(set, position).stream())
+                    .findFirst();
+        }
+        // The candidates of a switchover were checked before the leader stepped down.
+        Lsn published = ballot.request().isEmpty() ? ballot.policy().leaderPosition() : Lsn.ZERO;
+        Lsn end = reachable.max(published);
+        return !ballot.policy().standbyCluster()
+                        && end.minus(position) > ballot.policy().maximumLag()
+                ? Optional.of(new Obstacle.Lag(end, position))
+                : Optional.empty();
+    }
+
+    /**
+     * The set's leader has every acknowledged commit, and at most {@code quorum} of its standbys
+     * lack one. So a member has them all if it has at least as much WAL as that leader, or as
+     * {@code quorum + 1} of those standbys.
+     */
+    private Optional<Obstacle> missingQuorum(SyncState set, Lsn position) {
+        List<Contender> covered =
+                ballot.all().stream().filter(member -> isCoveredBy(position, member)).toList();
+        long standbys = covered.stream().filter(member -> isStandbyOf(set, member)).count();
+        return standbys > set.quorum() || covered.stream().anyMatch(m -> isLeaderOf(set, m))
+                ? Optional.empty()
+                : Optional.of(new Obstacle.NoQuorum(set, standbys));
+    }
+
+    /** Whether WAL up to this position certainly contains all that the member has of the branch. */
+    private boolean isCoveredBy(Lsn position, Contender member) {
+        Standing standing = current.standingOf(member);
+        boolean comparable =
+                standing.onBranch()
+                        && standing.timeline() > 0
+                        && standing.timeline() <= current.branch().timeline();
+        return member == me || member.responds() && comparable && !standing.share().after(position);
+    }
+
+    private boolean isLeaderOf(SyncState set, Contender member) {
+        return set.leader().filter(member.name()::equalsIgnoreCase).isPresent()
+                && !ballot.recorded().isReplacement(member);
+    }
+
+    private boolean isStandbyOf(SyncState set, Contender member) {
+        return set.isVoter(member.name()) && !ballot.recorded().isReplacement(member);
+    }
+}

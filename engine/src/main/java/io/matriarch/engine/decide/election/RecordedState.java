@@ -1,0 +1,90 @@
+package io.matriarch.engine.decide.election;
+
+import io.matriarch.engine.model.Branch;
+import io.matriarch.engine.model.SyncState;
+import io.matriarch.engine.model.Term;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * What the DCS and the newest known term say together. Either can be out of date: the DCS after a
+ * restore, and the term if the members that know a newer one are unreachable. One is ignored only
+ * if the timeline history proves that it is older. Otherwise both apply.
+ *
+ * @param term the newest term that this member or a responding member knows
+ * @param history the branch in the {@code /history} key
+ * @param syncKey the {@code /sync} key
+ * @param failsafeKey the names in the {@code /failsafe} key
+ */
+public record RecordedState(
+        Optional<Term> term, Optional<Branch> history, SyncState syncKey, Set<String> failsafeKey) {
+
+    /** The DCS has lost a {@code /history} key that a leader has read there. */
+    public boolean isDcsBehind() {
+        return history.isEmpty() ? historySeenInTerm().isPresent() : isDcsOlder();
+    }
+
+    private Optional<Branch> historySeenInTerm() {
+        return term.flatMap(known -> known.timelines().inDcs());
+    }
+
+    /** The DCS shows an earlier point of the history than a leader has read there. */
+    private boolean isDcsOlder() {
+        return history.isPresent()
+                && historySeenInTerm().isPresent()
+                && history.get().timeline() < historySeenInTerm().get().timeline()
+                && term.get().timelines().current().includes(history.get());
+    }
+
+    /** The DCS shows a promotion that the term does not know. */
+    private boolean isTermOlder() {
+        if (term.isEmpty() || history.isEmpty()) {
+            return false;
+        }
+        Branch known = term.get().timelines().current();
+        return history.get().timeline() >= known.timeline()
+                && !known.includes(history.get())
+                && !historySeenInTerm().equals(history.map(Branch::tip));
+    }
+
+    /** The branch of the last recorded promotion. */
+    public Optional<Branch> branch() {
+        return term.isEmpty() || isTermOlder()
+                ? history
+                : term.map(known -> known.timelines().current());
+    }
+
+    /** The highest timeline number on record; zero if there is none. */
+    public int highestTimeline() {
+        return Math.max(
+                term.map(known -> known.timelines().highest()).orElse(0),
+                history.map(Branch::timeline).orElse(0));
+    }
+
+    /** The synchronous sets that may be in effect. There are two if the sources disagree. */
+    public List<SyncState> syncSets() {
+        return inEffect(syncKey, Term::sync).filter(set -> !set.isEmpty()).toList();
+    }
+
+    /** Whether every leader that may still run in failsafe mode would ask this member. */
+    public boolean isInFailsafeSet(String member) {
+        return inEffect(failsafeKey, Term::failsafe)
+                .allMatch(names -> names.isEmpty() || names.contains(member));
+    }
+
+    private <T> Stream<T> inEffect(T inDcs, Function<Term, T> inTerm) {
+        Stream<T> fromDcs = isDcsOlder() ? Stream.empty() : Stream.of(inDcs);
+        Stream<T> fromTerm = isTermOlder() ? Stream.empty() : term.map(inTerm).stream();
+        return Stream.concat(fromDcs, fromTerm).distinct();
+    }
+
+    /** The member has the name of a recorded member, but another data directory. */
+    boolean isReplacement(Contender member) {
+        Optional<String> recorded =
+                term.filter(known -> !isTermOlder()).flatMap(known -> known.idOf(member.name()));
+        return recorded.isPresent() && member.id().isPresent() && !recorded.equals(member.id());
+    }
+}

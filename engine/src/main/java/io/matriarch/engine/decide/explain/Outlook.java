@@ -1,0 +1,142 @@
+package io.matriarch.engine.decide.explain;
+
+import io.matriarch.engine.decide.rules.Failsafe;
+import io.matriarch.engine.decide.state.LeaseBelief;
+import io.matriarch.engine.decide.state.Situation;
+import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.Explanation.Prospect;
+import io.matriarch.engine.model.Explanation.Succession;
+import io.matriarch.engine.model.Settings.SynchronousMode;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Collectors;
+
+/** The words for what comes if the leader or the store is lost. */
+final class Outlook {
+    private final Situation here;
+    private final ClusterView cluster;
+
+    Outlook(Situation here, ClusterView cluster) {
+        this.here = here;
+        this.cluster = cluster;
+    }
+
+    Succession withoutLeader(List<Prospect> prospects) {
+        List<Prospect> first = prospects.stream().filter(Prospect::first).toList();
+        List<String> names = first.stream().map(Prospect::name).toList();
+        OptionalLong risk = risk(first);
+        Duration ttl = cluster.leader().isPresent() ? here.lease().effectiveTtl() : Duration.ZERO;
+        List<String> others =
+                prospects.stream()
+                        .filter(one -> one.eligible() && !one.first())
+                        .map(Prospect::name)
+                        .toList();
+        String next =
+                names.isEmpty() || others.isEmpty()
+                        ? either(names)
+                        : either(names)
+                                + " (or "
+                                + either(others)
+                                + ", if it has more WAL by then)";
+        return new Succession(names, risk, ttl, sentence(next, others.isEmpty(), risk, ttl));
+    }
+
+    private static OptionalLong risk(List<Prospect> first) {
+        return first.stream().anyMatch(one -> one.missing().isEmpty())
+                ? OptionalLong.empty()
+                : first.stream().mapToLong(one -> one.missing().getAsLong()).max();
+    }
+
+    /**
+     * @param nobody not even later
+     */
+    private String sentence(String next, boolean nobody, OptionalLong risk, Duration ttl) {
+        String late = nobody ? "" : " immediately";
+        if (cluster.leader().isEmpty()) {
+            return next.isEmpty()
+                    ? "There is no leader, and no member can take over"
+                            + late
+                            + "; see the reasons below"
+                    : "There is no leader; " + next + " is about to take over";
+        }
+        String leader = cluster.leader().get();
+        if (next.isEmpty()) {
+            return "If the host of "
+                    + leader
+                    + " failed now, no member would take over"
+                    + late
+                    + "; see the reasons below";
+        }
+        return "If the host of "
+                + leader
+                + " failed now, "
+                + next
+                + " would take over when the leader lease expires, within "
+                + ttl.toSeconds()
+                + " s (ttl). "
+                + loss(risk);
+    }
+
+    static String either(List<String> names) {
+        return names.stream().collect(Collectors.joining(" or "));
+    }
+
+    private String loss(OptionalLong risk) {
+        if (here.followsOtherSite()) {
+            return "No data would be lost, because the primary cluster has all WAL";
+        }
+        if (here.settings().synchronousMode() != SynchronousMode.OFF && !cluster.sync().isEmpty()) {
+            return "No acknowledged commit would be lost";
+        }
+        return risk.isEmpty()
+                ? "The amount of data loss is unknown"
+                : "At the current lag, " + risk.getAsLong() + " bytes of WAL would be lost";
+    }
+
+    /** What the leader does without the store, by the terms of its lease. */
+    String withoutStore() {
+        if (cluster.leader().isEmpty()) {
+            return "No member can acquire the leader lease during a DCS outage";
+        }
+        String leader = cluster.leader().get();
+        if (here.followsOtherSite()) {
+            return "During a DCS outage, " + leader + " keeps replicating from the primary cluster";
+        }
+        boolean silent = here.view().isEmpty();
+        Optional<String> objection = Failsafe.objectionIfSilent(here, cluster);
+        if (objection.filter(String::isEmpty).isPresent()) {
+            return (silent ? "The DCS is unreachable: " : "If the DCS became unreachable now, ")
+                    + leader
+                    + (silent ? " keeps" : " would keep")
+                    + " accepting writes as long as it reaches all members (failsafe_mode)";
+        }
+        if (here.settings().pause()) {
+            return "During a DCS outage, "
+                    + leader
+                    + " keeps accepting writes because maintenance mode is on";
+        }
+        return (silent ? "The DCS is unreachable: " : "If the DCS became unreachable now, ")
+                + leader
+                + (silent ? " accepts" : " would accept")
+                + " writes for at most "
+                + writing(silent).toSeconds()
+                + " s more ("
+                + here.settings().retryTimeout().toSeconds()
+                + " s if no standby is streaming), then "
+                + (silent ? "becomes" : "become")
+                + " read-only. No member can take over until the DCS is back"
+                + objection.map(why -> ". Failsafe mode does not apply because " + why).orElse("");
+    }
+
+    private Duration writing(boolean silent) {
+        LeaseBelief lease = here.lease();
+        if (silent && lease.held()) {
+            return Duration.ofNanos(Math.max(0, lease.stopAt() - here.now()));
+        }
+        long passed = silent ? here.now() - here.silentSince().orElse(here.now()) : 0;
+        Duration whole = lease.effectiveTtl().minus(lease.margin()).minus(lease.stopBudget());
+        return Duration.ofNanos(Math.max(0, whole.toNanos() - passed));
+    }
+}

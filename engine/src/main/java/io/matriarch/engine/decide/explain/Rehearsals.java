@@ -1,0 +1,154 @@
+package io.matriarch.engine.decide.explain;
+
+import io.matriarch.engine.decide.rules.Candidates;
+import io.matriarch.engine.decide.rules.Effect;
+import io.matriarch.engine.decide.rules.Rule.Move;
+import io.matriarch.engine.decide.rules.SwitchoverRule;
+import io.matriarch.engine.decide.state.Situation;
+import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.Explanation.Prospect;
+import io.matriarch.engine.model.FailoverRequest;
+import io.matriarch.engine.model.Reason;
+import io.matriarch.engine.model.Rehearsal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * What would come of a request if it stood in the store now. The leader's own rule judges, and the
+ * candidate's where nobody leads.
+ */
+public final class Rehearsals {
+    private final Situation here;
+    private final FailoverRequest request;
+    private final ClusterView cluster;
+    private final List<Prospect> runners;
+
+    private Rehearsals(Situation here, FailoverRequest request) {
+        this.here = here;
+        this.request = request;
+        this.cluster = here.cluster().requesting(Optional.of(request));
+        this.runners = new Foresight(here, cluster).prospects();
+    }
+
+    /**
+     * @param here the store answers, and everybody was asked a moment ago
+     * @param request unscheduled
+     * @throws IllegalStateException one sentence, if the store does not answer
+     */
+    public static Rehearsal of(Situation here, FailoverRequest request) {
+        if (here.view().isEmpty()) {
+            throw new IllegalStateException(
+                    here.me().name()
+                            + " cannot read the cluster state because the DCS is unreachable");
+        }
+        Rehearsals rehearsals = new Rehearsals(here, request);
+        return rehearsals.cluster.leader().isPresent()
+                ? rehearsals.byLeader(rehearsals.cluster.leader().get())
+                : rehearsals.withoutLeader();
+    }
+
+    private Rehearsal byLeader(String leader) {
+        Situation leaders = new Viewpoint(here, cluster).ofLeader();
+        Candidates candidates = new Candidates(leaders);
+        List<Prospect> prospects = new ArrayList<>();
+        for (Prospect runner : runners) {
+            Optional<Reason> obstacle = candidates.whyNot(cluster.members().get(runner.name()));
+            boolean wanted = request.candidate().map(runner.name()::equals).orElse(runner.first());
+            prospects.add(
+                    new Prospect(
+                            runner.name(),
+                            obstacle.isEmpty() && wanted,
+                            runner.missing(),
+                            runner.timeline(),
+                            obstacle.map(List::of).orElse(List.of()),
+                            runner.warning()));
+        }
+        Optional<Move> move = new SwitchoverRule(leaders).move();
+        boolean possible = move.filter(Rehearsals::handsOver).isPresent();
+        if (!possible) {
+            return refused(move.map(Rehearsals::why).orElse("nothing would be done"), prospects);
+        }
+        List<String> next = prospects.stream().filter(Prospect::first).map(Prospect::name).toList();
+        String done =
+                leader
+                        + (here.followsOtherSite()
+                                ? " would release the leader lease; "
+                                : " would run a checkpoint, stop PostgreSQL and release the leader lease; ")
+                        + Outlook.either(next)
+                        + (here.followsOtherSite()
+                                ? " would become the standby leader, and "
+                                : " would be promoted, and ")
+                        + leader
+                        + " would follow it";
+        return request.leader().isPresent()
+                ? new Rehearsal(
+                        true,
+                        done,
+                        OptionalLong.of(0),
+                        "nothing: the lease is released only when the candidate has all WAL",
+                        prospects)
+                : new Rehearsal(
+                        true,
+                        done,
+                        missing(prospects),
+                        loss(prospects) + "; a switchover would wait until it has all WAL",
+                        prospects);
+    }
+
+    private static boolean handsOver(Move move) {
+        return move.effects().stream()
+                .anyMatch(e -> e instanceof Effect.Start || e instanceof Effect.Release);
+    }
+
+    /** Only a failover to a chosen member comes here. */
+    private Rehearsal withoutLeader() {
+        String candidate = request.candidate().orElse("");
+        List<Prospect> prospects =
+                runners.stream().filter(one -> one.name().equals(candidate)).toList();
+        boolean possible = prospects.stream().anyMatch(Prospect::first);
+        return possible
+                ? new Rehearsal(
+                        true,
+                        "there is no leader; "
+                                + candidate
+                                + " would acquire the leader lease and be promoted",
+                        missing(prospects),
+                        loss(prospects),
+                        prospects)
+                : refused(candidate + " would not acquire the leader lease", prospects);
+    }
+
+    private static Rehearsal refused(String why, List<Prospect> prospects) {
+        return new Rehearsal(
+                false,
+                why,
+                OptionalLong.of(0),
+                "nothing, because the request would be refused",
+                prospects);
+    }
+
+    private static String why(Move move) {
+        return move.reasons().isEmpty()
+                ? move.message()
+                : String.join("; ", move.reasons().stream().map(Reason::sentence).toList());
+    }
+
+    private static OptionalLong missing(List<Prospect> prospects) {
+        return prospects.stream()
+                .filter(Prospect::first)
+                .findFirst()
+                .map(Prospect::missing)
+                .orElse(OptionalLong.empty());
+    }
+
+    private static String loss(List<Prospect> prospects) {
+        OptionalLong missing = missing(prospects);
+        return missing.isEmpty()
+                ? "the WAL that the candidate has not received (amount unknown)"
+                : "the WAL that the candidate has not received, currently "
+                        + missing.getAsLong()
+                        + " bytes";
+    }
+}

@@ -1,0 +1,152 @@
+package io.matriarch.engine.decide.rules;
+
+import io.matriarch.engine.decide.election.Ballot;
+import io.matriarch.engine.decide.election.Contender;
+import io.matriarch.engine.decide.election.Contender.Source;
+import io.matriarch.engine.decide.election.CurrentBranch;
+import io.matriarch.engine.decide.election.Standing;
+import io.matriarch.engine.decide.state.Answers;
+import io.matriarch.engine.decide.state.PeerAnswer;
+import io.matriarch.engine.decide.state.Situation;
+import io.matriarch.engine.decide.state.Vacancy;
+import io.matriarch.engine.model.ElectionReport;
+import io.matriarch.engine.model.FailoverRequest;
+import io.matriarch.engine.model.Member;
+import io.matriarch.engine.model.PeerStatus;
+import io.matriarch.engine.model.Role;
+import io.matriarch.engine.model.WalPosition;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** Translates a situation into the input of an election. */
+public final class Ballots {
+    private Ballots() {}
+
+    /** The other members that this one knows and has an address for. */
+    public static Set<Member> electorate(Situation s) {
+        Set<String> names = new TreeSet<>(s.cluster().members().keySet());
+        s.oldView().ifPresent(old -> names.addAll(old.members().keySet()));
+        names.addAll(s.failsafeMembers().keySet());
+        // After a clean handover, members that left long ago must not delay the promotion.
+        s.term()
+                .filter(term -> !s.hasReleased(term.leader()))
+                .ifPresent(term -> names.addAll(term.members().keySet()));
+        names.remove(s.me().name());
+        return names.stream()
+                .map(s::member)
+                .filter(member -> member.apiUrl().isPresent())
+                .collect(Collectors.toCollection(LinkedHashSet::new));
+    }
+
+    static Ballot of(Situation s, Optional<FailoverRequest> request) {
+        Vacancy vacancy = s.memory().election().vacancy();
+        return new Ballot(
+                me(s),
+                electorate(s).stream().flatMap(m -> other(s, m, request).stream()).toList(),
+                s.recorded(),
+                new Ballot.Policy(
+                        SynchronousRules.isOn(s),
+                        s.followsOtherSite() || s.leavesOtherSite(),
+                        s.checksTimelines(),
+                        s.settings().maximumLagOnFailover(),
+                        s.cluster().status().optime()),
+                request,
+                vacancy.deferralOver(s),
+                vacancy.catchUpOver(s));
+    }
+
+    /** This member's WAL, measured against the current branch. */
+    static Standing ownStanding(Situation s) {
+        return currentBranch(s).standingOf(me(s));
+    }
+
+    /** Another member's WAL, measured against the current branch. */
+    static Standing standing(Situation s, PeerStatus status) {
+        return currentBranch(s).standingOf(responding(s, "", status, true));
+    }
+
+    private static CurrentBranch currentBranch(Situation s) {
+        Ballot ballot = of(s, Optional.empty());
+        List<Contender> all = new ArrayList<>(ballot.others());
+        all.add(ballot.me());
+        return CurrentBranch.of(ballot.recorded(), all);
+    }
+
+    private static Contender me(Situation s) {
+        return new Contender(
+                s.me().name(),
+                Optional.of(s.memory().terms().memberId()),
+                Source.EXACT,
+                s.myWal(),
+                s.myReplayed(),
+                false,
+                true,
+                s.me().tags().failoverPriority());
+    }
+
+    private static Optional<Contender> other(
+            Situation s, Member member, Optional<FailoverRequest> request) {
+        boolean allowed =
+                !Failsafe.isUnnamed(s, member.name())
+                        || request.filter(r -> r.forces(member.name())).isPresent();
+        return new Answers(s, Answers.FRESH)
+                .fresh(member)
+                .flatMap(PeerAnswer::status)
+                .map(status -> responding(s, member.name(), status, allowed))
+                .or(() -> byMemberKey(s, member.name(), allowed));
+    }
+
+    private static Contender responding(
+            Situation s, String name, PeerStatus status, boolean allowed) {
+        Optional<ElectionReport> report = status.election();
+        boolean willing =
+                allowed
+                        && status.running()
+                        && !status.tags().nofailover()
+                        && !status.watchdogFailed()
+                        && report.filter(ElectionReport::abstains).isEmpty();
+        int priority = status.tags().failoverPriority();
+        // As in Patroni, the priority of the member that has just stopped leading delays nobody.
+        boolean formerLeader = s.oldView().filter(view -> view.isLeader(name)).isPresent();
+        return new Contender(
+                name,
+                report.map(ElectionReport::id),
+                report.isPresent() ? Source.EXACT : Source.PATRONI_FIELDS,
+                status.wal().filter(any -> !isOtherCluster(s, report)),
+                status.replayed(),
+                status.runningAsPrimary(),
+                willing,
+                formerLeader ? Math.min(priority, s.me().tags().failoverPriority()) : priority);
+    }
+
+    private static boolean isOtherCluster(Situation s, Optional<ElectionReport> report) {
+        return report.flatMap(ElectionReport::term)
+                .filter(term -> !s.local().systemId().equals(Optional.of(term.systemId())))
+                .isPresent();
+    }
+
+    /** A replica that does not respond may still be running, as long as its key exists. */
+    private static Optional<Contender> byMemberKey(Situation s, String name, boolean allowed) {
+        return Optional.ofNullable(s.cluster().members().get(name))
+                .filter(key -> key.isRunning() && key.role().equals(Optional.of(Role.REPLICA)))
+                .filter(key -> key.position().isPresent())
+                .map(
+                        key ->
+                                new Contender(
+                                        name,
+                                        key.id(),
+                                        Source.MEMBER_KEY,
+                                        Optional.of(
+                                                WalPosition.withoutHistory(
+                                                        key.timeline(), key.position().get())),
+                                        key.replayed().orElse(key.position().get()),
+                                        false,
+                                        allowed && !key.tags().nofailover(),
+                                        key.tags().failoverPriority()));
+    }
+}

@@ -1,0 +1,186 @@
+package io.matriarch.engine.decide.rules;
+
+import io.matriarch.engine.decide.election.Contender;
+import io.matriarch.engine.decide.election.Election;
+import io.matriarch.engine.decide.election.Verdict;
+import io.matriarch.engine.decide.rules.Rule.Move;
+import io.matriarch.engine.decide.state.Memory;
+import io.matriarch.engine.decide.state.Situation;
+import io.matriarch.engine.decide.state.Vacancy;
+import io.matriarch.engine.model.FailoverRequest;
+import io.matriarch.engine.model.Reason;
+import io.matriarch.engine.port.PostgresAction;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+
+/** Runs the election for this member: collects the responses, then acts on the verdict. */
+final class Candidacy {
+    /** How soon a member checks again while the cluster has no leader. */
+    static final Duration LEADERLESS = Duration.ofMillis(500);
+
+    /** For this long, no other member competes with the candidate of a switchover for CPU. */
+    private static final Duration HEAD_START = Duration.ofSeconds(1);
+
+    private final Situation s;
+    private final Optional<FailoverRequest> request;
+    private final FormerLeaders former;
+
+    private Candidacy(Situation situation, Optional<FailoverRequest> request) {
+        this.s = situation;
+        this.request = request;
+        this.former = new FormerLeaders(situation);
+    }
+
+    /** The lease is free. */
+    static Move forFreeLease(Situation s) {
+        Candidacy candidacy = new Candidacy(s, dueRequest(s));
+        return candidacy
+                .headStart()
+                .map(candidacy::standBack)
+                .or(candidacy::ask)
+                .or(() -> candidacy.lockDelay().map(candidacy::standBack))
+                .orElseGet(candidacy::act);
+    }
+
+    /**
+     * This standby holds a lease that no recent election backs.
+     *
+     * @param release gives the lease up for a reason
+     * @return empty if the standby may be promoted
+     */
+    static Optional<Move> forHeldLease(Situation s, Function<Reason, Move> release) {
+        // A switchover to another member is carried out after the promotion.
+        Candidacy candidacy =
+                new Candidacy(
+                        s,
+                        dueRequest(s)
+                                .filter(r -> r.candidate().equals(Optional.of(s.me().name()))));
+        return candidacy
+                .ask()
+                .or(() -> candidacy.lockDelay().or(candidacy::objection).map(release));
+    }
+
+    /** A scheduled switchover counts from one loop before its time, because clocks differ. */
+    static Optional<FailoverRequest> dueRequest(Situation s) {
+        return s.cluster()
+                .failover()
+                .filter(request -> request.unusableSchedule().isEmpty())
+                .filter(
+                        request ->
+                                request.scheduledAt()
+                                        .map(at -> at.toInstant().minus(s.settings().loopWait()))
+                                        .filter(s.wall()::isBefore)
+                                        .isEmpty());
+    }
+
+    /** Requests the given responses and waits for them. */
+    static Move asking(Situation s, List<Effect> requests) {
+        Move move =
+                Move.say(s, "requesting the WAL positions of the other members")
+                        .lookAgainAfter(LEADERLESS);
+        for (Effect request : requests) {
+            move = move.then(request);
+        }
+        return move;
+    }
+
+    /** The same for the members that a check needs. */
+    static Move asking(Situation s, Check.Ask ask) {
+        return asking(
+                s, ask.members().isEmpty() ? List.of() : List.of(new Effect.Probe(ask.members())));
+    }
+
+    private Optional<Reason> headStart() {
+        OptionalLong ledAt =
+                s.oldView().filter(view -> !view.isUnlocked()).stream()
+                        .mapToLong(view -> view.snapshot().sentAt())
+                        .findAny();
+        return request.flatMap(FailoverRequest::candidate)
+                .filter(name -> !name.equals(s.me().name()))
+                .filter(name -> s.cluster().members().containsKey(name))
+                .filter(name -> s.isWithin(ledAt, HEAD_START))
+                .map(ElectionReasons::requested);
+    }
+
+    private Optional<Move> ask() {
+        return former.requests(former.inLockDelay(), Ballots.electorate(s))
+                .map(requests -> asking(s, requests));
+    }
+
+    private Optional<Reason> lockDelay() {
+        return former.inLockDelay().stream()
+                .map(former::describe)
+                .flatMap(
+                        leader ->
+                                leader.evidence().stream()
+                                        .map(why -> ElectionReasons.lockDelay(s, leader, why)))
+                .findFirst();
+    }
+
+    private Optional<Reason> objection() {
+        return ElectionReasons.of(s, Election.decide(Ballots.of(s, request)));
+    }
+
+    private Move act() {
+        Verdict verdict = Election.decide(Ballots.of(s, request));
+        if (verdict instanceof Verdict.Lead lead) {
+            return acquire(lead);
+        }
+        if (verdict instanceof Verdict.CatchUp catchUp) {
+            return fetch(catchUp.source());
+        }
+        Move move = standBack(ElectionReasons.of(s, verdict).orElseThrow());
+        return verdict instanceof Verdict.Defer defer
+                ? move.remembering(withVacancy(it -> it.deferringTo(defer.to().name(), s.now())))
+                : move;
+    }
+
+    private Move acquire(Verdict.Lead lead) {
+        String loss =
+                lead.leftBehind()
+                        .map(
+                                source ->
+                                        "; the WAL from %s to %s is lost because it could not be fetched from %s in time"
+                                                .formatted(
+                                                        s.myPosition(),
+                                                        source.wal().orElseThrow().end(),
+                                                        source.name()))
+                        .orElse("");
+        Memory memory =
+                s.memory()
+                        .withSynchrony(s.memory().synchrony().judgedBy(s.cluster().sync()))
+                        .withTerms(it -> it.withElectedAfter(s.term()))
+                        .withActions(it -> it.withFailedPromotion(Optional.empty()));
+        return Move.say(s, "trying to acquire the leader lease" + loss)
+                .then(new Effect.Acquire())
+                .remembering(memory);
+    }
+
+    private Move fetch(Contender source) {
+        PostgresAction fetch =
+                new PostgresAction.FetchWal(s.member(source.name()), source.wal().orElseThrow());
+        Move move =
+                Move.say(s, fetch.title() + " before taking over")
+                        .remembering(withVacancy(it -> it.fetchingFrom(source.name(), s.now())))
+                        .lookAgainAfter(LEADERLESS);
+        return Retries.waits(s, fetch) ? move : move.then(new Effect.Start(fetch));
+    }
+
+    private Move standBack(Reason reason) {
+        return Move.say(
+                        s,
+                        "following a different leader because i am not the healthiest node ("
+                                + reason.words()
+                                + ")")
+                .because(reason)
+                .lookAgainAfter(LEADERLESS);
+    }
+
+    private Memory withVacancy(UnaryOperator<Vacancy> change) {
+        return s.memory().withElection(it -> it.withVacancy(change.apply(it.vacancy())));
+    }
+}

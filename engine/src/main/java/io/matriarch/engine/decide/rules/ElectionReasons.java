@@ -1,0 +1,150 @@
+package io.matriarch.engine.decide.rules;
+
+import io.matriarch.engine.decide.election.Contender;
+import io.matriarch.engine.decide.election.FormerLeader;
+import io.matriarch.engine.decide.election.Obstacle;
+import io.matriarch.engine.decide.election.Verdict;
+import io.matriarch.engine.decide.state.Situation;
+import io.matriarch.engine.model.Reason;
+import io.matriarch.engine.model.Reason.Kind;
+import io.matriarch.engine.model.SyncState;
+import java.util.Optional;
+
+/** Puts the verdicts of an election into words. */
+final class ElectionReasons {
+    private ElectionReasons() {}
+
+    /** Why this member is not promoted now; empty if it is. */
+    static Optional<Reason> of(Situation s, Verdict verdict) {
+        if (verdict instanceof Verdict.Blocked blocked) {
+            return Optional.of(of(s, blocked.obstacle()));
+        }
+        if (verdict instanceof Verdict.Defer defer) {
+            return Optional.of(
+                    defer.obstacle()
+                            .filter(Obstacle.Lag.class::isInstance)
+                            .map(lag -> of(s, lag))
+                            .orElseGet(() -> of(s, defer)));
+        }
+        return verdict instanceof Verdict.CatchUp catchUp
+                ? Optional.of(behind(s, catchUp.source()))
+                : Optional.empty();
+    }
+
+    static Reason requested(String candidate) {
+        return Reason.of("the requested candidate is " + candidate);
+    }
+
+    static Reason lockDelay(Situation s, FormerLeader leader, FormerLeader.Evidence evidence) {
+        String why =
+                switch (evidence) {
+                    case STILL_WRITING -> "it is still running as a primary";
+                    case SESSION_ALIVE -> "its member key still exists";
+                    case RECENTLY_RENEWED -> "its lease ended before its time";
+                };
+        String words =
+                "the former leader %s may still accept writes, because %s"
+                        .formatted(leader.name(), why);
+        return new Reason(
+                Kind.PRIMARY,
+                words,
+                words,
+                "wait for its guardian to stop it, which takes at most %d s"
+                        .formatted(s.lease().effectiveTtl().toSeconds()));
+    }
+
+    private static Reason of(Situation s, Verdict.Defer defer) {
+        Contender other = defer.to();
+        return switch (defer.preference()) {
+            case REQUESTED -> requested(other.name());
+            case STEPPING_DOWN -> Reason.of("another member can take over");
+            case SYNCHRONOUS -> asynchronous(s, s.recorded().syncSets().get(0));
+            case POSITION -> behind(s, other);
+            case PRIORITY ->
+                    Reasons.mine(s)
+                            .priority(
+                                    "%s has equally tolerable WAL position and priority %d, while this node has priority %d"
+                                            .formatted(
+                                                    other.name(),
+                                                    other.priority(),
+                                                    s.me().tags().failoverPriority()),
+                                    other.priority(),
+                                    other.name());
+        };
+    }
+
+    private static Reason behind(Situation s, Contender other) {
+        Reasons why = Reasons.mine(s);
+        return other.source() == Contender.Source.MEMBER_KEY
+                ? why.behindRecord(
+                        other.name()
+                                + " does not respond, but its member key shows more WAL than this"
+                                + " member has",
+                        other.name())
+                : why.behind(
+                        "Wal position of " + other.name() + " is ahead of my wal position",
+                        other.name(),
+                        other.wal().orElseThrow().end(),
+                        Ballots.ownStanding(s).share());
+    }
+
+    private static Reason of(Situation s, Obstacle obstacle) {
+        Reasons why = Reasons.mine(s);
+        if (obstacle instanceof Obstacle.OtherPrimary other) {
+            return why.alive("Primary (" + other.member() + ") is still alive", other.member());
+        }
+        if (obstacle instanceof Obstacle.AbandonedBranch branch) {
+            return why.abandoned(branch.timeline(), branch.current());
+        }
+        if (obstacle instanceof Obstacle.OlderTimeline older) {
+            return why.timeline(
+                    "My timeline %d is behind last known cluster timeline %d"
+                            .formatted(older.timeline(), older.current()),
+                    older.timeline(),
+                    older.current());
+        }
+        if (obstacle instanceof Obstacle.Lag lag) {
+            return why.lag(
+                    "My wal position exceeds maximum replication lag", lag.end(), lag.position());
+        }
+        return obstacle instanceof Obstacle.NoQuorum quorum
+                ? noQuorum(s, quorum)
+                : why.unknownPosition();
+    }
+
+    private static Reason noQuorum(Situation s, Obstacle.NoQuorum obstacle) {
+        SyncState set = obstacle.set();
+        boolean listed = set.isVoter(s.me().name());
+        if (!listed && set.quorum() == 0) {
+            return asynchronous(s, set);
+        }
+        // The messages count the other standbys.
+        int self = listed && obstacle.confirmed() > 0 ? 1 : 0;
+        long given = obstacle.confirmed() - self;
+        int needed = set.quorum() + 1 - self;
+        return Reasons.mine(s)
+                .votes(
+                        "no quorum: %d of the other synchronous standbys must confirm that they have no more WAL than this member, but %d did; %s"
+                                .formatted(needed, given, listing(s, set)),
+                        given,
+                        needed,
+                        listing(s, set));
+    }
+
+    private static Reason asynchronous(Situation s, SyncState set) {
+        return Reasons.mine(s)
+                .asynchronous(
+                        "this member is not a synchronous standby; " + listing(s, set),
+                        listing(s, set),
+                        set.voters().size());
+    }
+
+    /** Says where a set comes from, because the operator sees only the one in the DCS. */
+    private static String listing(Situation s, SyncState set) {
+        String source =
+                set.equals(s.cluster().sync())
+                        ? "the /sync key lists "
+                        : "the DCS may be out of date, and the last known synchronous set lists ";
+        return source + Reasons.list(set.voters());
+    }
+}

@@ -1,0 +1,35 @@
+package io.matriarch.engine.decide.rules;
+
+import io.matriarch.engine.decide.election.RecordedState;
+import io.matriarch.engine.decide.state.Situation;
+import io.matriarch.engine.model.Branch;
+import io.matriarch.engine.model.ElectionReport;
+import io.matriarch.engine.port.LocalState;
+
+/** What this member tells other members and health checks about its part in an election. */
+public final class ElectionReports {
+    private ElectionReports() {}
+
+    /** The report in this situation. */
+    public static ElectionReport of(Situation s) {
+        return new ElectionReport(
+                s.memory().terms().memberId(),
+                s.term(),
+                s.myWal(),
+                s.local().dataDirectory() != LocalState.DataDirectory.EMPTY,
+                s.leading() || s.mayTakeWrites(),
+                ElectionRules.failedPromotion(s).isPresent(),
+                LockedRules.diverged(s) || isOnAbandonedBranch(s));
+    }
+
+    /** A timeline that is newer than all recorded ones may be that of the new leader. */
+    static boolean isOnAbandonedBranch(Situation s) {
+        if (s.followsOtherSite() || s.leavesOtherSite() || s.primary() || s.myWal().isEmpty()) {
+            return false;
+        }
+        Branch own = s.myWal().get().branch();
+        RecordedState recorded = s.recorded();
+        return own.timeline() <= recorded.highestTimeline()
+                && recorded.branch().filter(current -> !current.includes(own)).isPresent();
+    }
+}

@@ -1,0 +1,119 @@
+package io.matriarch.engine.decide.rules;
+
+import io.matriarch.engine.decide.state.Situation;
+import io.matriarch.engine.model.Lsn;
+import io.matriarch.engine.model.Member;
+import io.matriarch.engine.model.Settings.Synchronous;
+import io.matriarch.engine.port.SynchronousStandbys.Standby;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Which standbys commits could wait for, and why others may not be waited for. */
+public final class SyncCandidates {
+    private static final List<String> STATES = List.of("async", "potential", "quorum", "sync");
+
+    private final Situation s;
+    private final Synchronous settings;
+    private final List<Standby> streaming;
+    private final Map<String, String> unfit = new TreeMap<>();
+
+    public SyncCandidates(Situation situation) {
+        this.s = situation;
+        this.settings = situation.settings().synchronous();
+        this.streaming = situation.local().status().orElseThrow().synchronous().streaming();
+    }
+
+    private record Candidate(Member member, Standby standby) {}
+
+    /** Names of the fit, the best first. */
+    public List<String> fit() {
+        List<Candidate> fit = new ArrayList<>();
+        for (Standby standby : streaming) {
+            Optional<Member> member = member(standby.name());
+            Optional<String> obstacle = obstacle(standby, member);
+            if (obstacle.isEmpty()) {
+                fit.add(new Candidate(member.orElseThrow(), standby));
+            } else {
+                unfit.put(standby.name(), obstacle.get());
+            }
+        }
+        fit.sort(
+                Comparator.comparing((Candidate c) -> c.member().tags().nofailover())
+                        .thenComparing(c -> -c.member().tags().syncPriority())
+                        .thenComparing(c -> -STATES.indexOf(c.standby().state()))
+                        .thenComparing(c -> c.standby().reached(), Comparator.reverseOrder())
+                        .thenComparing(c -> c.member().name()));
+        return fit.stream().map(c -> c.member().name()).toList();
+    }
+
+    /** For the log: {@code "b (lags), c (tag nosync)"}; empty text if all are fit. */
+    String unfit() {
+        return String.join(
+                ", ", unfit.entrySet().stream().map(e -> e.getKey() + " " + e.getValue()).toList());
+    }
+
+    /** What is wrong with that standby, if commits cannot wait for it. */
+    public Optional<String> whyUnfit(String name) {
+        return streaming.stream()
+                .filter(standby -> standby.name().equalsIgnoreCase(name))
+                .findFirst()
+                .map(standby -> obstacle(standby, member(standby.name())))
+                .orElse(Optional.of("is not streaming from " + s.me().name()));
+    }
+
+    private Optional<Member> member(String name) {
+        return s.cluster().members().values().stream()
+                .filter(m -> m.name().equalsIgnoreCase(name))
+                .findFirst();
+    }
+
+    private Optional<String> obstacle(Standby standby, Optional<Member> known) {
+        if (known.isEmpty() || known.get().name().equals(s.me().name())) {
+            return Optional.of("is not a cluster member");
+        }
+        Member member = known.get();
+        if (!member.isRunning()) {
+            return Optional.of("is in the state \"" + member.state() + "\"");
+        }
+        if (member.tags().nosync()) {
+            return Optional.of("has the nosync tag");
+        }
+        if (standby.reached().isZero()) {
+            return Optional.of("has not reported its WAL position");
+        }
+        Optional<String> upstream = cascadesFrom(member);
+        if (upstream.isPresent()) {
+            return Optional.of("is configured to replicate from " + upstream.get());
+        }
+        long behind = furthest().minus(standby.reached());
+        if (settings.maximumLag() > 0 && behind > settings.maximumLag()) {
+            return Optional.of("is " + behind + " bytes behind");
+        }
+        return s.memory().synchrony().isSilent(standby.name(), settings.patience(), s.localAt())
+                ? Optional.of("has stopped confirming WAL")
+                : Optional.empty();
+    }
+
+    /** A standby of a standby that streams from here counts through it. */
+    private Optional<String> cascadesFrom(Member member) {
+        return member.tags()
+                .replicatefrom()
+                .filter(name -> !name.equals(s.me().name()) && !name.equals(member.name()))
+                .filter(
+                        name ->
+                                streaming.stream()
+                                        .anyMatch(other -> other.name().equalsIgnoreCase(name)))
+                .filter(name -> member(name).filter(Member::isRunning).isPresent());
+    }
+
+    /** The best standby's position, or the own one if there is only one. */
+    private Lsn furthest() {
+        return streaming.size() > 1
+                ? streaming.stream().map(Standby::reached).max(Lsn::compareTo).orElseThrow()
+                : s.myPosition();
+    }
+}

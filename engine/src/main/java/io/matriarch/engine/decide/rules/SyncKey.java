@@ -1,0 +1,48 @@
+package io.matriarch.engine.decide.rules;
+
+import io.matriarch.engine.decide.state.Situation;
+import io.matriarch.engine.model.Member;
+import io.matriarch.engine.model.Settings.SynchronousMode;
+import io.matriarch.engine.model.SyncState;
+
+/** What the {@code /sync} key allows while the cluster has a leader. */
+final class SyncKey {
+    private SyncKey() {}
+
+    /**
+     * Whether the leader may hand over to this member. A leader that has not been promoted yet can
+     * still restore the previous key, so that key counts too.
+     */
+    static boolean allowsSuccessor(Situation s, String member) {
+        return !SynchronousRules.isGuarded(s)
+                || s.settings().synchronousMode() == SynchronousMode.QUORUM
+                || lists(s.cluster().sync(), member)
+                || s.leading()
+                        && SynchronousRules.takesBack(s).filter(k -> lists(k, member)).isPresent();
+    }
+
+    /**
+     * A listed member counts as having the acknowledged commits, whatever happens to its data. So
+     * it may take a base backup only from the leader that wrote the key.
+     */
+    static boolean allowsBaseBackupFrom(Situation s, Member source) {
+        return !listsThisMember(s) || isLeader(s.cluster().sync(), source.name());
+    }
+
+    /** A leader that has not been promoted yet may restore a key that lists this member. */
+    static boolean allowsBaseBackupFromStandby(Situation s, Member leader) {
+        return !SynchronousRules.isGuarded(s) || !listsThisMember(s) && Notices.isPrimary(leader);
+    }
+
+    private static boolean listsThisMember(Situation s) {
+        return SynchronousRules.isGuarded(s) && lists(s.cluster().sync(), s.me().name());
+    }
+
+    private static boolean lists(SyncState key, String member) {
+        return key.isVoter(member) || isLeader(key, member);
+    }
+
+    private static boolean isLeader(SyncState key, String member) {
+        return key.leader().filter(member::equalsIgnoreCase).isPresent();
+    }
+}

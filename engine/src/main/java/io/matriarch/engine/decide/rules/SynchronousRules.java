@@ -1,0 +1,307 @@
+package io.matriarch.engine.decide.rules;
+
+import static io.matriarch.engine.decide.rules.Rule.maybe;
+
+import io.matriarch.engine.decide.rules.Rule.Move;
+import io.matriarch.engine.decide.state.Situation;
+import io.matriarch.engine.decide.state.Synchrony;
+import io.matriarch.engine.model.Settings.Synchronous;
+import io.matriarch.engine.model.Settings.SynchronousMode;
+import io.matriarch.engine.model.StandbyNames;
+import io.matriarch.engine.model.SyncState;
+import io.matriarch.engine.port.PostgresStatus;
+import io.matriarch.engine.port.SynchronousStandbys.Standby;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Synchronous replication: whom a leader's commits wait for, and who may lead after it. What the
+ * sync key says never promises more than what acknowledged commits have.
+ */
+final class SynchronousRules {
+    /** A new value is in force within milliseconds. */
+    private static final Duration SOON = Duration.ofMillis(30);
+
+    private static final Duration LEAVING = Duration.ofMillis(250);
+
+    // spotless:off
+    static final Rule MANAGE =
+        maybe(804, "The synchronous standbys or the /sync key need to change: update them one step at a time",
+            s -> s.leading() && s.primary(), SynchronousRules::manage);
+    // spotless:on
+
+    private SynchronousRules() {}
+
+    /** Somebody's commits wait, or did: only who is named in the key may lead. */
+    static boolean isGuarded(Situation s) {
+        return isOn(s) && !s.cluster().sync().isEmpty();
+    }
+
+    static boolean isOn(Situation s) {
+        return s.settings().synchronousMode() != SynchronousMode.OFF;
+    }
+
+    private static Optional<Move> manage(Situation s) {
+        if (!isOn(s)) {
+            return disable(s);
+        }
+        Synchrony memory = s.memory().synchrony();
+        SyncState published = s.cluster().sync();
+        if (memory.key().writing()) {
+            return Optional.empty();
+        }
+        if (memory.key().doubtful()) {
+            return Optional.of(overtake(s, published, "the last write got no response"));
+        }
+        if (!published.equals(s.term().orElseThrow().sync())) {
+            return Optional.of(overtake(s, published, "it is not what this leader wrote last"));
+        }
+        PostgresStatus status = s.local().status().orElseThrow();
+        StandbyNames inForce = status.synchronous().names();
+        SyncCandidates candidates = new SyncCandidates(s);
+        StandbyNames wanted = wanted(s.settings().synchronous(), candidates.fit(), inForce);
+        if (memory.mayStillSwitch(inForce, wanted)
+                && published.leader().equals(Optional.of(s.me().name()))) {
+            return memory.isOverdue(s.localAt())
+                    ? await(s, wanted, candidates.unfit())
+                    : Optional.of(awaitNewNames(s));
+        }
+        SyncStep step =
+                SyncStep.next(
+                        s.me().name(), published, inForce, wanted, confirmed(s, status, wanted));
+        if (step instanceof SyncStep.Publish publish) {
+            return Optional.of(
+                    publish(s, publish.state(), "updating the /sync key")
+                            .onSuccess(announced(published, publish.state())));
+        }
+        // Whoever reads the DCS after a commit under the new names must find them in the term, too.
+        return step instanceof SyncStep.Await await && s.memory().terms().isAnnounced()
+                ? await(s, await.names(), candidates.unfit())
+                : Optional.empty();
+    }
+
+    /** What the key says of a mode that is off would keep members from leading. */
+    static Optional<Move> disable(Situation s) {
+        return s.memory().synchrony().key().writing() || s.cluster().sync().isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        writing(s, "removing the /sync key")
+                                .onSuccess("Disabled synchronous replication")
+                                .then(new Effect.DropSync(s.cluster().syncVersion())));
+    }
+
+    private static StandbyNames wanted(
+            Synchronous settings, List<String> fit, StandbyNames inForce) {
+        boolean quorum = settings.mode() == SynchronousMode.QUORUM;
+        if (fit.isEmpty() && settings.strict()) {
+            // Whoever was waited for last has everything, and may lead.
+            return inForce.count() > 0 ? inForce : StandbyNames.nobody(quorum);
+        }
+        return quorum
+                ? StandbyNames.any(settings.nodeCount(), fit)
+                : StandbyNames.all(fit.subList(0, Math.min(settings.nodeCount(), fit.size())));
+    }
+
+    /** Who has all that was acknowledged before it was waited for. */
+    private static Set<String> confirmed(Situation s, PostgresStatus status, StandbyNames wanted) {
+        Set<String> names = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+        s.memory()
+                .synchrony()
+                .mark()
+                .filter(mark -> mark.names().equals(wanted))
+                .flatMap(Synchrony.Mark::position)
+                .ifPresent(
+                        mark -> {
+                            for (Standby standby : status.synchronous().streaming()) {
+                                if (!mark.after(standby.reached())) {
+                                    names.add(standby.name());
+                                }
+                            }
+                        });
+        names.retainAll(wanted.names());
+        return names;
+    }
+
+    private static Optional<Move> await(Situation s, StandbyNames names, String unfit) {
+        if (s.memory().synchrony().toldLately(names, s.now())) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                tell(s, names, settingNames(names) + (unfit.isEmpty() ? "" : " (" + unfit + ")")));
+    }
+
+    private static String settingNames(StandbyNames names) {
+        if (names.isNobody()) {
+            return "blocking commits until a synchronous standby is available";
+        }
+        return names.equals(StandbyNames.OFF)
+                ? "clearing synchronous_standby_names, so commits wait for no standby"
+                : "setting synchronous_standby_names to '" + names.text() + "'";
+    }
+
+    private static Move awaitNewNames(Situation s) {
+        return Move.say(s, "waiting for PostgreSQL to apply synchronous_standby_names")
+                .lookAgainAfter(SOON);
+    }
+
+    private static Move tell(Situation s, StandbyNames names, String message) {
+        return Move.say(s, message)
+                .then(new Effect.AwaitStandbys(names))
+                .remembering(
+                        s.memory().withSynchrony(s.memory().synchrony().telling(names, s.now())))
+                .lookAgainAfter(SOON);
+    }
+
+    private static String announced(SyncState before, SyncState after) {
+        if (before.isEmpty()) {
+            return "Enabled synchronous replication";
+        }
+        return "Synchronous standby status assigned to " + after.voters();
+    }
+
+    private static Move publish(Situation s, SyncState state, String message) {
+        return writing(s, message).then(new Effect.PublishSync(state, s.cluster().syncVersion()));
+    }
+
+    private static Move writing(Situation s, String message) {
+        return Move.say(s, message)
+                .remembering(s.memory().withSynchrony(s.memory().synchrony().beginWrite()));
+    }
+
+    /**
+     * A write without an answer may still be on its way. Only another one that is applied keeps it
+     * from taking effect, and a store may take the same text for no write at all.
+     */
+    private static Move overtake(Situation s, SyncState published, String why) {
+        SyncState nobody = SyncStep.onlyMe(s.me().name());
+        SyncState other =
+                published.equals(nobody) ? new SyncState(nobody.leader(), List.of(), 1) : nobody;
+        return publish(s, other, "writing the /sync key again because " + why);
+    }
+
+    /**
+     * A member that wrote itself into the key and never took writes writes back who may lead. Empty
+     * if there is nothing to take back.
+     */
+    static Optional<Move> beforeRelease(Situation s) {
+        return takesBack(s)
+                .map(
+                        before ->
+                                s.memory().synchrony().key().writing()
+                                        ? Move.say(
+                                                s,
+                                                "waiting for the DCS to confirm the write of the /sync key")
+                                        : publish(
+                                                s,
+                                                before,
+                                                "restoring the previous /sync key so that other members can be promoted"));
+    }
+
+    /** What the key is to say again if this member lets the lease go. */
+    static Optional<SyncState> takesBack(Situation s) {
+        return s.memory()
+                .synchrony()
+                .before()
+                .filter(before -> isOn(s) && s.cluster().sync().equals(successorOf(s, before)));
+    }
+
+    /**
+     * A standby that is to stop asks first not to be waited for, so that no commit hangs; but not
+     * for longer than two cycles. Empty if it may stop.
+     */
+    static Optional<Move> leave(Situation s) {
+        OptionalLong since = s.memory().synchrony().leavingSince();
+        long patience = s.settings().loopWait().multipliedBy(2).toNanos();
+        boolean awaited =
+                s.view().isPresent()
+                        && isGuarded(s)
+                        && s.running()
+                        && !s.primary()
+                        && !s.unlocked()
+                        && s.cluster().sync().isVoter(s.me().name());
+        if (!awaited || since.isPresent() && s.now() - since.getAsLong() > patience) {
+            return Optional.empty();
+        }
+        Synchrony leaving = s.memory().synchrony().leaving(OptionalLong.of(since.orElse(s.now())));
+        return Optional.of(
+                Move.say(s, "Waiting for primary to release us from synchronous standby")
+                        .remembering(s.memory().withSynchrony(leaving))
+                        .lookAgainAfter(LEAVING));
+    }
+
+    /**
+     * What has to be done before this standby, which holds the lease, may take writes: nobody else
+     * may lead until others have confirmed that they have everything. Empty if nothing.
+     */
+    static Optional<Move> beforePromotion(Situation s) {
+        if (!isOn(s)) {
+            return Optional.empty();
+        }
+        if (s.memory().synchrony().key().writing()) {
+            return Optional.of(
+                    Move.say(s, "waiting for the DCS to confirm the write of the /sync key"));
+        }
+        Optional<SyncState> replaced = takesBack(s).or(() -> setInEffect(s));
+        SyncState next = successorOf(s, replaced.orElse(SyncState.NONE));
+        if (!s.cluster().sync().equals(next) || !s.term().orElseThrow().sync().equals(next)) {
+            Synchrony replacing = s.memory().synchrony().replacing(replaced);
+            return Optional.of(
+                    publish(
+                            s.withMemory(s.memory().withSynchrony(replacing)),
+                            next,
+                            "writing this member to the /sync key before the promotion"));
+        }
+        StandbyNames first = firstNames(s.settings().synchronous(), next.voters());
+        StandbyNames inForce =
+                s.local()
+                        .status()
+                        .map(status -> status.synchronous().names())
+                        .orElse(StandbyNames.OFF);
+        return inForce.equals(first)
+                ? Optional.empty()
+                : Optional.of(
+                        s.memory().synchrony().toldLately(first, s.now())
+                                ? awaitNewNames(s)
+                                : tell(
+                                        s,
+                                        first,
+                                        "resetting synchronous_standby_names before the promotion"));
+    }
+
+    /** Empty if the DCS and the term disagree: then neither may be restored on its own. */
+    private static Optional<SyncState> setInEffect(Situation s) {
+        List<SyncState> sets = s.recorded().syncSets();
+        return sets.size() > 1
+                ? Optional.empty()
+                : Optional.of(sets.isEmpty() ? SyncState.NONE : sets.get(0));
+    }
+
+    /**
+     * The key of a new leader. In strict mode its commits wait for the former leader, which has all
+     * earlier commits too. So that member may lead again if this one fails.
+     */
+    private static SyncState successorOf(Situation s, SyncState replaced) {
+        List<String> former =
+                replaced
+                        .leader()
+                        .filter(
+                                name ->
+                                        s.settings().synchronous().strict()
+                                                && !name.equalsIgnoreCase(s.me().name()))
+                        .stream()
+                        .toList();
+        return new SyncState(Optional.of(s.me().name()), former, 0);
+    }
+
+    private static StandbyNames firstNames(Synchronous settings, List<String> standbys) {
+        boolean quorum = settings.mode() == SynchronousMode.QUORUM;
+        if (standbys.isEmpty()) {
+            return settings.strict() ? StandbyNames.nobody(quorum) : StandbyNames.OFF;
+        }
+        return quorum ? StandbyNames.any(1, standbys) : StandbyNames.all(standbys);
+    }
+}

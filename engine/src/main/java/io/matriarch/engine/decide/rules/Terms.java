@@ -1,0 +1,287 @@
+package io.matriarch.engine.decide.rules;
+
+import io.matriarch.engine.decide.election.RecordedState;
+import io.matriarch.engine.decide.state.BootstrapMemory.Initializing;
+import io.matriarch.engine.decide.state.Memory;
+import io.matriarch.engine.decide.state.Situation;
+import io.matriarch.engine.decide.state.TermMemory;
+import io.matriarch.engine.model.Branch;
+import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.ElectionReport;
+import io.matriarch.engine.model.Member;
+import io.matriarch.engine.model.PeerStatus;
+import io.matriarch.engine.model.SyncState;
+import io.matriarch.engine.model.Term;
+import io.matriarch.engine.model.WalPosition;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Keeps this member's newest term up to date: adopts newer ones, and revises its own. */
+final class Terms {
+    /** A member stays in the term for this long after its member key has disappeared. */
+    private static final Duration MEMBER_RETENTION = Duration.ofMinutes(30);
+
+    private final Situation s;
+    private final TermMemory memory;
+
+    private Terms(Situation situation) {
+        this.s = situation;
+        this.memory = situation.memory().terms();
+    }
+
+    /** The memory after this situation has been taken into account. */
+    static TermMemory update(Situation s) {
+        Situation adopted = s.withMemory(s.memory().withTerms(it -> new Terms(s).adopt()));
+        if (s.memory().bootstrap().initializing() == Initializing.READY
+                && s.leading()
+                && s.view().isPresent()
+                && !adopted.hasOwnTerm()) {
+            // A bootstrap from a backup replaces whatever its cluster did after that backup.
+            return new Terms(adopted).begin(SyncState.NONE);
+        }
+        return new Terms(adopted).revise();
+    }
+
+    /** Begins a term for this member, which holds the lease and may lead. */
+    static Memory begin(Situation s) {
+        List<SyncState> sets = s.recorded().syncSets();
+        SyncState sync = sets.isEmpty() ? SyncState.NONE : sets.get(sets.size() - 1);
+        return s.memory().withTerms(it -> new Terms(s).begin(sync));
+    }
+
+    // ---- terms of other members
+
+    private TermMemory adopt() {
+        Optional<String> systemId =
+                s.local()
+                        .systemId()
+                        .or(() -> s.view().flatMap(ClusterView::systemId))
+                        .or(() -> memory.newest().map(Term::systemId));
+        Predicate<Term> ofThisCluster = term -> systemId.equals(Optional.of(term.systemId()));
+        Optional<Term> own = memory.newest().filter(ofThisCluster);
+        Optional<Term> newer =
+                seenTerms()
+                        .filter(ofThisCluster)
+                        .filter(term -> own.isEmpty() || term.isNewerThan(own.get()))
+                        .reduce((a, b) -> b.isNewerThan(a) ? b : a);
+        if (newer.isEmpty() && own.isPresent()) {
+            return memory;
+        }
+        if (own.isPresent()
+                && s.hasOwnTerm()
+                && s.named()
+                && (s.primary() || s.followsOtherSite())) {
+            // No member has led since this term began. The other term is from before, and belongs
+            // to a member that was unreachable during the election.
+            return memory.withNewest(Optional.of(own.get().overtaking(newer.get())));
+        }
+        return memory.withNewest(newer).withEpoch(OptionalLong.empty());
+    }
+
+    private Stream<Term> seenTerms() {
+        return Stream.concat(
+                s.view().stream()
+                        .flatMap(view -> view.members().values().stream())
+                        .flatMap(member -> member.term().stream()),
+                reports().flatMap(report -> report.term().stream()));
+    }
+
+    private Stream<ElectionReport> reports() {
+        return new TreeMap<>(s.peers())
+                .values().stream()
+                        .flatMap(answer -> answer.status().flatMap(PeerStatus::election).stream());
+    }
+
+    // ---- this member's own term
+
+    private TermMemory begin(SyncState sync) {
+        RecordedState recorded = s.recorded();
+        Optional<Branch> own = s.myWal().map(WalPosition::branch);
+        // Until its promotion, a standby carries on the branch of the previous leader.
+        Branch branch =
+                own.filter(it -> leadsOwnBranch() || it.timeline() > recorded.highestTimeline())
+                        .or(recorded::branch)
+                        .orElse(Branch.FIRST);
+        int highest =
+                IntStream.concat(
+                                IntStream.of(recorded.highestTimeline(), branch.timeline()),
+                                s.peers().values().stream()
+                                        .flatMap(answer -> answer.status().stream())
+                                        .mapToInt(PeerStatus::timeline))
+                        .max()
+                        .orElseThrow();
+        Term term =
+                new Term(
+                        s.local().systemId().orElseThrow(),
+                        nextNumber(),
+                        0,
+                        s.me().name(),
+                        new Term.Timelines(branch, highest, historyInDcs()),
+                        sync,
+                        failsafeNames(),
+                        members(Map.of(), SyncState.NONE));
+        return memory.withNewest(Optional.of(term)).withEpoch(OptionalLong.of(s.epoch()));
+    }
+
+    private long nextNumber() {
+        long known = memory.newest().map(Term::number).orElse(0L);
+        return Math.max(known, s.cluster().status().releasedTerm()) + 1;
+    }
+
+    private boolean leadsOwnBranch() {
+        return s.primary() || s.followsOtherSite();
+    }
+
+    private TermMemory revise() {
+        Map<String, Long> absent = absentSince();
+        Optional<Term> next;
+        if (s.hasOwnTerm() && s.named()) {
+            next = memory.newest().map(term -> revised(term, asLeader(term, absent)));
+        } else if (isLedWithoutTerms()) {
+            next = Optional.of(onBehalfOfLeader(absent));
+        } else {
+            next = memory.newest().map(term -> revised(term, withOwnPromotion(term)));
+        }
+        return memory.withNewest(next).withAbsentSince(absent);
+    }
+
+    private static Term revised(Term before, Term after) {
+        return after.equals(before)
+                ? before
+                : after.numbered(before.number(), before.revision() + 1);
+    }
+
+    private Term asLeader(Term term, Map<String, Long> absent) {
+        boolean synchronous = SynchronousRules.isOn(s) && !s.followsOtherSite();
+        SyncState sync =
+                !synchronous && s.cluster().sync().isEmpty() ? SyncState.NONE : term.sync();
+        Term.Timelines timelines =
+                s.myWal()
+                        .filter(wal -> leadsOwnBranch())
+                        .map(wal -> term.timelines().on(wal.branch(), historyInDcs()))
+                        .orElse(withOwnPromotion(term).timelines());
+        return new Term(
+                term.systemId(),
+                term.number(),
+                term.revision(),
+                term.leader(),
+                timelines,
+                sync,
+                failsafeNames(),
+                members(absent, sync));
+    }
+
+    /**
+     * The term's leader records its new timeline even if it has lost the lease or the DCS since.
+     */
+    private Term withOwnPromotion(Term term) {
+        return s.myWal()
+                .map(WalPosition::branch)
+                .filter(branch -> branch.timeline() > term.timelines().highest())
+                .filter(branch -> s.isThisMember(term.leader()))
+                .map(branch -> term.with(term.timelines().on(branch, term.timelines().inDcs())))
+                .orElse(term);
+    }
+
+    // ---- the term of a leader that runs Patroni or an older release
+
+    private boolean isLedWithoutTerms() {
+        return !s.named()
+                && s.leaderMember().filter(m -> !m.isBlank() && m.id().isEmpty()).isPresent()
+                && s.local().systemId().isPresent()
+                && s.local().systemId().equals(s.cluster().systemId())
+                && !(s.recorded().isDcsBehind() && s.cluster().history().isPresent());
+    }
+
+    /** Depends only on the DCS and the previous term, so that all members make the same term. */
+    private Term onBehalfOfLeader(Map<String, Long> absent) {
+        String leader = s.cluster().leader().orElseThrow();
+        Term.Timelines before =
+                memory.newest()
+                        .map(Term::timelines)
+                        .orElse(new Term.Timelines(Branch.FIRST, 1, Optional.empty()));
+        Optional<Term> same =
+                memory.newest().filter(t -> t.leader().equals(leader) && t.idOf(leader).isEmpty());
+        Term term =
+                new Term(
+                        s.local().systemId().orElseThrow(),
+                        same.map(Term::number).orElseGet(this::nextNumber),
+                        same.map(Term::revision).orElse(0L),
+                        leader,
+                        before.on(s.recorded().history().orElse(before.current()), historyInDcs()),
+                        s.cluster().sync(),
+                        failsafeNames(),
+                        members(absent, s.cluster().sync()));
+        return same.map(known -> revised(known, term)).orElse(term);
+    }
+
+    // ---- the facts of a term
+
+    private Optional<Branch> historyInDcs() {
+        return s.recorded().history().map(Branch::tip);
+    }
+
+    /** A leader in failsafe mode goes on asking the members of a key that the DCS has lost. */
+    private SortedSet<String> failsafeNames() {
+        Set<String> names = s.failsafeMembers().keySet();
+        return names.isEmpty() && s.settings().failsafeMode()
+                ? memory.newest().map(Term::failsafe).orElseGet(TreeSet::new)
+                : new TreeSet<>(names);
+    }
+
+    private SortedMap<String, Term.Identity> members(Map<String, Long> absent, SyncState sync) {
+        SortedMap<String, Term.Identity> members =
+                new TreeMap<>(memory.newest().map(Term::members).orElseGet(TreeMap::new));
+        absent.forEach(
+                (name, since) -> {
+                    if (s.now() - since > MEMBER_RETENTION.toNanos() && !sync.isVoter(name)) {
+                        members.remove(name);
+                    }
+                });
+        for (Member member : s.cluster().members().values()) {
+            // A new data directory must not inherit the vote of the old one before it streams.
+            boolean keepsOld =
+                    members.containsKey(member.name())
+                            && sync.isVoter(member.name())
+                            && !member.replicationState().equals(Optional.of("streaming"));
+            if (!keepsOld && member.apiUrl().isPresent() && member.connUrl().isPresent()) {
+                members.put(
+                        member.name(),
+                        new Term.Identity(
+                                member.id(), member.apiUrl().get(), member.connUrl().get()));
+            }
+        }
+        if (s.leading()) {
+            members.put(
+                    s.me().name(),
+                    new Term.Identity(
+                            Optional.of(memory.memberId()), s.me().apiUrl(), s.me().connUrl()));
+        }
+        return members;
+    }
+
+    /** Time counts only while there is a leader, because only then must every member be running. */
+    private Map<String, Long> absentSince() {
+        Map<String, Long> absent = new HashMap<>();
+        if (!s.unlockedOrUnseen() && memory.newest().isPresent()) {
+            for (String name : memory.newest().get().members().keySet()) {
+                if (!s.cluster().members().containsKey(name)) {
+                    absent.put(name, memory.absentSince().getOrDefault(name, s.now()));
+                }
+            }
+        }
+        return absent;
+    }
+}

@@ -1,0 +1,170 @@
+package io.matriarch.engine.decide.state;
+
+import io.matriarch.engine.model.Lsn;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * What a member tracks while it holds the lease or runs a primary.
+ *
+ * @param tenure the lease that it holds
+ * @param ledEpoch the epoch of the lease under which PostgreSQL last accepted writes
+ * @param handover an early release of the lease, in progress or just done
+ * @param streamAwaitedSince since when a switchover has waited for a candidate to stream
+ * @param unprovenSince since when a primary has run without any lease
+ * @param uselessSince since when it has held the lease without accepting writes
+ * @param confirmed the last sign that a standby receives this primary's WAL
+ * @param flushed the last sign that this primary's WAL reaches its disk
+ */
+public record LeaderMemory(
+        Optional<Tenure> tenure,
+        OptionalLong ledEpoch,
+        Optional<Handover> handover,
+        OptionalLong streamAwaitedSince,
+        OptionalLong unprovenSince,
+        OptionalLong uselessSince,
+        Optional<Reached> confirmed,
+        Optional<Reached> flushed) {
+
+    /** The state of a daemon that has just started. */
+    public static final LeaderMemory START =
+            new LeaderMemory(
+                    Optional.empty(),
+                    OptionalLong.empty(),
+                    Optional.empty(),
+                    OptionalLong.empty(),
+                    OptionalLong.empty(),
+                    OptionalLong.empty(),
+                    Optional.empty(),
+                    Optional.empty());
+
+    /** The epoch of a lease, and when this daemon first knew that it held it. */
+    public record Tenure(long epoch, long since) {}
+
+    /** A WAL position, and the time of the observation that showed it. */
+    public record Reached(Lsn position, long at) {}
+
+    /**
+     * An early release of the lease, after a requested stop or after a crash.
+     *
+     * @param position the position of the shutdown checkpoint, once it is known
+     */
+    public record Handover(
+            long startedAt, boolean crashed, Optional<Lsn> position, boolean released) {
+        public static Handover begun(long now) {
+            return new Handover(now, false, Optional.empty(), false);
+        }
+
+        public static Handover afterCrash(long now) {
+            return new Handover(now, true, Optional.empty(), true);
+        }
+
+        public Handover at(Lsn lsn) {
+            return new Handover(startedAt, crashed, Optional.of(lsn), released);
+        }
+
+        public Handover done() {
+            return new Handover(startedAt, crashed, position, true);
+        }
+    }
+
+    public LeaderMemory withTenure(Optional<Tenure> value) {
+        return new LeaderMemory(
+                value,
+                ledEpoch,
+                handover,
+                streamAwaitedSince,
+                unprovenSince,
+                uselessSince,
+                confirmed,
+                flushed);
+    }
+
+    public LeaderMemory withLedEpoch(OptionalLong value) {
+        return new LeaderMemory(
+                tenure,
+                value,
+                handover,
+                streamAwaitedSince,
+                unprovenSince,
+                uselessSince,
+                confirmed,
+                flushed);
+    }
+
+    public LeaderMemory withHandover(Optional<Handover> value) {
+        return new LeaderMemory(
+                tenure,
+                ledEpoch,
+                value,
+                streamAwaitedSince,
+                unprovenSince,
+                uselessSince,
+                confirmed,
+                flushed);
+    }
+
+    public LeaderMemory withStreamAwaitedSince(OptionalLong value) {
+        return new LeaderMemory(
+                tenure, ledEpoch, handover, value, unprovenSince, uselessSince, confirmed, flushed);
+    }
+
+    public LeaderMemory withUnprovenSince(OptionalLong value) {
+        return new LeaderMemory(
+                tenure,
+                ledEpoch,
+                handover,
+                streamAwaitedSince,
+                value,
+                uselessSince,
+                confirmed,
+                flushed);
+    }
+
+    public LeaderMemory withUselessSince(OptionalLong value) {
+        return new LeaderMemory(
+                tenure,
+                ledEpoch,
+                handover,
+                streamAwaitedSince,
+                unprovenSince,
+                value,
+                confirmed,
+                flushed);
+    }
+
+    public LeaderMemory withConfirmed(Optional<Reached> value) {
+        return new LeaderMemory(
+                tenure,
+                ledEpoch,
+                handover,
+                streamAwaitedSince,
+                unprovenSince,
+                uselessSince,
+                value,
+                flushed);
+    }
+
+    public LeaderMemory withFlushed(Optional<Reached> value) {
+        return new LeaderMemory(
+                tenure,
+                ledEpoch,
+                handover,
+                streamAwaitedSince,
+                unprovenSince,
+                uselessSince,
+                confirmed,
+                value);
+    }
+
+    /** Whether a primary has run without a lease for longer than this. */
+    public boolean unprovenFor(Duration time, long now) {
+        return unprovenSince.isPresent() && now - unprovenSince.getAsLong() > time.toNanos();
+    }
+
+    /** The primary's position at the last observation. */
+    public Optional<Lsn> lastWritten() {
+        return flushed.map(Reached::position);
+    }
+}

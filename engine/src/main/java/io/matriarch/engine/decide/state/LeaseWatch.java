@@ -1,0 +1,103 @@
+package io.matriarch.engine.decide.state;
+
+import io.matriarch.spi.Entry;
+import io.matriarch.spi.EntryKind;
+import io.matriarch.spi.Snapshot;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * Follows the lease of another member, to notice when it ends before its time. All times are
+ * monotonic nanoseconds.
+ *
+ * @param read the last read of the DCS
+ * @param holder the last leader key of another member
+ * @param renewedAfter a time before the last renewal that was seen
+ * @param dcsBehind the last read showed a DCS that has lost its newest state
+ * @param freeSince since when every read has shown that no other member holds the lease
+ * @param endedEarly members whose lease ended early, each with the time when that was noticed
+ */
+public record LeaseWatch(
+        Optional<Snapshot> read,
+        Optional<Entry> holder,
+        OptionalLong renewedAfter,
+        boolean dcsBehind,
+        OptionalLong freeSince,
+        Map<String, Long> endedEarly) {
+
+    /** Nothing has been seen. A lease that is found free may have ended a moment ago. */
+    public static final LeaseWatch START = freeSince(OptionalLong.empty());
+
+    public LeaseWatch {
+        endedEarly = Map.copyOf(endedEarly);
+    }
+
+    /** There is no evidence of an early end, and the lease has been free since that time. */
+    public static LeaseWatch freeSince(OptionalLong time) {
+        return new LeaseWatch(
+                Optional.empty(), Optional.empty(), OptionalLong.empty(), false, time, Map.of());
+    }
+
+    /** Takes note of the situation's view of the DCS. */
+    public LeaseWatch update(Situation s) {
+        if (s.view().isEmpty()) {
+            return new LeaseWatch(
+                    read, holder, renewedAfter, dcsBehind, OptionalLong.empty(), endedEarly);
+        }
+        Snapshot snapshot = s.cluster().snapshot();
+        Optional<Entry> key = keyOfOther(s, snapshot);
+        boolean behind = s.recorded().isDcsBehind();
+
+        Map<String, Long> early = new HashMap<>(endedEarly);
+        early.values().removeIf(since -> !isWithinLease(s, since));
+        read.flatMap(before -> keyOfOther(s, before))
+                .map(Entry::text)
+                .filter(name -> !snapshot.leader().equals(Optional.of(name)))
+                .filter(name -> wasRenewedRecently(s) && !s.hasReleased(name))
+                .ifPresent(name -> early.put(name, s.now()));
+        if (behind && !dcsBehind) {
+            s.term().ifPresent(term -> early.put(term.leader(), s.now()));
+        }
+
+        boolean renewed = key.isPresent() && read.filter(b -> differs(b, snapshot)).isPresent();
+        return new LeaseWatch(
+                Optional.of(snapshot),
+                key.or(() -> holder),
+                renewed ? OptionalLong.of(read.get().sentAt()) : renewedAfter,
+                behind,
+                key.isPresent() ? OptionalLong.empty() : OptionalLong.of(freeSince.orElse(s.now())),
+                early);
+    }
+
+    /** A lease that ended when it was first seen free could still be valid on its holder. */
+    public boolean isFreeForLessThanALease(Situation s) {
+        return isWithinLease(s, freeSince.orElse(s.now()));
+    }
+
+    private static boolean isWithinLease(Situation s, long since) {
+        return s.now() - since < s.lease().effectiveTtl().toNanos();
+    }
+
+    /**
+     * In the last part of a lease the primary is already shutting down. Leaving that part out keeps
+     * a slow write of {@code /status} from making a normal expiry look early.
+     */
+    private boolean wasRenewedRecently(Situation s) {
+        Duration writable = s.lease().effectiveTtl().minus(s.lease().stopBudget());
+        return renewedAfter.isPresent() && s.now() - renewedAfter.getAsLong() < writable.toNanos();
+    }
+
+    private static Optional<Entry> keyOfOther(Situation s, Snapshot snapshot) {
+        return snapshot.entry(EntryKind.LEADER)
+                .filter(key -> !key.text().isEmpty() && !key.text().equals(s.me().name()));
+    }
+
+    /** Both keys are written only together with an acquisition or a renewal. */
+    private static boolean differs(Snapshot before, Snapshot after) {
+        return !before.entry(EntryKind.LEADER).equals(after.entry(EntryKind.LEADER))
+                || !before.entry(EntryKind.STATUS).equals(after.entry(EntryKind.STATUS));
+    }
+}

@@ -1,0 +1,409 @@
+package io.matriarch.engine.decide.state;
+
+import io.matriarch.engine.decide.election.RecordedState;
+import io.matriarch.engine.model.Branch;
+import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.Lsn;
+import io.matriarch.engine.model.Member;
+import io.matriarch.engine.model.Role;
+import io.matriarch.engine.model.Settings;
+import io.matriarch.engine.model.SyncState;
+import io.matriarch.engine.model.Term;
+import io.matriarch.engine.model.WalPosition;
+import io.matriarch.engine.port.ActionProgress;
+import io.matriarch.engine.port.FormerMembers;
+import io.matriarch.engine.port.LocalState;
+import io.matriarch.engine.port.MemberOptions;
+import io.matriarch.engine.port.PostgresAction;
+import io.matriarch.engine.port.PostgresStatus;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
+
+/**
+ * Everything a decision rests on, as seen by one member at one moment. A bug that cannot be
+ * replayed from this record shows that something is missing here.
+ *
+ * @param me the local configuration
+ * @param settings the dynamic configuration
+ * @param now monotonic nanoseconds
+ * @param wall for scheduled requests only
+ * @param view the cluster; empty while the store does not answer
+ * @param lastView the last view of all
+ * @param oldView the last view that had a leader: the former leader's key often vanishes with the
+ *     lease
+ * @param silentSince monotonic nanoseconds of the first question that the store has not answered
+ * @param lease own lease
+ * @param local the local PostgreSQL
+ * @param localAt when the look at it began, monotonic nanoseconds
+ * @param action the action in flight
+ * @param fencing the server is being fenced
+ * @param peers answers by member
+ * @param servers results of direct connections to other members' PostgreSQL, by member
+ * @param formerMembers the members that this one knew before it lost its data
+ * @param order what the operator asked of this member
+ * @param memory from the decision before
+ */
+public record Situation(
+        MemberOptions me,
+        Settings settings,
+        long now,
+        Instant wall,
+        Optional<ClusterView> view,
+        Optional<ClusterView> lastView,
+        Optional<ClusterView> oldView,
+        OptionalLong silentSince,
+        LeaseBelief lease,
+        LocalState local,
+        long localAt,
+        Optional<RunningAction> action,
+        boolean fencing,
+        Map<String, PeerAnswer> peers,
+        Map<String, ServerAnswer> servers,
+        FormerMembers formerMembers,
+        Optional<Order> order,
+        Memory memory) {
+    public Situation {
+        peers = Map.copyOf(peers);
+        servers = Map.copyOf(servers);
+    }
+
+    /**
+     * Maintenance mode holds. For a primary only when its record says so: else nobody would know
+     * that it may outlive its lease.
+     */
+    public boolean paused() {
+        return settings.pause() && (!mayTakeWrites() || isPauseKnown());
+    }
+
+    /** Without a record in the store, or without a store, the settings are all there is. */
+    private boolean isPauseKnown() {
+        return lastView.map(last -> last.members().get(me.name()))
+                .filter(record -> !record.isBlank())
+                .map(Member::pause)
+                .orElse(true);
+    }
+
+    /** The view; only rules below the store rules may ask. */
+    public ClusterView cluster() {
+        return view.orElseThrow();
+    }
+
+    /** An operator has named that member to lead, whatever became of the last leader. */
+    public boolean isForced(String member) {
+        return cluster().failover().filter(request -> request.forces(member)).isPresent();
+    }
+
+    public boolean unlocked() {
+        return cluster().isUnlocked();
+    }
+
+    /** A standby cluster: whoever leads takes no writes. */
+    public boolean followsOtherSite() {
+        return settings.otherSite().isPresent();
+    }
+
+    /** It followed another one until shortly ago, and may lack what was written there. */
+    public boolean leavesOtherSite() {
+        return !followsOtherSite() && memory.followed().filter(site -> !site.fetched()).isPresent();
+    }
+
+    /** A member on an older timeline does not lead. The other site's is followed in any case. */
+    public boolean checksTimelines() {
+        return settings.checkTimeline() && !followsOtherSite();
+    }
+
+    public boolean unlockedOrUnseen() {
+        return view.map(ClusterView::isUnlocked).orElse(true);
+    }
+
+    /** What could not be done a moment ago may be tried again. */
+    public boolean due() {
+        return memory.actions().notBefore().isEmpty()
+                || now - memory.actions().notBefore().getAsLong() >= 0;
+    }
+
+    /** The record names me. */
+    public boolean named() {
+        return view.filter(v -> v.isLeader(me.name())).isPresent();
+    }
+
+    /** The last word of the store was that the lease is mine, and there is time to act on it. */
+    public boolean leading() {
+        return lease.proven(now);
+    }
+
+    /** Of the lease that this member has proven; only asked for while it leads. */
+    public long epoch() {
+        return lease.lease().orElseThrow().epoch();
+    }
+
+    /**
+     * Nobody else can have led since PostgreSQL took writes here, as an epoch is never used again.
+     * Else somebody may have rows that it lacks.
+     */
+    public boolean leadingStill() {
+        return leading() && memory.leader().ledEpoch().equals(OptionalLong.of(epoch()));
+    }
+
+    public boolean primary() {
+        return local.takesWrites();
+    }
+
+    /** Out of recovery, on the way there, or perhaps so: what must not outlive the lease. */
+    public boolean mayTakeWrites() {
+        return opening()
+                || hasAbandonedPromotion()
+                || (!shutDownCleanly()
+                        && (local.takesWrites()
+                                || (local.postmasterAlive() && !local.standbyConfigured())));
+    }
+
+    /** The leader of a standby cluster, which takes no writes whatever becomes of its lease. */
+    public boolean isHarmless() {
+        return followsOtherSite() && !mayTakeWrites();
+    }
+
+    /** There are members that could lead in place of this one, or were until shortly ago. */
+    public boolean othersMayLead() {
+        return Stream.of(lastView, oldView)
+                .flatMap(Optional::stream)
+                .flatMap(view -> view.members().values().stream())
+                .anyMatch(m -> !m.name().equals(me.name()) && !m.tags().nofailover());
+    }
+
+    /** An action is under way that ends in a server that takes writes. */
+    public boolean opening() {
+        return promoting() || startingAsPrimary();
+    }
+
+    /** A start is under way that ends in a server that takes writes. */
+    private boolean startingAsPrimary() {
+        return action.map(RunningAction::action)
+                .filter(
+                        a ->
+                                a instanceof PostgresAction.StartPrimary
+                                        || (a instanceof PostgresAction.Restart
+                                                && !local.standbyConfigured()))
+                .isPresent();
+    }
+
+    /** pg_control says that the server shut down: what still lives of it only archives. */
+    private boolean shutDownCleanly() {
+        return action.flatMap(RunningAction::progress)
+                .filter(p -> p instanceof ActionProgress.ShutDownCleanly)
+                .isPresent();
+    }
+
+    public boolean promoting() {
+        return action.filter(a -> a.action() instanceof PostgresAction.Promote).isPresent();
+    }
+
+    /** PostgreSQL was told to end its recovery, and no action of this daemon waits for that. */
+    public boolean hasAbandonedPromotion() {
+        return local.role() == Role.PROMOTED
+                && local.postmasterAlive()
+                && !primary()
+                && !promoting();
+    }
+
+    public boolean running() {
+        return local.postmasterAlive() && local.status().isPresent();
+    }
+
+    public Lsn myPosition() {
+        return local.status().map(status -> status.lastPosition()).orElse(Lsn.ZERO);
+    }
+
+    public Lsn myReplayed() {
+        return local.status().map(status -> status.replayed()).orElse(Lsn.ZERO);
+    }
+
+    public int myTimeline() {
+        return local.status().map(status -> status.timeline()).orElse(0);
+    }
+
+    /**
+     * The latest that is known of a member. Its record may be gone, or blank beside a lease that it
+     * has asked for; the failsafe key still tells where it answers.
+     */
+    public Member member(String name) {
+        return Stream.of(view, oldView)
+                .flatMap(Optional::stream)
+                .map(seen -> seen.members().get(name))
+                .filter(record -> record != null && !record.isBlank())
+                .findFirst()
+                .orElseGet(() -> withoutKey(name));
+    }
+
+    private Member withoutKey(String name) {
+        Optional<Term.Identity> recorded = identity(name);
+        Optional<String> apiUrl =
+                Optional.ofNullable(failsafeMembers().get(name))
+                        .or(() -> recorded.map(Term.Identity::apiUrl))
+                        .or(() -> Optional.ofNullable(formerMembers.apiUrls().get(name)))
+                        .or(() -> Optional.ofNullable(me.configuredMembers().get(name)));
+        return Member.at(name, recorded.map(Term.Identity::connUrl), apiUrl);
+    }
+
+    /** The {@code /failsafe} key, unless failsafe mode is off and the key may be stale. */
+    public Map<String, String> failsafeMembers() {
+        return settings.failsafeMode() && !followsOtherSite()
+                ? view.or(() -> lastView).map(ClusterView::failsafe).orElse(Map.of())
+                : Map.of();
+    }
+
+    /** The newest term that this member knows. */
+    public Optional<Term> term() {
+        return memory.terms().newest();
+    }
+
+    /** This member began the newest term, under the lease that it holds now. */
+    public boolean hasOwnTerm() {
+        return leading() && memory.terms().epoch().equals(OptionalLong.of(epoch()));
+    }
+
+    /** What the last read of the DCS and the newest term say together. */
+    public RecordedState recorded() {
+        Optional<ClusterView> read = view.or(() -> lastView);
+        return new RecordedState(
+                term(),
+                read.flatMap(ClusterView::history).map(Branch::ofHistoryKey),
+                read.map(ClusterView::sync).orElse(SyncState.NONE),
+                failsafeMembers().keySet());
+    }
+
+    /** The view was read after this member had got its present lease. */
+    public boolean isViewNewerThanLease() {
+        return view.isPresent()
+                && memory.leader()
+                        .tenure()
+                        .filter(tenure -> view.get().snapshot().sentAt() - tenure.since() >= 0)
+                        .isPresent();
+    }
+
+    /** The member has stopped writing and released the lease, or a later leader has. */
+    public boolean hasReleased(String member) {
+        long released = cluster().status().releasedTerm();
+        long newest = term().map(Term::number).orElse(0L);
+        return released > newest
+                || released == newest
+                        && term().filter(it -> it.leader().equals(member)).isPresent();
+    }
+
+    private Optional<Term.Identity> identity(String name) {
+        return term().map(it -> it.members().get(name));
+    }
+
+    /** The name means this member, and not an earlier one that had the same name. */
+    public boolean isThisMember(String name) {
+        return name.equals(me.name())
+                && !differsFromTerm(name, Optional.of(memory.terms().memberId()), me.connUrl());
+    }
+
+    /** The member is not the one that the newest term knows under its name. */
+    public boolean isNamesake(Member member) {
+        return member.connUrl()
+                .filter(url -> differsFromTerm(member.name(), member.id(), url))
+                .isPresent();
+    }
+
+    /** A member can change its address or its data directory, but not both at once. */
+    private boolean differsFromTerm(String name, Optional<String> id, String connUrl) {
+        return identity(name)
+                .filter(known -> known.id().isPresent() && !known.id().equals(id))
+                .filter(known -> !known.connUrl().equals(connUrl))
+                .isPresent();
+    }
+
+    /** The leader key has this member's name, but the lease belongs to another member. */
+    public boolean isLeaseOfNamesake() {
+        if (!named() || lease.held()) {
+            return false;
+        }
+        Member key = cluster().leaderMember().orElseThrow();
+        boolean elsewhere = key.connUrl().filter(url -> !url.equals(me.connUrl())).isPresent();
+        boolean otherData =
+                key.id()
+                        .map(id -> !id.equals(memory.terms().memberId()))
+                        .orElse(local.standbyConfigured() || local.systemId().isEmpty());
+        return elsewhere && otherData || !isThisMember(me.name());
+    }
+
+    /** The address of the PostgreSQL that the newest term knows under this name. */
+    public Optional<String> serverAddress(String name) {
+        return name.equals(me.name()) || isNamesake(member(name))
+                ? identity(name).map(Term.Identity::connUrl)
+                : member(name).connUrl();
+    }
+
+    /** The end of the local WAL, if PostgreSQL is running and it is known. */
+    public Optional<WalPosition> myWal() {
+        return local.status().flatMap(PostgresStatus::wal);
+    }
+
+    /** The start of a period that lasts while the condition holds. */
+    public OptionalLong since(OptionalLong start, boolean holds) {
+        return holds ? OptionalLong.of(start.orElse(now)) : OptionalLong.empty();
+    }
+
+    /** Whether less than this time has passed since the instant. */
+    public boolean isWithin(OptionalLong instant, Duration time) {
+        return instant.isPresent() && now - instant.getAsLong() < time.toNanos();
+    }
+
+    /** Its lease has ended, or its record while it could have written that. */
+    public boolean seemsGone(String name) {
+        boolean listed = view.filter(seen -> seen.members().containsKey(name)).isPresent();
+        return oldView.filter(seen -> seen.isLeader(name)).isPresent()
+                || !listed && !memory.election().vacancy().isDcsJustBack(this);
+    }
+
+    public Optional<Member> leaderMember() {
+        return view.flatMap(ClusterView::leaderMember);
+    }
+
+    public boolean ordered(Class<? extends Order> kind) {
+        return order.filter(kind::isInstance).isPresent();
+    }
+
+    public Duration startTimeout() {
+        return settings.primaryStartTimeout().isZero()
+                ? Duration.ofSeconds(300)
+                : settings.primaryStartTimeout();
+    }
+
+    /** The same after everybody was asked anew. */
+    public Situation asked(Map<String, PeerAnswer> answers, LocalState seen) {
+        return with(seen, answers, memory);
+    }
+
+    public Situation withMemory(Memory next) {
+        return with(local, peers, next);
+    }
+
+    private Situation with(LocalState seen, Map<String, PeerAnswer> answers, Memory next) {
+        return new Situation(
+                me,
+                settings,
+                now,
+                wall,
+                view,
+                lastView,
+                oldView,
+                silentSince,
+                lease,
+                seen,
+                localAt,
+                action,
+                fencing,
+                answers,
+                servers,
+                formerMembers,
+                order,
+                next);
+    }
+}

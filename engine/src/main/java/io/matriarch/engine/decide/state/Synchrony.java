@@ -1,0 +1,191 @@
+package io.matriarch.engine.decide.state;
+
+import io.matriarch.engine.decide.state.LeaderMemory.Reached;
+import io.matriarch.engine.model.Lsn;
+import io.matriarch.engine.model.StandbyNames;
+import io.matriarch.engine.model.SyncState;
+import io.matriarch.engine.port.PostgresStatus;
+import io.matriarch.engine.port.SynchronousStandbys.Standby;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+
+/**
+ * What a primary remembers of its synchronous standbys. A standby's word is never remembered as
+ * such: whoever has disconnected has to confirm anew.
+ *
+ * @param key how writing the sync key goes
+ * @param before what the key said before this member wrote itself into it, until it takes writes
+ * @param leavingSince a standby has asked not to be waited for, monotonic nanoseconds
+ * @param asked what PostgreSQL was last told to wait for
+ * @param mark since when a value is in force, and from where on it holds
+ * @param heard how far each standby has come, and when that last changed or was all there is
+ */
+public record Synchrony(
+        Key key,
+        Optional<SyncState> before,
+        OptionalLong leavingSince,
+        Optional<Asked> asked,
+        Optional<Mark> mark,
+        Map<String, Reached> heard) {
+    static final Synchrony START =
+            new Synchrony(
+                    new Key(false, false, false, Optional.empty()),
+                    Optional.empty(),
+                    OptionalLong.empty(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Map.of());
+
+    /**
+     * How writing the sync key goes.
+     *
+     * @param writing a write is under way
+     * @param doubtful a write got no answer: it may still take effect
+     * @param contested somebody else changed it since this member was judged fit to lead
+     * @param judged the key by which this member was judged, until it writes itself into it
+     */
+    public record Key(
+            boolean writing, boolean doubtful, boolean contested, Optional<SyncState> judged) {
+        public boolean isContested(SyncState published) {
+            return contested || judged.filter(by -> !by.equals(published)).isPresent();
+        }
+    }
+
+    /**
+     * Sessions hear of a new value one after the other, and until then acknowledge by the old one.
+     */
+    private static final Duration HEARD_BY_ALL = Duration.ofMillis(100);
+
+    /** A value that PostgreSQL was told to take and has not taken is told again after this. */
+    private static final Duration TOLD_AGAIN = Duration.ofSeconds(2);
+
+    /**
+     * PostgreSQL was told.
+     *
+     * @param at monotonic nanoseconds
+     */
+    public record Asked(StandbyNames names, long at) {}
+
+    /**
+     * A value that is in force.
+     *
+     * @param since monotonic nanoseconds of the look that first showed it
+     * @param position whoever has this has all that was acknowledged by an earlier value; empty
+     *     until all sessions have heard
+     */
+    public record Mark(StandbyNames names, long since, Optional<Lsn> position) {}
+
+    public Synchrony {
+        heard = Map.copyOf(heard);
+    }
+
+    /** A look at a primary. */
+    public Synchrony look(PostgresStatus status, long at) {
+        return new Synchrony(
+                key,
+                Optional.empty(),
+                leavingSince,
+                asked,
+                Optional.of(mark(status, at)),
+                hear(status, at));
+    }
+
+    private Mark mark(PostgresStatus status, long at) {
+        StandbyNames inForce = status.synchronous().names();
+        Optional<Mark> last = mark.filter(m -> m.names().equals(inForce));
+        if (last.isEmpty()) {
+            return new Mark(inForce, at, Optional.empty());
+        }
+        boolean heardByAll = at - last.get().since() >= HEARD_BY_ALL.toNanos();
+        return last.get().position().isEmpty() && heardByAll
+                ? new Mark(inForce, last.get().since(), Optional.of(status.position()))
+                : last.get();
+    }
+
+    private Map<String, Reached> hear(PostgresStatus status, long at) {
+        Map<String, Reached> now = new TreeMap<>();
+        for (Standby standby : status.synchronous().streaming()) {
+            Reached last = heard.get(standby.name());
+            boolean news =
+                    last == null
+                            || !last.position().equals(standby.reached())
+                            || !status.position().after(standby.reached());
+            now.put(standby.name(), news ? new Reached(standby.reached(), at) : last);
+        }
+        return now;
+    }
+
+    /** It has confirmed nothing for so long, although there is something to confirm. */
+    public boolean isSilent(String standby, Duration patience, long at) {
+        return Optional.ofNullable(heard.get(standby))
+                .filter(last -> at - last.at() >= patience.toNanos())
+                .isPresent();
+    }
+
+    public boolean toldLately(StandbyNames names, long now) {
+        return asked.filter(a -> a.names().equals(names))
+                .filter(a -> now - a.at() < TOLD_AGAIN.toNanos())
+                .isPresent();
+    }
+
+    /** What is wanted seems to be in force, but PostgreSQL was last told something else. */
+    public boolean mayStillSwitch(StandbyNames inForce, StandbyNames wanted) {
+        return inForce.equals(wanted) && asked.filter(a -> !a.names().equals(wanted)).isPresent();
+    }
+
+    /** A look of this time would show what PostgreSQL was told, if it had taken that. */
+    public boolean isOverdue(long lookedAt) {
+        return asked.filter(a -> lookedAt - a.at() >= TOLD_AGAIN.toNanos()).isPresent();
+    }
+
+    /** Another value may be in force between two looks, so standbys have to confirm anew. */
+    public Synchrony telling(StandbyNames names, long now) {
+        Optional<Asked> told = Optional.of(new Asked(names, now));
+        return new Synchrony(key, before, leavingSince, told, Optional.empty(), heard);
+    }
+
+    public Synchrony leaving(OptionalLong since) {
+        return new Synchrony(key, before, since, asked, mark, heard);
+    }
+
+    /** This member writes itself into the key, and may have to take that back. */
+    public Synchrony replacing(Optional<SyncState> old) {
+        return new Synchrony(key, old, leavingSince, asked, mark, heard);
+    }
+
+    /** The server may have acknowledged something: what the key said before does not hold. */
+    public Synchrony opened() {
+        return new Synchrony(key, Optional.empty(), leavingSince, asked, mark, heard);
+    }
+
+    private Synchrony with(Key next) {
+        return new Synchrony(next, before, leavingSince, asked, mark, heard);
+    }
+
+    /** This member asks for the lease, because by this key it is fit to lead. */
+    public Synchrony judgedBy(SyncState published) {
+        return with(new Key(key.writing(), key.doubtful(), false, Optional.of(published)));
+    }
+
+    public Synchrony beginWrite() {
+        return with(new Key(true, key.doubtful(), key.contested(), key.judged()));
+    }
+
+    /** The write was applied: nothing that was sent before it can take effect any more. */
+    public Synchrony written() {
+        return with(new Key(false, false, false, Optional.empty()));
+    }
+
+    /** Somebody else changed the key; nothing was written. */
+    public Synchrony refused() {
+        return with(new Key(false, key.doubtful(), true, key.judged()));
+    }
+
+    /** No answer. */
+    public Synchrony unanswered(boolean mayTakeEffect) {
+        return with(new Key(false, key.doubtful() || mayTakeEffect, key.contested(), key.judged()));
+    }
+}

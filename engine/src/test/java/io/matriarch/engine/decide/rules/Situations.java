@@ -1,0 +1,864 @@
+package io.matriarch.engine.decide.rules;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.engine.config.dynamic.DynamicConfig;
+import io.matriarch.engine.model.ClusterStatus;
+import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.FailoverRequest;
+import io.matriarch.engine.model.HistoryLine;
+import io.matriarch.engine.model.Lsn;
+import io.matriarch.engine.model.Member;
+import io.matriarch.engine.model.MemberState;
+import io.matriarch.engine.model.PeerStatus;
+import io.matriarch.engine.model.Role;
+import io.matriarch.engine.model.StandbyNames;
+import io.matriarch.engine.model.SyncState;
+import io.matriarch.engine.model.Tags;
+import io.matriarch.engine.port.ActionProgress;
+import io.matriarch.engine.port.ControlData;
+import io.matriarch.engine.port.LocalState;
+import io.matriarch.engine.port.MemberOptions;
+import io.matriarch.engine.port.PostgresAction;
+import io.matriarch.engine.port.PostgresStatus;
+import io.matriarch.engine.port.SynchronousStandbys;
+import io.matriarch.engine.port.SynchronousStandbys.Standby;
+import io.matriarch.engine.port.Upstream;
+import io.matriarch.spi.Entry;
+import io.matriarch.spi.EntryKind;
+import io.matriarch.spi.Lease;
+import io.matriarch.spi.Snapshot;
+import io.matriarch.spi.Version;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+
+/** Builds situations of member {@code a} in a cluster of a, b and c, in the words of the rules. */
+final class Situations {
+    static final String SYSTEM_ID = "7711187191231420287";
+    static final long NOW = Duration.ofHours(1).toNanos();
+    static final Instant WALL = Instant.parse("2026-11-23T02:00:00Z");
+    static final Version INITIALIZED = new Version("i");
+
+    /** Where the other site is found. */
+    static final String ELSEWHERE = "postgres://elsewhere:5432";
+
+    private final Map<String, Object> dynamic = new HashMap<>();
+    private Tags tags = Tags.NONE;
+    private boolean storeAnswers = true;
+    private OptionalLong silentSince = OptionalLong.empty();
+    private Optional<String> initialize = Optional.of(SYSTEM_ID);
+    private Version initializeVersion = INITIALIZED;
+    private Optional<String> leader = Optional.empty();
+    private Optional<String> formerLeader = Optional.empty();
+    private Optional<FailoverRequest> failover = Optional.empty();
+    private Optional<List<HistoryLine>> history = Optional.empty();
+    private Lsn optime = Lsn.ZERO;
+    private Map<String, Lsn> slots = Map.of();
+    private LeaseBelief lease = LeaseBelief.none(Duration.ofSeconds(30));
+    private LocalState local = running(true, 1, 1000);
+    private Optional<RunningAction> action = Optional.empty();
+    private boolean fencing;
+    private final Map<String, PeerAnswer> peers = new HashMap<>();
+    private final Map<String, Member> members = new TreeMap<>();
+    private Optional<Order> order = Optional.empty();
+    private Memory memory = Memory.START;
+    private long readAt = NOW;
+    private boolean rewind = true;
+    private boolean wipe;
+    private boolean backup;
+    private boolean configured = true;
+    private List<String> unkept = List.of();
+    private SyncState sync = SyncState.NONE;
+    private final Map<String, String> failsafe = new TreeMap<>();
+
+    private Situations() {
+        members.put("a", member("a"));
+        members.put("b", member("b"));
+        members.put("c", member("c"));
+    }
+
+    static Situations member() {
+        return new Situations();
+    }
+
+    private static Member member(String name) {
+        return publishing(name, "running", Role.REPLICA, 1);
+    }
+
+    private static Member publishing(String name, String state, Role role, int timeline) {
+        return new Member(
+                name,
+                Optional.of("postgres://" + name + ":5432/postgres"),
+                Optional.of("http://" + name + ":8008/patroni"),
+                state,
+                Optional.of(role),
+                Optional.of("4.1.4"),
+                Tags.NONE,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                timeline,
+                true,
+                Map.of(),
+                Optional.empty(),
+                false,
+                Optional.empty());
+    }
+
+    static LocalState running(boolean recovery, int timeline, long position) {
+        PostgresStatus status =
+                new PostgresStatus(
+                        recovery,
+                        timeline,
+                        recovery ? Lsn.ZERO : new Lsn(position),
+                        false,
+                        recovery ? Optional.empty() : Optional.of(new Lsn(position)),
+                        recovery ? new Lsn(position) : Lsn.ZERO,
+                        recovery ? new Lsn(position) : Lsn.ZERO,
+                        false,
+                        Optional.empty(),
+                        recovery,
+                        Lsn.ZERO,
+                        false,
+                        recovery
+                                ? List.of()
+                                : List.of(
+                                        Map.of("application_name", "b", "state", "streaming"),
+                                        Map.of("application_name", "c", "state", "startup")),
+                        SynchronousStandbys.NONE,
+                        Map.of(),
+                        "2026-11-23 02:24:37+00:00",
+                        150018,
+                        Optional.empty());
+        return new LocalState(
+                LocalState.DataDirectory.PRESENT,
+                "",
+                Optional.of(SYSTEM_ID),
+                true,
+                MemberState.RUNNING,
+                recovery ? Role.REPLICA : Role.PRIMARY,
+                Optional.of(status),
+                Optional.empty(),
+                Optional.of(new Upstream("b", "postgres://b:5432/postgres")),
+                recovery,
+                Map.of(),
+                NOW - Duration.ofMinutes(5).toNanos(),
+                Optional.empty());
+    }
+
+    static LocalState stopped(Role role, boolean standbyConfigured, String clusterState) {
+        return new LocalState(
+                LocalState.DataDirectory.PRESENT,
+                "",
+                Optional.of(SYSTEM_ID),
+                false,
+                MemberState.CRASHED,
+                role,
+                Optional.empty(),
+                Optional.of(new ControlData(clusterState, 1, new Lsn(2000), true)),
+                Optional.empty(),
+                standbyConfigured,
+                Map.of(),
+                NOW - Duration.ofMinutes(5).toNanos(),
+                Optional.empty());
+    }
+
+    /** A primary that runs and does not answer its daemon. */
+    static LocalState mute() {
+        return mute(MemberState.RUNNING, Role.PRIMARY);
+    }
+
+    static LocalState mute(MemberState state, Role role) {
+        LocalState s = running(false, 1, 1000);
+        return new LocalState(
+                s.dataDirectory(),
+                s.problem(),
+                s.systemId(),
+                true,
+                state,
+                role,
+                Optional.empty(),
+                s.control(),
+                s.upstream(),
+                role == Role.REPLICA,
+                s.pendingRestart(),
+                s.stateSince(),
+                Optional.empty());
+    }
+
+    static LocalState empty() {
+        return new LocalState(
+                LocalState.DataDirectory.EMPTY,
+                "",
+                Optional.empty(),
+                false,
+                MemberState.STOPPED,
+                Role.UNINITIALIZED,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                false,
+                Map.of(),
+                NOW,
+                Optional.empty());
+    }
+
+    Situations primary() {
+        local = running(false, 1, 1000);
+        return this;
+    }
+
+    Situations primaryOnTimeline(int timeline) {
+        local = running(false, timeline, 1000);
+        return this;
+    }
+
+    /** A primary from which nobody streams. */
+    Situations alone() {
+        primary();
+        PostgresStatus s = local.status().orElseThrow();
+        return status(
+                new PostgresStatus(
+                        false,
+                        s.timeline(),
+                        s.position(),
+                        s.flushAwaited(),
+                        Optional.empty(),
+                        Lsn.ZERO,
+                        Lsn.ZERO,
+                        false,
+                        Optional.empty(),
+                        false,
+                        Lsn.ZERO,
+                        false,
+                        List.of(),
+                        SynchronousStandbys.NONE,
+                        Map.of(),
+                        s.postmasterStartTime(),
+                        s.serverVersion(),
+                        Optional.empty()));
+    }
+
+    private Situations status(PostgresStatus status) {
+        return changed(Optional.of(status), local.upstream(), local.stateSince());
+    }
+
+    /** The server as it is but for these. */
+    private Situations changed(
+            Optional<PostgresStatus> status, Optional<Upstream> upstream, long stateSince) {
+        LocalState s = local;
+        local =
+                new LocalState(
+                        s.dataDirectory(),
+                        s.problem(),
+                        s.systemId(),
+                        s.postmasterAlive(),
+                        s.state(),
+                        s.role(),
+                        status,
+                        s.control(),
+                        upstream,
+                        s.standbyConfigured(),
+                        s.pendingRestart(),
+                        stateSince,
+                        Optional.empty());
+        return this;
+    }
+
+    /** Streams from the other site. */
+    static LocalState standbyLeader() {
+        return standbyAs(Role.STANDBY_LEADER, Upstream.otherSite(ELSEWHERE));
+    }
+
+    /** It has heard of its promotion, and is not open yet. */
+    static LocalState promoted() {
+        return standbyAs(Role.PROMOTED, new Upstream("b", "postgres://b:5432/postgres"));
+    }
+
+    private static LocalState standbyAs(Role role, Upstream upstream) {
+        LocalState s = running(true, 1, 1000);
+        return new LocalState(
+                s.dataDirectory(),
+                s.problem(),
+                s.systemId(),
+                true,
+                s.state(),
+                role,
+                s.status(),
+                s.control(),
+                Optional.of(upstream),
+                true,
+                s.pendingRestart(),
+                s.stateSince(),
+                Optional.empty());
+    }
+
+    /** A standby that receives nothing. */
+    Situations disconnected() {
+        PostgresStatus s = local.status().orElseThrow();
+        return status(
+                new PostgresStatus(
+                        true,
+                        s.timeline(),
+                        s.position(),
+                        false,
+                        Optional.empty(),
+                        s.received(),
+                        s.replayed(),
+                        false,
+                        Optional.empty(),
+                        false,
+                        Lsn.ZERO,
+                        false,
+                        List.of(),
+                        s.synchronous(),
+                        Map.of(),
+                        s.postmasterStartTime(),
+                        s.serverVersion(),
+                        Optional.empty()));
+    }
+
+    /** A standby that was told of nobody to stream from. */
+    Situations archiving() {
+        disconnected();
+        return changed(local.status(), Optional.empty(), local.stateSince());
+    }
+
+    /** A data directory that says so little. */
+    static LocalState directory(
+            LocalState.DataDirectory kind, Optional<String> systemId, boolean alive) {
+        return new LocalState(
+                kind,
+                "permission denied",
+                systemId,
+                alive,
+                alive ? MemberState.RUNNING : MemberState.STOPPED,
+                Role.PRIMARY,
+                alive ? running(false, 1, 1000).status() : Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                false,
+                Map.of(),
+                NOW,
+                Optional.empty());
+    }
+
+    /** The cluster follows another one. */
+    Situations following() {
+        return configured("standby_cluster", Map.of("host", "elsewhere"));
+    }
+
+    /** The server has ended a moment ago. */
+    Situations lately() {
+        return changed(local.status(), local.upstream(), NOW);
+    }
+
+    Situations standby(long position) {
+        local = running(true, 1, position);
+        return this;
+    }
+
+    Situations local(LocalState state) {
+        local = state;
+        return this;
+    }
+
+    Situations paused() {
+        return pausedUnpublished().publishingPause("a");
+    }
+
+    /** It has heard of maintenance mode, and nobody knows that. */
+    Situations pausedUnpublished() {
+        dynamic.put("pause", true);
+        return this;
+    }
+
+    /** Dynamic settings, a name and a value in turn. */
+    Situations configured(Object... settings) {
+        for (int i = 0; i < settings.length; i += 2) {
+            dynamic.put(settings[i].toString(), settings[i + 1]);
+        }
+        return this;
+    }
+
+    /** What the sync key says. */
+    Situations published(String by, int quorum, String... voters) {
+        sync = new SyncState(Optional.of(by), List.of(voters), quorum);
+        return this;
+    }
+
+    /** What commits wait for, and standbys with their positions, a name and a number in turn. */
+    Situations awaiting(StandbyNames names, Object... streaming) {
+        List<Standby> standbys = new ArrayList<>();
+        for (int i = 0; i < streaming.length; i += 2) {
+            standbys.add(
+                    new Standby(
+                            streaming[i].toString(), "async", new Lsn((Integer) streaming[i + 1])));
+        }
+        PostgresStatus s = local.status().orElseThrow();
+        return status(
+                new PostgresStatus(
+                        s.inRecovery(),
+                        s.timeline(),
+                        s.position(),
+                        s.flushAwaited(),
+                        s.confirmed(),
+                        s.received(),
+                        s.replayed(),
+                        s.replayPaused(),
+                        s.replayedTimestamp(),
+                        s.streaming(),
+                        s.latestEnd(),
+                        s.archiveRecovery(),
+                        s.senders(),
+                        new SynchronousStandbys(names, standbys),
+                        s.slots(),
+                        s.postmasterStartTime(),
+                        s.serverVersion(),
+                        Optional.empty()));
+    }
+
+    Situations startTimeout(Duration timeout) {
+        dynamic.put("primary_start_timeout", timeout.toSeconds());
+        return this;
+    }
+
+    /** The lease was proven this long ago (ttl 30 s). */
+    Situations leaseProvenBefore(Duration age) {
+        long until = NOW - age.toNanos() + Duration.ofSeconds(30).toNanos();
+        lease =
+                new LeaseBelief(
+                        LeaseBelief.State.HELD,
+                        Optional.of(new Lease("a", 7, until, new Version("1"))),
+                        Duration.ofSeconds(30),
+                        false);
+        return this;
+    }
+
+    /** The record was found to carry the member's name. */
+    Situations leaseFound() {
+        leaseProvenBefore(Duration.ZERO);
+        lease = new LeaseBelief(lease.state(), lease.lease(), lease.effectiveTtl(), true);
+        return this;
+    }
+
+    /** An earlier process proved the lease this long ago. */
+    Situations leaseInherited(Duration age) {
+        leaseProvenBefore(age);
+        lease =
+                new LeaseBelief(
+                        LeaseBelief.State.INHERITED, lease.lease(), Duration.ofSeconds(30), true);
+        return this;
+    }
+
+    /** It was given up, and the store has not said so. */
+    Situations leaseReleasing() {
+        lease =
+                new LeaseBelief(
+                        LeaseBelief.State.RELEASING,
+                        Optional.empty(),
+                        Duration.ofSeconds(30),
+                        false);
+        return this;
+    }
+
+    Situations leaseRefused() {
+        lease =
+                new LeaseBelief(
+                        LeaseBelief.State.REFUSED, Optional.empty(), Duration.ofSeconds(30), false);
+        return this;
+    }
+
+    /** Failsafe mode is on, and its key names these. */
+    Situations failsafe(String... names) {
+        for (String name : names) {
+            failsafe.put(name, "http://" + name + ":8008/patroni");
+        }
+        return configured("failsafe_mode", true);
+    }
+
+    /** All members have agreed to a question of that time. */
+    Situations agreedBefore(Duration age) {
+        return told(new Consent(OptionalLong.empty(), OptionalLong.of(NOW - age.toNanos()), ""));
+    }
+
+    /** What the members say to this leader. */
+    Situations told(Consent word) {
+        lease = lease.with(word);
+        return this;
+    }
+
+    Situations ledBy(String name) {
+        leader = Optional.of(name);
+        return this;
+    }
+
+    Situations formerlyLedBy(String name) {
+        formerLeader = Optional.of(name);
+        return this;
+    }
+
+    Situations publishing(String name, Role role, int timeline) {
+        members.put(name, publishing(name, members.get(name).state(), role, timeline));
+        return this;
+    }
+
+    /** It has a lease, and nothing else in the store. */
+    Situations withoutRecord(String name) {
+        members.put(name, Member.named(name));
+        return this;
+    }
+
+    /** What another member wishes, by its record. */
+    Situations publishing(String name, Map<String, Object> wishes) {
+        Member m = members.get(name);
+        return publishing(m, new Tags(wishes), m.position(), m.timeline(), m.pause());
+    }
+
+    /** The record of a standby that has so much WAL. */
+    Situations publishing(String name, int timeline, long position) {
+        Member m = members.get(name);
+        return publishing(m, m.tags(), Optional.of(new Lsn(position)), timeline, m.pause());
+    }
+
+    /** The record of a member that has not heard of the end of maintenance mode. */
+    Situations publishingPause(String name) {
+        Member m = members.get(name);
+        return publishing(m, m.tags(), m.position(), m.timeline(), true);
+    }
+
+    private Situations publishing(
+            Member m, Tags wishes, Optional<Lsn> position, int timeline, boolean pause) {
+        members.put(
+                m.name(),
+                new Member(
+                        m.name(),
+                        m.connUrl(),
+                        m.apiUrl(),
+                        m.state(),
+                        m.role(),
+                        m.version(),
+                        wishes,
+                        position,
+                        m.received(),
+                        m.replayed(),
+                        m.replicationState(),
+                        timeline,
+                        m.checkpointAfterPromote(),
+                        m.pendingRestart(),
+                        m.scheduledRestart(),
+                        pause,
+                        Optional.empty()));
+        return this;
+    }
+
+    Situations standbyOn(int timeline, long position) {
+        local = running(true, timeline, position);
+        return this;
+    }
+
+    Situations readBefore(Duration age) {
+        readAt = NOW - age.toNanos();
+        return this;
+    }
+
+    Situations storeDown() {
+        return storeSilentFor(Duration.ofMillis(1));
+    }
+
+    /** Nothing was answered for this long. */
+    Situations storeSilentFor(Duration time) {
+        storeAnswers = false;
+        silentSince = OptionalLong.of(NOW - time.toNanos());
+        return this;
+    }
+
+    Situations initialize(Optional<String> text) {
+        initialize = text;
+        return this;
+    }
+
+    Situations initialize(Optional<String> text, String version) {
+        initializeVersion = new Version(version);
+        return initialize(text);
+    }
+
+    /** What the other members publish about themselves. */
+    Situations others(String state) {
+        for (String name : List.of("b", "c")) {
+            Member m = members.get(name);
+            members.put(name, publishing(name, state, m.role().orElseThrow(), m.timeline()));
+        }
+        return this;
+    }
+
+    Situations requested(Optional<String> from, Optional<String> to) {
+        failover = Optional.of(FailoverRequest.of(from, to));
+        return this;
+    }
+
+    Situations switchoverIn(Duration left, String from, String to) {
+        failover =
+                Optional.of(
+                        new FailoverRequest(
+                                Optional.of(from),
+                                Optional.of(to),
+                                Optional.of(WALL.plus(left).atOffset(ZoneOffset.UTC)),
+                                Optional.empty()));
+        return this;
+    }
+
+    Situations clusterTimeline(int timeline) {
+        return clusterLeft(timeline - 1, 1);
+    }
+
+    /** The next timeline began there. */
+    Situations clusterLeft(int timeline, long position) {
+        history =
+                Optional.of(
+                        List.of(
+                                new HistoryLine(
+                                        timeline,
+                                        new Lsn(position),
+                                        "x",
+                                        Optional.empty(),
+                                        Optional.empty())));
+        return this;
+    }
+
+    Situations history(List<HistoryLine> lines) {
+        history = Optional.of(lines);
+        return this;
+    }
+
+    /** The history knows who began it. */
+    Situations clusterTimeline(int timeline, String leader) {
+        HistoryLine line =
+                new HistoryLine(
+                        timeline - 1, new Lsn(500), "", Optional.empty(), Optional.of(leader));
+        history = Optional.of(List.of(line));
+        return this;
+    }
+
+    Situations optime(long bytes) {
+        optime = new Lsn(bytes);
+        return this;
+    }
+
+    /** The last leader has published that it keeps WAL for that member. */
+    Situations slotOf(String name) {
+        slots = Map.of(name, optime);
+        return this;
+    }
+
+    Situations peer(String name, boolean primary, long position, Map<String, Object> peerTags) {
+        peers.put(
+                name,
+                new PeerAnswer(
+                        NOW,
+                        false,
+                        Optional.of(
+                                new PeerStatus(
+                                        true,
+                                        primary,
+                                        new Lsn(position),
+                                        1,
+                                        new Tags(peerTags),
+                                        false))));
+        return this;
+    }
+
+    /**
+     * @param timeline 0 of a standby that cannot tell it
+     */
+    Situations peerOn(int timeline, String name, long position) {
+        return peerReplaying(timeline, name, position, position);
+    }
+
+    /** It has received more than it has replayed. */
+    Situations peerReplaying(int timeline, String name, long position, long replayed) {
+        return standbyPeer(timeline, name, position, replayed, false);
+    }
+
+    Situations patroniOn(int timeline, String name, long position) {
+        return standbyPeer(timeline, name, position, position, true);
+    }
+
+    private Situations standbyPeer(
+            int timeline, String name, long position, long replayed, boolean patroni) {
+        PeerStatus status =
+                new PeerStatus(
+                        true,
+                        false,
+                        new Lsn(position),
+                        new Lsn(replayed),
+                        timeline,
+                        Tags.NONE,
+                        false,
+                        patroni);
+        peers.put(name, new PeerAnswer(NOW, false, Optional.of(status)));
+        return this;
+    }
+
+    /** Its daemon answers, its server does not run. */
+    Situations stoppedPeer(String name) {
+        PeerStatus status = new PeerStatus(false, false, Lsn.ZERO, 0, Tags.NONE, false);
+        peers.put(name, new PeerAnswer(NOW, false, Optional.of(status)));
+        return this;
+    }
+
+    /** It was asked, and may answer yet. */
+    Situations slowPeer(String name) {
+        peers.put(name, new PeerAnswer(NOW, true, Optional.empty()));
+        return this;
+    }
+
+    /** The peers so far were asked this long ago. */
+    Situations askedBefore(Duration age) {
+        peers.replaceAll(
+                (name, answer) ->
+                        new PeerAnswer(NOW - age.toNanos(), answer.pending(), answer.status()));
+        return this;
+    }
+
+    Situations silentPeer(String name) {
+        peers.put(name, new PeerAnswer(NOW, false, Optional.empty()));
+        return this;
+    }
+
+    Situations doing(PostgresAction what, Optional<ActionProgress> progress) {
+        action = Optional.of(new RunningAction(what, NOW - 1, 7, progress, false));
+        return this;
+    }
+
+    Situations fencing() {
+        fencing = true;
+        return this;
+    }
+
+    Situations ordered(Order what) {
+        order = Optional.of(what);
+        return this;
+    }
+
+    Situations remembering(Memory what) {
+        memory = what;
+        return this;
+    }
+
+    Situations withoutConfig() {
+        configured = false;
+        return this;
+    }
+
+    /** These settings protect data, are on and do nothing. */
+    Situations unkept(String... settings) {
+        unkept = List.of(settings);
+        return this;
+    }
+
+    Situations tagged(String tag, Object value) {
+        tags = new Tags(Map.of(tag, value));
+        return this;
+    }
+
+    Situations withoutRewind() {
+        rewind = false;
+        return this;
+    }
+
+    /** A method of making replicas needs no leader. */
+    Situations hasBackup() {
+        backup = true;
+        return this;
+    }
+
+    Situations mayWipe() {
+        wipe = true;
+        return this;
+    }
+
+    Situation now() {
+        ClusterView view = view(leader);
+        Optional<ClusterView> seen = storeAnswers ? Optional.of(view) : Optional.empty();
+        return new Situation(
+                new MemberOptions(
+                        "a",
+                        "demo",
+                        "postgres://a:5432/postgres",
+                        "http://a:8008/patroni",
+                        Optional.empty(),
+                        tags,
+                        Optional.of(Map.of("ttl", 30)),
+                        rewind,
+                        wipe,
+                        wipe,
+                        backup,
+                        unkept,
+                        Map.of()),
+                DynamicConfig.settings(dynamic).settings(),
+                NOW,
+                WALL,
+                seen,
+                Optional.of(view),
+                formerLeader.map(name -> view(Optional.of(name))),
+                silentSince,
+                lease,
+                local,
+                NOW,
+                action,
+                fencing,
+                peers,
+                order,
+                memory);
+    }
+
+    private ClusterView view(Optional<String> leadBy) {
+        return new ClusterView(
+                initialize,
+                Optional.of(Map.of("ttl", 30)),
+                Optional.of(new Version("c")).filter(version -> configured),
+                leadBy,
+                new TreeMap<>(members),
+                failover,
+                Optional.of(new Version("f")),
+                sync,
+                sync.isEmpty() ? Optional.empty() : Optional.of(new Version("s")),
+                history,
+                new ClusterStatus(optime, slots, List.of()),
+                failsafe,
+                snapshot());
+    }
+
+    private Snapshot snapshot() {
+        Map<EntryKind, Entry> entries = new HashMap<>();
+        initialize.ifPresent(
+                text ->
+                        entries.put(
+                                EntryKind.INITIALIZE,
+                                new Entry(
+                                        EntryKind.INITIALIZE,
+                                        text,
+                                        initializeVersion,
+                                        Optional.empty())));
+        return new Snapshot(entries, new TreeMap<>(), readAt);
+    }
+
+    Decision decide() {
+        Decision decision = Decider.decide(now());
+        // Every test of a rule also checks the wording of its message.
+        assertThat(decision.message())
+                .doesNotContainPattern(MessagePatterns.JAVA_TO_STRING)
+                .doesNotContainPattern(MessagePatterns.RESULT);
+        return decision;
+    }
+}

@@ -1,0 +1,429 @@
+package io.matriarch.engine.decide.rules;
+
+import static io.matriarch.engine.decide.rules.Situations.member;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.engine.model.Lsn;
+import io.matriarch.engine.model.Role;
+import io.matriarch.engine.model.StandbyNames;
+import io.matriarch.engine.model.SyncState;
+import io.matriarch.engine.port.PostgresAction;
+import io.matriarch.spi.Version;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.LongFunction;
+import org.junit.jupiter.api.Test;
+
+/** Whom a leader's commits wait for, and who may lead when it is gone. */
+class SynchronousRulesTest {
+    private static final Duration FRESH = Duration.ofSeconds(1);
+    private static final Optional<Version> KEY = Optional.of(new Version("s"));
+
+    static final Memory LONG_FREE =
+            Memory.START.withVacancy(
+                    new Vacancy(
+                            OptionalLong.of(Situations.NOW - Duration.ofMinutes(2).toNanos()),
+                            OptionalLong.empty(),
+                            OptionalLong.empty()));
+
+    private static Situations leader(Object mode) {
+        return member().primary()
+                .ledBy("a")
+                .leaseProvenBefore(FRESH)
+                .configured("synchronous_mode", mode);
+    }
+
+    private static Situations heir(Object mode) {
+        return member().standby(1000)
+                .formerlyLedBy("c")
+                .configured("synchronous_mode", mode)
+                .silentPeer("c");
+    }
+
+    private static SyncState sync(int quorum, String... voters) {
+        return new SyncState(Optional.of("a"), List.of(voters), quorum);
+    }
+
+    @Test
+    void aLeaderPublishesItselfBeforeItWaitsForAnybody() {
+        Decision decision = leader(true).awaiting(StandbyNames.OFF, "b", 1000).decide();
+
+        assertThat(decision.result()).contains("Enabled synchronous replication");
+        assertThat(decision.effects())
+                .containsExactly(new Effect.PublishSync(sync(0), Optional.empty()));
+        assertThat(
+                        leader(true)
+                                .awaiting(StandbyNames.OFF, "b", 1000)
+                                .remembering(decision.memory())
+                                .decide()
+                                .effects())
+                .as("while the write is under way nothing else is begun")
+                .noneMatch(effect -> effect instanceof Effect.PublishSync);
+    }
+
+    /** It would pass for one that has every acknowledged commit. */
+    @Test
+    void whomTheKeyNamesIsCopiedOnlyFromTheLeaderOfThatKey() {
+        Situations named =
+                member().configured("synchronous_mode", true)
+                        .publishing("c", Map.of("clonefrom", true))
+                        .local(Situations.empty())
+                        .ledBy("b");
+        assertThat(source(named.published("b", 0))).as("b may write the key back").contains("b");
+        named.publishing("b", Role.PRIMARY, 1);
+        assertThat(source(named.published("b", 0, "c"))).contains("c");
+        assertThat(source(named.published("b", 0, "a"))).contains("b");
+        assertThat(source(named.published("d", 0, "a"))).as("b has a lease and no more").isEmpty();
+        assertThat(source(named.published("a", 0, "c"))).isEmpty();
+
+        named.standby(1000).ordered(new Order.Reinitialize(false, true));
+        assertThat(named.published("d", 0, "a").decide().effects())
+                .hasExactlyElementsOfTypes(Effect.RefuseOrder.class);
+    }
+
+    private static Optional<String> source(Situations empty) {
+        return empty.decide().effects().stream()
+                .map(effect -> (PostgresAction.Clone) ((Effect.Start) effect).action())
+                .map(copy -> copy.source().name())
+                .findFirst();
+    }
+
+    /** The look may be older than the change, or PostgreSQL may take it only in a moment. */
+    @Test
+    void whomPostgreSqlWasToldToLeaveIsNotPublishedByWhatIsStillInForce() {
+        StandbyNames old = StandbyNames.all(List.of("c"));
+        Synchrony.Mark mark = new Synchrony.Mark(old, 0, Optional.of(new Lsn(500)));
+        LongFunction<List<Effect>> toldBefore =
+                millis -> {
+                    Synchrony.Asked asked =
+                            new Synchrony.Asked(
+                                    StandbyNames.all(List.of("b")),
+                                    Situations.NOW - millis * 1_000_000);
+                    Synchrony memory =
+                            new Synchrony(
+                                    Synchrony.START.key(),
+                                    Optional.empty(),
+                                    OptionalLong.empty(),
+                                    Optional.of(asked),
+                                    Optional.of(mark),
+                                    Map.of());
+                    return leader(true)
+                            .published("a", 0)
+                            .awaiting(old, "b", 900, "c", 1000)
+                            .remembering(Memory.START.withSynchrony(memory))
+                            .decide()
+                            .effects();
+                };
+
+        assertThat(toldBefore.apply(900)).isEmpty();
+        assertThat(toldBefore.apply(5_000)).containsExactly(new Effect.AwaitStandbys(old));
+    }
+
+    @Test
+    void itWaitsForTheBestOfThoseThatAreFit() {
+        Situations three =
+                leader(true)
+                        .published("a", 0)
+                        .awaiting(StandbyNames.OFF, "b", 900, "c", 1000, "x", 1000);
+
+        assertThat(three.decide().effects())
+                .containsExactly(new Effect.AwaitStandbys(StandbyNames.all(List.of("c"))));
+        assertThat(three.configured("synchronous_node_count", 2).decide().effects())
+                .containsExactly(new Effect.AwaitStandbys(StandbyNames.all(List.of("b", "c"))));
+        Decision near = three.configured("maximum_lag_on_syncnode", 50).decide();
+        assertThat(near.effects())
+                .containsExactly(new Effect.AwaitStandbys(StandbyNames.all(List.of("c"))));
+        assertThat(near.message())
+                .isEqualTo(
+                        "setting synchronous_standby_names to 'c' (b is 100 bytes"
+                                + " behind, x is not a cluster member)");
+    }
+
+    @Test
+    void aStandbyThatConfirmsNothingIsNotWaitedFor() {
+        Synchrony waiting =
+                new Synchrony(
+                        Synchrony.START.key(),
+                        Optional.empty(),
+                        OptionalLong.empty(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Map.of(
+                                "b",
+                                new Memory.Reached(
+                                        new Lsn(900),
+                                        Situations.NOW - Duration.ofSeconds(6).toNanos())));
+        Decision decision =
+                leader(true)
+                        .published("a", 0, "b")
+                        .awaiting(StandbyNames.all(List.of("b")), "b", 900, "c", 950)
+                        .remembering(Memory.START.withSynchrony(waiting))
+                        .decide();
+
+        assertThat(decision.effects()).containsExactly(new Effect.PublishSync(sync(0), KEY));
+    }
+
+    @Test
+    void withNobodyLeftStrictModeHoldsCommitsAndTheOtherDoesNot() {
+        StandbyNames b = StandbyNames.all(List.of("b"));
+        Situations alone = leader(true).published("a", 0, "b").awaiting(b);
+
+        assertThat(alone.decide().effects()).containsExactly(new Effect.PublishSync(sync(0), KEY));
+        assertThat(alone.configured("synchronous_mode_strict", true).decide().effects()).isEmpty();
+        assertThat(
+                        leader("quorum")
+                                .published("a", 0)
+                                .configured("synchronous_mode_strict", true)
+                                .awaiting(StandbyNames.OFF)
+                                .decide()
+                                .effects())
+                .containsExactly(new Effect.AwaitStandbys(StandbyNames.nobody(true)));
+    }
+
+    @Test
+    void aWriteWithoutAnAnswerIsOvertakenByAnother() {
+        Memory doubtful = Memory.START.withSynchrony(Synchrony.START.unanswered(true));
+        Situations unsure =
+                leader(true).published("a", 0).awaiting(StandbyNames.OFF).remembering(doubtful);
+
+        assertThat(unsure.decide().effects())
+                .as("not the text that stands there: a store may take that for no write")
+                .containsExactly(new Effect.PublishSync(sync(1), KEY));
+    }
+
+    @Test
+    void theKeyGoesWithTheMode() {
+        assertThat(leader(false).published("a", 0, "b").decide().effects())
+                .containsExactly(new Effect.DropSync(KEY));
+    }
+
+    @Test
+    void onlyAMemberOfTheSetTakesOver() {
+        Situations outside = heir(true).published("c", 0, "b").peer("b", false, 900, Map.of());
+
+        assertThat(outside.decide().message())
+                .contains("not a synchronous standby; the /sync key lists b)");
+        assertThat(outside.published("c", 0, "a").decide().effects())
+                .as("although the former leader had written more")
+                .containsExactly(new Effect.Acquire());
+    }
+
+    @Test
+    void nobodyWaitsForACandidateThatMayNotLead() {
+        Situations asked =
+                heir(true)
+                        .published("c", 0, "a")
+                        .requested(Optional.of("c"), Optional.of("b"))
+                        .peer("b", false, 1000, Map.of());
+
+        assertThat(asked.decide().effects()).containsExactly(new Effect.Acquire());
+        assertThat(asked.published("c", 0, "a", "b").decide().message())
+                .contains("the requested candidate is b");
+    }
+
+    @Test
+    void inQuorumModeOthersHaveToHaveNoMore() {
+        Situations one = heir("quorum").published("c", 1, "a", "b");
+
+        assertThat(one.silentPeer("b").decide().message())
+                .contains(
+                        "1 of the other synchronous standbys must confirm that they"
+                                + " have no more WAL than this member, but 0 did");
+        assertThat(one.peer("b", false, 1000, Map.of()).decide().effects())
+                .containsExactly(new Effect.Acquire());
+        assertThat(one.peer("b", false, 1001, Map.of()).decide().effects()).isEmpty();
+    }
+
+    /** Else its position on a twin of that timeline would pass for having all commits. */
+    @Test
+    void aFormerPrimaryHasNoVoteOfALaterLeaderOnATimelineOfTheSameNumber() {
+        Situations behind = heir("quorum").published("b", 0).peer("b", false, 900, Map.of());
+        behind.remembering(LONG_FREE.withWasPrimary(true));
+        assertThat(behind.decide().effects()).isEmpty();
+        assertThat(behind.decide().message()).contains("on another timeline");
+        assertThat(behind.peer("b", false, 1000, Map.of()).decide().effects())
+                .containsExactly(new Effect.Acquire());
+    }
+
+    /** It may have led long ago, or followed one who did. */
+    @Test
+    void whomTheKeyLacksLeavesTheLeaseToAVoterForAWhile() {
+        Situations ahead = heir("quorum").published("c", 0, "b").peer("b", false, 900, Map.of());
+        assertThat(ahead.decide().effects()).isEmpty();
+        assertThat(ahead.standby(900).decide().effects()).isEmpty();
+        assertThat(ahead.standbyOn(2, 1000).decide().effects()).isEmpty();
+
+        assertThat(ahead.peer("b", false, 900, Map.of("nofailover", true)).decide().effects())
+                .as("that one never leads")
+                .containsExactly(new Effect.Acquire());
+        ahead.standby(1000).peer("b", false, 900, Map.of()).formerlyLedBy("b");
+        assertThat(ahead.decide().effects())
+                .as("it has tried")
+                .containsExactly(new Effect.Acquire());
+        ahead.formerlyLedBy("c").readBefore(Duration.ofMinutes(2));
+        assertThat(ahead.decide().effects()).as("the store was away").isEmpty();
+        ahead.remembering(LONG_FREE);
+        assertThat(ahead.decide().effects())
+                .as("it has had its time")
+                .containsExactly(new Effect.Acquire());
+        ahead.standbyOn(2, 1000).peerOn(2, "b", 900);
+        assertThat(ahead.decide().effects())
+                .as("what this one has more may be on a twin")
+                .isEmpty();
+        assertThat(ahead.standbyOn(3, 1000).decide().effects())
+                .as("or on a timeline that the last leader never heard of")
+                .isEmpty();
+    }
+
+    /** The voter may be unable to lead: its script refuses, or another voter has more. */
+    @Test
+    void butNotForEverIfItIsOnTheLastLeadersTimeline() {
+        Situations streaming =
+                member().standbyOn(2, 900)
+                        .ledBy("c")
+                        .publishing("c", Role.PRIMARY, 2)
+                        .remembering(LONG_FREE);
+        Memory followed = Notices.look(streaming.now()).withVacancy(LONG_FREE.vacancy());
+        Situations ahead = heir("quorum").published("c", 0, "b").peer("b", false, 900, Map.of());
+
+        assertThat(ahead.remembering(LONG_FREE).decide().effects())
+                .as("the first has no twin")
+                .containsExactly(new Effect.Acquire());
+        assertThat(
+                        ahead.standbyOn(2, 1000)
+                                .peerOn(2, "b", 900)
+                                .remembering(followed)
+                                .decide()
+                                .effects())
+                .containsExactly(new Effect.Acquire());
+    }
+
+    @Test
+    void thePriorityOfAMemberThatTheKeyLacksHoldsUpNoVoter() {
+        for (Object mode : List.of(true, "quorum")) {
+            Situations voter =
+                    heir(mode)
+                            .published("c", 0, "a")
+                            .peer("b", false, 1000, Map.of("failover_priority", 5));
+            assertThat(voter.decide().effects()).containsExactly(new Effect.Acquire());
+        }
+    }
+
+    /** It ran on without a daemon, and another member has begun a timeline of its number. */
+    @Test
+    void aPrimaryThatAnotherHasFollowedUnderTheSameNumberTakesNoLease() {
+        Situations twin =
+                member().primaryOnTimeline(2)
+                        .configured("synchronous_mode", true)
+                        .clusterTimeline(2, "b");
+        EveryRuleTest.assertLeads(703, twin.published("b", 0), Effect.Fence.class);
+        EveryRuleTest.assertLeads(705, twin.published("a", 0), Effect.Acquire.class);
+        EveryRuleTest.assertLeads(705, twin.published("b", 0).paused(), Effect.Acquire.class);
+    }
+
+    /** The store ended its lease early, and then that of the next leader. */
+    @Test
+    void norDoesOneThatStillHasAProof() {
+        Situations unaware =
+                member().primary()
+                        .leaseProvenBefore(FRESH)
+                        .configured("synchronous_mode", true)
+                        .clusterTimeline(1);
+        EveryRuleTest.assertLeads(701, unaware.published("a", 0, "b"), Effect.Renew.class);
+        EveryRuleTest.assertLeads(700, unaware.published("b", 0), Effect.Fence.class);
+        EveryRuleTest.assertLeads(700, unaware.ledBy("a").leaseFound(), Effect.Fence.class);
+        assertThat(unaware.primaryOnTimeline(2).decide().rule())
+                .as("the key is a backup's, from before it led")
+                .isEqualTo(804);
+    }
+
+    @Test
+    void whoTakesOverWritesItselfIntoTheKeyBeforeItTakesWrites() {
+        Situations chosen =
+                member().standby(1000)
+                        .ledBy("a")
+                        .leaseProvenBefore(FRESH)
+                        .configured("synchronous_mode", true)
+                        .published("c", 0, "a");
+
+        Decision first = chosen.decide();
+        assertThat(first.effects()).containsExactly(new Effect.PublishSync(sync(0), KEY));
+        Memory written = first.memory().withSynchrony(first.memory().synchrony().written());
+        Situations named = chosen.published("a", 0).remembering(written);
+        assertThat(named.decide().effects())
+                .containsExactly(new Effect.Start(new PostgresAction.Promote(0)));
+        assertThat(named.configured("synchronous_mode_strict", true).decide().effects())
+                .as("no commit is acknowledged before a standby is there")
+                .containsExactly(new Effect.AwaitStandbys(StandbyNames.nobody(false)));
+        Memory failed =
+                written.withFailedPromotion(new Memory.FailedPromotion(Situations.NOW, false));
+        assertThat(chosen.remembering(failed).decide().effects())
+                .as("it writes back who else may lead")
+                .containsExactly(
+                        new Effect.PublishSync(
+                                new SyncState(Optional.of("c"), List.of("a"), 0), KEY));
+    }
+
+    /** It had named itself alone, and lost the lease before it could take that back. */
+    @Test
+    void whoeverAloneMayLeadDoesNotWaitForTheCandidateThatItWasToFollow() {
+        SyncState former = new SyncState(Optional.of("a"), List.of("b"), 0);
+        Situations back =
+                member().requested(Optional.of("a"), Optional.of("b"))
+                        .configured("synchronous_mode", true)
+                        .published("a", 0)
+                        .remembering(Memory.START.withSynchrony(Synchrony.START.replacing(former)))
+                        .peer("b", false, 1000, Map.of())
+                        .peer("c", false, 900, Map.of());
+
+        assertThat(new Race(back.now()).healthiest()).isInstanceOf(Race.Verdict.Yes.class);
+    }
+
+    /** Else a voter that lacks what was acknowledged meanwhile could lead. */
+    @Test
+    void whoeverMayHaveTakenWritesWritesNothingBack() {
+        SyncState former = new SyncState(Optional.of("c"), List.of("b"), 0);
+        SyncState later = new SyncState(Optional.of("b"), List.of("c"), 0);
+        Synchrony replaced = Synchrony.START.replacing(former).replacing(later);
+        Situations down =
+                member().ledBy("a")
+                        .leaseProvenBefore(FRESH)
+                        .configured("synchronous_mode", true)
+                        .published("a", 0)
+                        .remembering(Memory.START.withSynchrony(replaced));
+
+        assertThat(replaced.before()).contains(later);
+        assertThat(
+                        down.local(Situations.stopped(Role.REPLICA, true, "in archive recovery"))
+                                .decide()
+                                .memory()
+                                .synchrony()
+                                .before())
+                .contains(later);
+        assertThat(
+                        down.local(Situations.stopped(Role.PRIMARY, false, "in production"))
+                                .decide()
+                                .memory()
+                                .synchrony()
+                                .before())
+                .isEmpty();
+    }
+
+    @Test
+    void aStandbyThatStopsIsReleasedFirst() {
+        Situations leaving =
+                member().standby(1000)
+                        .ledBy("b")
+                        .configured("synchronous_mode", true)
+                        .published("b", 0, "a")
+                        .ordered(new Order.Shutdown());
+        Decision first = leaving.decide();
+
+        assertThat(first.rule()).isEqualTo(302);
+        assertThat(first.memory().synchrony().leavingSince()).isPresent();
+        assertThat(leaving.published("b", 0, "c").decide().rule()).isEqualTo(303);
+    }
+}
