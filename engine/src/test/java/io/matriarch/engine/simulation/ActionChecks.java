@@ -48,7 +48,7 @@ final class ActionChecks implements Observer, World.Watcher {
                         && server.phase() == Server.Phase.PRIMARY
                         && world.nanos() - server.enteredAt() > NOTICED
                         && !server.isBootstrapping()
-                        && !Checks.helpless(node)
+                        && !Checks.interrupted(node)
                         && !node.sawPauseWithin(Checks.THAW_GRACE)
                         && !cluster.store().pausedWithin(Checks.PAUSE_GRACE);
         if (mattered) {
@@ -83,7 +83,7 @@ final class ActionChecks implements Observer, World.Watcher {
         }
         Refusal last = refused.get();
         Node node = last.node();
-        if (node.server().phase() != Server.Phase.PRIMARY || Checks.helpless(node)) {
+        if (node.server().phase() != Server.Phase.PRIMARY || Checks.interrupted(node)) {
             refused = Optional.empty();
         } else if (time - last.at() > PROMPT) {
             refused = Optional.empty();

@@ -59,10 +59,10 @@ final class Aftermath {
             }
             if (node.server().hasFailedRewind()) {
                 verdicts.assumed(Assumption.INTERRUPTED_REWIND);
-            } else if (node.isPeer()) {
+            } else if (leader.server().timeline().isMistakenFor(node.server().timeline())) { verdicts.assumed(Assumption.IDENTICAL_TIMELINES); } else if (node.isPeer()) {
                 verdicts.assumed(Assumption.PATRONI_MEMBER);
             } else {
-                verdicts.violatedIfStrict(
+                world.violated(
                         "P2",
                         node.server().describe()
                                 + " stays on another branch than "

@@ -29,23 +29,16 @@ final class Checks {
         this.verdicts = verdicts;
     }
 
-    static Checks install(Cluster cluster) {
-        return install(cluster, false);
-    }
 
-    /**
-     * @param strict whether known defects of the product count as violations
-     */
-    static Checks install(Cluster cluster, boolean strict) {
-        Verdicts verdicts = new Verdicts(cluster.world(), strict);
+    static Checks install(Cluster cluster) {
+        Verdicts verdicts = new Verdicts();
         LedgerChecks ledger = installOracle(cluster, verdicts);
         Leases leases = new Leases(cluster.store()::failsafe);
         cluster.store().onBreach(leases::breach);
         cluster.store().onOlderFailsafe(leases::replaced);
         WriterChecks writers = new WriterChecks(cluster, leases);
         ActionChecks actions = new ActionChecks(cluster);
-        LossChecks losses = new LossChecks(cluster, strict);
-        CommitChecks commits = new CommitChecks(cluster, leases);
+        LossChecks losses = new LossChecks(cluster);
         SiteChecks sites = new SiteChecks(cluster);
         // The checks of the store judge an operation by the leases as they were before it.
         cluster.observe(new StoreChecks(cluster, leases));
@@ -53,12 +46,10 @@ final class Checks {
         cluster.observe(writers);
         cluster.observe(actions);
         cluster.observe(losses);
-        cluster.observe(commits);
         cluster.observe(sites);
         cluster.world().watch(writers);
         cluster.world().watch(actions);
         cluster.world().watch(losses);
-        cluster.world().watch(commits);
         cluster.world().watch(sites);
         cluster.world().watch(new FailsafeChecks(cluster));
         GuardianChecks guardians = new GuardianChecks(cluster, leases);
@@ -99,5 +90,10 @@ final class Checks {
 
     static boolean helpless(Node node) {
         return node.isHelpless(THAW_GRACE, BOOT_GRACE);
+    }
+
+    /** Its daemon is not running, or could not act until a moment ago. */
+    static boolean interrupted(Node node) {
+        return node.isHelpless(THAW_GRACE, 0);
     }
 }

@@ -1,5 +1,8 @@
 package io.matriarch.engine.simulation;
 
+import io.matriarch.engine.port.PostgresAction;
+import io.matriarch.engine.decide.state.Vacancy;
+
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -25,7 +28,8 @@ final class Elections implements Observer {
     private final Deque<Sample> samples = new ArrayDeque<>();
     private final Map<Node, Map<Node, WalEnd>> standbysAtElection = new HashMap<>();
     private final Map<Node, Long> namedAt = new HashMap<>();
-    private final Set<Node> forced = new HashSet<>();
+    private final Map<Node, Long> fetchingSince = new HashMap<>();
+private final Set<Node> forced = new HashSet<>();
     private final Map<Node, Long> readAt = new HashMap<>();
     private Map<Node, Long> readBeforeRollback = Map.of();
     private long rolledBackAt = NEVER;
@@ -90,9 +94,19 @@ final class Elections implements Observer {
         }
     }
 
-    /** Forgets the elections that led to this primary, once it has been judged. */
+    @Override
+ public void starts(Node node, PostgresAction action, boolean busy) {
+ if (action instanceof PostgresAction.FetchWal) { fetchingSince.putIfAbsent(node, world.nanos()); }
+ }
+
+ /** Whether the winner began to fetch WAL a whole time limit ago. Its clock may run 1% fast. */
+ boolean hasCatchUpTimedOut(Node winner) {
+ return world.nanos() - fetchingSince.getOrDefault(winner, world.nanos()) >= Vacancy.CATCH_UP.toNanos() * 0.99;
+ }
+
+ /** Forgets the elections that led to this primary, once it has been judged. */
     void concluded(Node primary) {
-        standbysAtElection.remove(primary);
+        standbysAtElection.remove(primary); fetchingSince.clear();
         forced.removeIf(node -> !node.server().isBeingPromoted());
     }
 

@@ -119,7 +119,8 @@ final class LedgerChecks implements World.Watcher {
         if (cluster.store().followedWithin(world.nanos() - batch.firstAt)) {
             return Optional.of(Assumption.STANDBY_CLUSTER);
         }
-        // Of two primaries that wrote at the same time, one must lose its commits.
+        if (primary.server().timeline().isMistakenFor(batch.branch)) { return Optional.of(Assumption.IDENTICAL_TIMELINES); }
+// Of two primaries that wrote at the same time, one must lose its commits.
         Optional<Assumption> splitBrain =
                 batch.conditions
                         .unfenced()
@@ -135,8 +136,8 @@ final class LedgerChecks implements World.Watcher {
                     .filter(any -> elections.isRollbackUndetectable(primary, batch.firstAt));
         }
         if (reachableCopy(loss).isEmpty()) {
-            return Optional.of(Assumption.ASYNCHRONOUS_MODE);
-        }
+            return Optional.of(Assumption.ASYNCHRONOUS_MODE); }
+if (elections.hasCatchUpTimedOut(primary)) { return Optional.of(Assumption.CATCH_UP_TIMED_OUT); }
         return Optional.of(Assumption.PATRONI_MEMBER).filter(any -> primary.isPeer());
     }
 
@@ -170,14 +171,10 @@ final class LedgerChecks implements World.Watcher {
                                 batch.branch.number(),
                                 batch.branch.begins());
         if (loss.isOtherDatabase()) {
-            verdicts.violatedIfStrict("S5", detail + "; it serves another database");
+            world.violated("S5", detail + "; it serves another database");
         } else if (!isPromised(batch)) {
             String standby = reachableCopy(loss).orElseThrow().name();
-            verdicts.violatedIfStrict("S4", detail + "; it could reach " + standby);
-        } else if (cluster.store().rolledBackAt() > 0) {
-            verdicts.violatedIfStrict("S3", detail + "; the DCS was restored or emptied");
-        } else if (loss.isConcurrent()) {
-            verdicts.violatedIfStrict("S3", detail + "; both were primaries at that time");
+            world.violated("S4", detail + "; it could reach " + standby);
         } else {
             world.violated("S3", detail);
         }

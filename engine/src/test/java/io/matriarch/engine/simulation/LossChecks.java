@@ -39,7 +39,7 @@ final class LossChecks implements Observer, World.Watcher {
 
     private final Cluster cluster;
     private final World world;
-    private final boolean strict;
+    
     private final Map<String, Long> aloneSince = new HashMap<>();
     private final Map<String, Long> streamedAt = new HashMap<>();
     private final Map<String, Long> streamsSince = new HashMap<>();
@@ -51,8 +51,8 @@ final class LossChecks implements Observer, World.Watcher {
 
     private record Holding(Node holder, long since) {}
 
-    LossChecks(Cluster cluster, boolean strict) {
-        this.strict = strict;
+    LossChecks(Cluster cluster) {
+        
         this.cluster = cluster;
         this.world = cluster.world();
     }
@@ -252,7 +252,7 @@ final class LossChecks implements Observer, World.Watcher {
                     server.timeline() != own && own.descendsFrom(server.timeline())
                             || isLeftFor(server.timeline(), own);
             // Positions on two branches do not compare. S4 judges such an election by the commits.
-            boolean comparable = !strict || server.timeline().descendsFrom(own);
+            boolean comparable =  server.timeline().descendsFrom(own);
             if (could && !ended && comparable && server.position() > mine + underWay) {
                 world.violated(
                         "R2",

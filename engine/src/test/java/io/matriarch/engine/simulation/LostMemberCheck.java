@@ -1,5 +1,8 @@
 package io.matriarch.engine.simulation;
 
+import io.matriarch.spi.EntryKind;
+import java.util.Optional;
+
 import io.matriarch.engine.codec.ClusterCodec;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.SyncState;
@@ -59,7 +62,7 @@ final class LostMemberCheck {
         }
         if (!possible) {
             verdicts.assumed(Assumption.NO_ELIGIBLE_SURVIVOR);
-        } else if (cluster.nodes().stream().anyMatch(LostMemberCheck::mayWriteUnfenced)) {
+        } else if (cluster.nodes().stream().anyMatch(this::mayWriteUnfenced)) {
             verdicts.assumed(Assumption.MAINTENANCE_MODE);
         } else if (candidates().stream().anyMatch(Node::isPeer)) {
             verdicts.assumed(Assumption.PATRONI_MEMBER);
@@ -72,15 +75,14 @@ final class LostMemberCheck {
     }
 
     /**
-     * No survivor can tell a primary that was lost in maintenance mode from one that still writes.
-     * Only with {@code synchronous_mode: on} does that not matter.
+     * No survivor can tell a leader that was lost in maintenance mode from one that still writes. The same holds if that mode began after its last renewal. Only for the synchronous standby of {@code synchronous_mode: on} does that not matter.
      */
-    private static boolean mayWriteUnfenced(Node node) {
-        Map<String, Object> configuration = node.server().remembered();
-        return node.isLost()
-                && node.server().isOrWasPrimary()
-                && Boolean.TRUE.equals(configuration.get("pause"))
-                && !Boolean.TRUE.equals(configuration.get("synchronous_mode"));
+    private boolean mayWriteUnfenced(Node node) {
+        StoreService store = cluster.store();
+        boolean paused = node.hasLed() && store.pausedWithin(world.nanos() - node.ledAt()) || node.hasLed() && Boolean.TRUE.equals(node.server().remembered().get("pause"));
+        SyncState sync = ClusterCodec.view(store.snapshot()).sync();
+        boolean blocked = store.text(EntryKind.CONFIG).orElse("").contains("\"synchronous_mode\":true") && sync.leader().equals(Optional.of(node.name())) && sync.quorum() == 0 && candidates().stream().anyMatch(other -> sync.isVoter(other.name()));
+        return node.isLost() && paused && !blocked;
     }
 
     private List<Node> candidates() {

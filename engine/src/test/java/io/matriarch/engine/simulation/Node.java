@@ -41,6 +41,7 @@ final class Node {
     private int lastRule;
     private long reconnectedAt = NEVER;
     private long orderedAt = NEVER;
+private long ledAt = NEVER;
     private long lostDiskAt = NEVER;
     private boolean reinitializeOrdered;
 
@@ -371,7 +372,14 @@ final class Node {
         return bootedAt < nanos;
     }
 
-    /** An operator asked something of this node. */
+    /** The DCS has granted or renewed its lease. */
+void leads() { ledAt = world.nanos(); }
+
+boolean hasLed() { return ledAt != NEVER; }
+
+long ledAt() { return ledAt; }
+
+/** An operator asked something of this node. */
     void ordered() {
         orderedAt = world.nanos();
     }

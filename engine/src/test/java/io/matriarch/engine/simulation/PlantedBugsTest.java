@@ -528,8 +528,7 @@ class PlantedBugsTest {
                                     40,
                                     RealMember.FACTORY,
                                     bug,
-                                    failsafe || seed % 5 == 3,
-                                    false)
+                                    failsafe || seed % 5 == 3)
                             .run();
             if (result.violation().isPresent()) {
                 assertThat(result.violation().get().invariant()).isIn((Object[]) invariants);

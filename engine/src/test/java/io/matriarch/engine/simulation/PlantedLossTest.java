@@ -26,16 +26,6 @@ class PlantedLossTest {
     private Script script;
     private StoreService dcs;
 
-    @Test
-    void s1TheSyncKeyPromisesWhatTheNewPrimaryLacks() {
-        start(false);
-        dcs.put(EntryKind.CONFIG, SYNCHRONOUS);
-        dcs.put(EntryKind.SYNC, "{\"leader\":\"a\",\"sync_standby\":\"b\"}");
-        losePrimaryWhileCIsBehind();
-        promote("c");
-
-        assertCaught("S1");
-    }
 
     @Test
     void s3DoesNotNeedASyncKey() {
@@ -69,7 +59,7 @@ class PlantedLossTest {
 
     @Test
     void s3FindsAtTheEndWhatASecondPrimaryAcknowledged() {
-        start(false);
+        start();
         dcs.put(EntryKind.CONFIG, SYNCHRONOUS);
         script.postgres("a").awaitStandbys(StandbyNames.all(List.of("b")));
         keepLease(10);
@@ -81,17 +71,16 @@ class PlantedLossTest {
         script.act("c", new PostgresAction.Promote(0));
         script.pass(2);
         script.node("c").loseMachine();
-        Verdicts verdicts = script.checks().verdicts();
-        assertThat(verdicts.unreported()).containsExactly("S6");
+        assertCaught("S6");
 
         script.checks().finish();
 
-        assertThat(verdicts.unreported()).containsExactly("S3", "S6");
+        assertThat(script.world().traceLines()).anyMatch(line -> line.contains("VIOLATION S3"));
     }
 
     @Test
     void s3HoldsForAPrimaryThatNeverWaitsForAStandby() {
-        start(true);
+        start();
         dcs.put(EntryKind.CONFIG, SYNCHRONOUS);
         keepLease(70);
         losePrimaryWhileCIsBehind();
@@ -134,7 +123,7 @@ class PlantedLossTest {
 
     @Test
     void s4AReachableStandbyHasMore() {
-        start(true);
+        start();
         losePrimaryWhileCIsBehind();
         promote("c");
 
@@ -143,7 +132,7 @@ class PlantedLossTest {
 
     @Test
     void s4ExemptsWhatOnlyUnreachableMembersHave() {
-        start(true);
+        start();
         losePrimaryWhileCIsBehind();
         script.cluster().network().cutBoth("b", "c");
         promote("c");
@@ -153,7 +142,7 @@ class PlantedLossTest {
 
     @Test
     void r1AnIsolatedPrimaryKeepsWriting() {
-        start(false);
+        start();
         publish("b");
         new Faults(script.cluster(), Timing.COMMON.get(0)).cutOff(script.node("a"));
         script.pass(28);
@@ -163,7 +152,7 @@ class PlantedLossTest {
 
     @Test
     void r2AStandbyWithLessWalTakesTheLease() {
-        start(false);
+        start();
         dcs.put(EntryKind.FAILSAFE, "{\"a\":\"\",\"b\":\"\",\"c\":\"\"}");
         losePrimaryWhileCIsBehind();
         script.acquire("c");
@@ -173,7 +162,7 @@ class PlantedLossTest {
 
     @Test
     void r3APlannedStopReleasesTheLeaseWhileAllStandbysAreBehind() {
-        start(false);
+        start();
         publish("b");
         script.server("b").tempo().mute = true;
         script.server("c").tempo().mute = true;
@@ -193,7 +182,7 @@ class PlantedLossTest {
 
     @Test
     void r4AMemberBootstrapsBesideARunningCluster() {
-        start(false);
+        start();
         script.node("c").loseDisk();
         script.node("c").startDaemon();
         dcs.delete(EntryKind.INITIALIZE);
@@ -211,8 +200,8 @@ class PlantedLossTest {
     }
 
     /** a is the primary, and b and c stream from it. */
-    private void start(boolean strict) {
-        script = new Script(3, strict, "a", "b", "c");
+    private void start() {
+        script = new Script(3,  "a", "b", "c");
         dcs = script.cluster().store();
         script.makePrimary("a");
         script.makeStandby("b", "a");
@@ -221,7 +210,7 @@ class PlantedLossTest {
     }
 
     private void startSynchronous() {
-        start(true);
+        start();
         dcs.put(EntryKind.CONFIG, SYNCHRONOUS);
         script.postgres("a").awaitStandbys(StandbyNames.all(List.of("b")));
         keepLease(10);

@@ -35,7 +35,7 @@ class PlantedStallsTest {
 
     @Test
     void p2AStandbyStaysOnAnotherBranch() {
-        Script script = primaryAndStandby(true);
+        Script script = primaryAndStandby();
         script.server("b").promote(0, script.server("b")::crash);
         script.pass(2);
         new Aftermath(script.cluster(), script.checks().verdicts()).check();
@@ -45,7 +45,7 @@ class PlantedStallsTest {
 
     @Test
     void p3AStoppedPrimaryKeepsItsLease() {
-        Script script = primaryAndStandby(false);
+        Script script = primaryAndStandby();
         script.act("a", new PostgresAction.Stop(StopMode.FAST, false, Optional.empty(), "stop"));
         for (int i = 0; i < 10; i++) {
             script.renew("a");
@@ -57,7 +57,7 @@ class PlantedStallsTest {
 
     @Test
     void p4ARequestIsIgnored() {
-        Script script = primaryAndStandby(false);
+        Script script = primaryAndStandby();
         script.cluster().store().put(EntryKind.FAILOVER, "{\"leader\":\"a\"}");
         new Aftermath(script.cluster(), script.checks().verdicts()).check();
 
@@ -85,7 +85,7 @@ class PlantedStallsTest {
 
     @Test
     void p8ThePrimaryStopsWithoutAFault() {
-        Script script = primaryAndStandby(false);
+        Script script = primaryAndStandby();
         script.begin("a", new PostgresAction.Stop(StopMode.FAST, true, Optional.empty(), "stop"));
         new Aftermath(script.cluster(), script.checks().verdicts()).check();
 
@@ -94,7 +94,7 @@ class PlantedStallsTest {
 
     @Test
     void p9NoStandbyReplacesADeadPrimary() {
-        Script script = primaryAndStandby(true);
+        Script script = primaryAndStandby();
         new LostMemberCheck(script.cluster(), script.checks().verdicts(), TIMING).losePrimary();
 
         assertCaught(script.world(), "P9");
@@ -102,15 +102,15 @@ class PlantedStallsTest {
 
     @Test
     void p9AcceptsAFailover() {
-        Stage stage = Stage.strict(1, TIMING);
+        Stage stage = new Stage(1, TIMING);
         new LostMemberCheck(stage.cluster(), stage.checks().verdicts(), TIMING).losePrimary();
 
         assertThat(stage.world().violation()).isEmpty();
         assertThat(stage.leader().isLost()).isFalse();
     }
 
-    private static Script primaryAndStandby(boolean strict) {
-        Script script = new Script(3, strict, "a", "b");
+    private static Script primaryAndStandby() {
+        Script script = new Script(3,  "a", "b");
         script.makePrimary("a");
         script.makeStandby("b", "a");
         script.pass(3);

@@ -8,12 +8,10 @@ import java.util.stream.Collectors;
 /** Totals the violations by check, and the assumptions, over many seeds. */
 final class RunSummary {
     private final Map<String, Long> violations = new TreeMap<>();
-    private final Map<String, Long> unreported = new TreeMap<>();
     private final Map<String, Long> assumptions = new TreeMap<>();
 
     void add(Simulation.Result result) {
         result.violation().ifPresent(found -> violations.merge(found.invariant(), 1L, Long::sum));
-        result.verdicts().unreported().forEach(check -> unreported.merge(check, 1L, Long::sum));
         result.verdicts()
                 .assumptions()
                 .forEach((name, count) -> assumptions.merge(name.name(), count, Long::sum));
@@ -21,9 +19,6 @@ final class RunSummary {
 
     void print(PrintStream out) {
         out.println("assumptions used: " + list(assumptions));
-        if (!unreported.isEmpty()) {
-            out.println("known defects that only --strict reports, in seeds: " + list(unreported));
-        }
         out.println("violations by check: " + list(violations));
     }
 

@@ -31,14 +31,8 @@ final class Script {
     private final Map<String, Puppet> puppets = new HashMap<>();
     private boolean pause;
 
-    Script(long seed, String... names) {
-        this(seed, false, names);
-    }
 
-    /**
-     * @param strict whether known defects of the product count as violations
-     */
-    Script(long seed, boolean strict, String... names) {
+    Script(long seed,  String... names) {
         world = new World(seed, 200);
         cluster =
                 new Cluster(
@@ -51,7 +45,7 @@ final class Script {
                         Cluster.Wrapping.NONE,
                         10_000,
                         false);
-        checks = Checks.install(cluster, strict);
+        checks = Checks.install(cluster);
         for (String name : names) {
             cluster.add(name, io.matriarch.engine.model.Tags.NONE, Map.of()).startDaemon();
         }

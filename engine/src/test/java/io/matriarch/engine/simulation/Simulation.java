@@ -48,26 +48,24 @@ final class Simulation {
     private final Cluster cluster;
     private final Checks checks;
     private final Faults faults;
-    private final StrictFaults strictFaults;
+    private final SevereFaults severeFaults;
     private final LostMemberCheck lostMembers;
     private long leftForOperator;
 
     Simulation(
             long seed, int traceLines, ManagedMember.Factory factory, Cluster.Wrapping wrapping) {
-        this(seed, traceLines, factory, wrapping, FAILSAFE || seed % 5 == 3, false);
+        this(seed, traceLines, factory, wrapping, FAILSAFE || seed % 5 == 3);
     }
 
     /**
      * @param failsafe writes may go on without the store
-     * @param strict adds {@link StrictFaults}, and counts known defects as violations
      */
     Simulation(
             long seed,
             int traceLines,
             ManagedMember.Factory factory,
             Cluster.Wrapping wrapping,
-            boolean failsafe,
-            boolean strict) {
+            boolean failsafe) {
         this.seed = seed;
         this.failsafe = failsafe;
         this.world = new World(seed, traceLines);
@@ -94,9 +92,9 @@ final class Simulation {
                         drifting);
         cluster.store().behaveLike(store);
         world.trace("##", "the store is like " + store + ", with " + timing.json(false));
-        this.checks = Checks.install(cluster, strict);
+        this.checks = Checks.install(cluster);
         this.faults = new Faults(cluster, timing);
-        this.strictFaults = new StrictFaults(cluster, faults);
+        this.severeFaults = new SevereFaults(cluster, faults);
         this.lostMembers = new LostMemberCheck(cluster, checks.verdicts(), timing);
     }
 
@@ -126,20 +124,9 @@ final class Simulation {
             Verdicts verdicts) {}
 
     static Result run(long seed, int traceLines) {
-        return run(seed, traceLines, false);
+        return new Simulation(seed, traceLines, RealMember.FACTORY, Cluster.Wrapping.NONE).run();
     }
 
-    static Result run(long seed, int traceLines, boolean strict) {
-        boolean failsafe = FAILSAFE || seed % 5 == 3;
-        return new Simulation(
-                        seed,
-                        traceLines,
-                        RealMember.FACTORY,
-                        Cluster.Wrapping.NONE,
-                        failsafe,
-                        strict)
-                .run();
-    }
 
     Cluster cluster() {
         return cluster;
@@ -168,7 +155,7 @@ final class Simulation {
         elsewhere.ifPresent(SecondSite::end);
         recover(elsewhere.isPresent());
         checks.finish();
-        if (isStrict() && world.violation().isEmpty()) {
+        if ( world.violation().isEmpty()) {
             lostMembers.losePrimary();
             checks.finish();
         }
@@ -183,9 +170,6 @@ final class Simulation {
                 checks.verdicts());
     }
 
-    private boolean isStrict() {
-        return checks.verdicts().isStrict();
-    }
 
     private void awaitBirth(String check, Duration patience) {
         if (!world.runUntil(() -> cluster.servingPrimary().isPresent(), patience)) {
@@ -243,7 +227,7 @@ final class Simulation {
     }
 
     private void trouble() {
-        long lasts = world.millis(isStrict() ? 120_000 : 30_000, 200_000);
+        long lasts = world.millis(120_000, 200_000);
         int strikes = (CROWDED ? 10 : 2) + world.pick(18);
         if (CROWDED) {
             faults.crowd();
@@ -251,8 +235,8 @@ final class Simulation {
         for (int i = 0; i < strikes; i++) {
             world.after(world.millis(0, lasts / 1_000_000), faults::strike);
         }
-        for (int i = isStrict() ? 1 + world.pick(2) : 0; i > 0; i--) {
-            world.after(world.millis(0, lasts / 2_000_000), strictFaults::strike);
+        for (int i = 1 + world.pick(2); i > 0; i--) {
+            world.after(world.millis(0, lasts / 2_000_000), severeFaults::strike);
         }
         if (failsafe) {
             world.after(world.millis(0, lasts / 1_000_000), faults::loseStoreForMinutes);
@@ -271,11 +255,9 @@ final class Simulation {
             return;
         }
         faults.end();
-        if (isStrict()) {
-            strictFaults.end();
+            severeFaults.end();
             lostMembers.checkAfterFaults();
             cluster.nodes().stream().filter(Node::isLost).forEach(Node::repairMachine);
-        }
         Duration bound = RECOVERY.plusSeconds(timing.ttl()).plusSeconds(timing.loopWait());
         BooleanSupplier serves = () -> cluster.servingPrimary().isPresent();
         boolean served =

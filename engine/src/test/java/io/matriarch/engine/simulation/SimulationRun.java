@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Runs many seeds: {@code --seeds N [--first S] [--trace LINES] [--strict]}. A violation is printed
+ * Runs many seeds: {@code --seeds N [--first S] [--trace LINES]}. A violation is printed
  * with its seed, what led to it, and how to run it again; the last line is {@code seeds N,
  * violations K}.
  */
@@ -31,8 +31,7 @@ public final class SimulationRun {
         long seeds = option(args, "--seeds").orElse(2_000L);
         long first = option(args, "--first").orElse(1L);
         int trace = option(args, "--trace").orElse((long) TRACE_LINES).intValue();
-        boolean strict = List.of(args).contains("--strict");
-        long violations = run(seeds, first, Long.MAX_VALUE, trace, strict, System.out).size();
+        long violations = run(seeds, first, Long.MAX_VALUE, trace, System.out).size();
         System.out.println("seeds " + seeds + ", violations " + violations);
         System.exit(violations > 0 ? 1 : 0);
     }
@@ -51,7 +50,7 @@ public final class SimulationRun {
      * is told how many have been run, which are successive ones.
      */
     static List<Simulation.Result> run(
-            long seeds, long first, long nanos, int trace, boolean strict, PrintStream out) {
+            long seeds, long first, long nanos, int trace,  PrintStream out) {
         Quiet.engine();
         long begun = System.nanoTime();
         Tally tally = new Tally(seeds);
@@ -64,7 +63,7 @@ public final class SimulationRun {
                         if (index >= seeds) {
                             return;
                         }
-                        tally.add(Simulation.run(first + index, trace, strict), out);
+                        tally.add(Simulation.run(first + index, trace), out);
                     }
                 };
         IntStream.range(0, Runtime.getRuntime().availableProcessors())
@@ -135,6 +134,6 @@ public final class SimulationRun {
                 "replay: ./test simulation --seeds 1 --first "
                         + result.seed()
                         + " --trace 400"
-                        + (result.verdicts().isStrict() ? " --strict" : ""));
+                        );
     }
 }

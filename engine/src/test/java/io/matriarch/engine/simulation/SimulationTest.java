@@ -21,7 +21,7 @@ class SimulationTest {
         long seeds = Long.getLong("simulation.seeds", seconds > 0 ? Integer.MAX_VALUE : FEW);
         long nanos = seconds > 0 ? Duration.ofSeconds(seconds).toNanos() : Long.MAX_VALUE;
         List<Simulation.Result> found =
-                SimulationRun.run(seeds, first, nanos, 60, false, System.out);
+                SimulationRun.run(seeds, first, nanos, 60, System.out);
 
         assertThat(found.stream().map(r -> "seed " + r.seed() + ": " + r.violation().orElseThrow()))
                 .isEmpty();

@@ -58,7 +58,7 @@ final class SplitBrainCheck implements Observer, World.Watcher {
                         .toList();
         if (writers.size() - reasons.size() > 1) {
             String names = writers.stream().map(Node::name).collect(Collectors.joining(" and "));
-            verdicts.violatedIfStrict("S6", names + " accept writes at the same time");
+            cluster.world().violated("S6", names + " accept writes at the same time");
         } else if (!counted) {
             counted = true;
             verdicts.assumed(reasons.get(0));

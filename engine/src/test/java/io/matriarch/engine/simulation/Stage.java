@@ -24,21 +24,12 @@ final class Stage {
      * @param peers those of a, b and c that are members of the peer
      */
     Stage(long seed, Timing timing, StoreKind store, Set<String> peers) {
-        this(seed, timing, store, peers, false);
-    }
-
-    /** A cluster in which known defects of the product count as violations. */
-    static Stage strict(long seed, Timing timing) {
-        return new Stage(seed, timing, StoreKind.EXACT, Set.of(), true);
-    }
-
-    private Stage(long seed, Timing timing, StoreKind store, Set<String> peers, boolean strict) {
         Quiet.engine();
         this.timing = timing;
         world = new World(seed, 400);
         cluster = new Cluster(world, RealMember.FACTORY, Cluster.Wrapping.NONE, 20_000, false);
         cluster.store().behaveLike(store);
-        checks = Checks.install(cluster, strict);
+        checks = Checks.install(cluster);
         for (String name : List.of("a", "b", "c")) {
             Node node = cluster.add(name, Tags.NONE, timing.document(false));
             if (peers.contains(name)) {

@@ -158,7 +158,7 @@ final class StoreChecks implements Observer {
         }
         world.trace(node.name(), "releases the lease");
         Server server = node.server();
-        if (cluster.store().pausedWithin(Checks.PAUSE_GRACE) || Checks.helpless(node)) {
+        if (cluster.store().pausedWithin(Checks.PAUSE_GRACE) || Checks.interrupted(node)) {
             return;
         }
         if (server.takesWrites()) {

@@ -82,7 +82,7 @@ final class Terms {
         if (own.isPresent()
                 && s.hasOwnTerm()
                 && s.named()
-                && (s.primary() || s.followsOtherSite())) {
+                && (leadsOwnBranch() || s.promoting())) {
             // No member has led since this term began. The other term is from before, and belongs
             // to a member that was unreachable during the election.
             return memory.withNewest(Optional.of(own.get().overtaking(newer.get())));
@@ -189,7 +189,7 @@ final class Terms {
     private Term withOwnPromotion(Term term) {
         return s.myWal()
                 .map(WalPosition::branch)
-                .filter(branch -> branch.timeline() > term.timelines().highest())
+                .filter(branch -> !term.timelines().current().includes(branch))
                 .filter(branch -> s.isThisMember(term.leader()))
                 .map(branch -> term.with(term.timelines().on(branch, term.timelines().inDcs())))
                 .orElse(term);

@@ -10,11 +10,11 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** The parts of the model that only strict runs use. */
-class StrictModelTest {
+/** The parts of the model that {@link SevereFaults} use. */
+class SevereFaultsModelTest {
     private static final Timing TIMING = new Timing(20, 2, 3, 300);
 
-    private final Stage stage = Stage.strict(1, TIMING);
+    private final Stage stage = new Stage(1, TIMING);
 
     @Test
     void aRestoredDcsHasTheVersionsOfTheBackup() {
