@@ -258,7 +258,9 @@ public final class ClusterCodec {
                 primary ? Lsn.ZERO : replayed,
                 answer.integer("timeline"),
                 tags(answer),
-                answer.truthy("watchdog_failed"),
+                // A diverged member sets this field only so that Patroni does not wait for it.
+                answer.truthy("watchdog_failed")
+                        && election(answer).filter(ElectionReport::diverged).isEmpty(),
                 isPatroni(answer),
                 election(answer));
     }

@@ -4,6 +4,7 @@ import io.matriarch.engine.codec.IsoTime;
 import io.matriarch.engine.codec.Product;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.CopyProgress;
+import io.matriarch.engine.model.ElectionReport;
 import io.matriarch.engine.model.HeldWal;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.PendingChange;
@@ -105,7 +106,8 @@ public final class StatusDocument {
                 .ifPresent(id -> document.put("database_system_identifier", id));
         putPendingRestart(
                 document, report.local().map(LocalState::pendingRestart).orElse(Map.of()));
-        if (!report.unkept().isEmpty() && !report.holdsLease()) {
+        boolean diverged = report.election().filter(ElectionReport::diverged).isPresent();
+        if ((diverged || !report.unkept().isEmpty()) && !report.holdsLease()) {
             // The one word for "cannot lead" that the peer's members heed as well.
             document.put("watchdog_failed", true);
         }

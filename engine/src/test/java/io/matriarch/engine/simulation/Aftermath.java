@@ -59,7 +59,9 @@ final class Aftermath {
             }
             if (node.server().hasFailedRewind()) {
                 verdicts.assumed(Assumption.INTERRUPTED_REWIND);
-            } else if (leader.server().timeline().isMistakenFor(node.server().timeline())) { verdicts.assumed(Assumption.IDENTICAL_TIMELINES); } else if (node.isPeer()) {
+            } else if (leader.server().timeline().isMistakenFor(node.server().timeline())) {
+                verdicts.assumed(Assumption.IDENTICAL_TIMELINES);
+            } else if (node.isPeer()) {
                 verdicts.assumed(Assumption.PATRONI_MEMBER);
             } else {
                 world.violated(

@@ -14,13 +14,16 @@ enum Assumption {
     ALL_COPIES_DESTROYED,
     /** The DCS was restored or emptied, and no reachable member had seen the newer state. */
     UNDETECTABLE_DCS_ROLLBACK,
+    /** A lease ended early, and left no sign that the next winner could have seen. */
+    UNDETECTABLE_LEASE_END,
+
     /** The winner fetched WAL for the whole time limit, and could not get it all. */
- CATCH_UP_TIMED_OUT,
+    CATCH_UP_TIMED_OUT,
 
- /** Two promotions that could not know of each other made one timeline number at one LSN. */
- IDENTICAL_TIMELINES,
+    /** Two promotions that could not know of each other made one timeline number at one LSN. */
+    IDENTICAL_TIMELINES,
 
- /** The operator made this a standby cluster, which has no synchronous replication. */
+    /** The operator made this a standby cluster, which has no synchronous replication. */
     STANDBY_CLUSTER,
     /** The operator turned fencing off with maintenance mode. */
     MAINTENANCE_MODE,

@@ -29,11 +29,10 @@ final class Checks {
         this.verdicts = verdicts;
     }
 
-
     static Checks install(Cluster cluster) {
         Verdicts verdicts = new Verdicts();
-        LedgerChecks ledger = installOracle(cluster, verdicts);
         Leases leases = new Leases(cluster.store()::failsafe);
+        LedgerChecks ledger = installOracle(cluster, leases, verdicts);
         cluster.store().onBreach(leases::breach);
         cluster.store().onOlderFailsafe(leases::replaced);
         WriterChecks writers = new WriterChecks(cluster, leases);
@@ -60,9 +59,9 @@ final class Checks {
     }
 
     /** The checks whose only exemptions are named assumptions. */
-    private static LedgerChecks installOracle(Cluster cluster, Verdicts verdicts) {
+    private static LedgerChecks installOracle(Cluster cluster, Leases leases, Verdicts verdicts) {
         Elections elections = new Elections(cluster);
-        UnfencedPrimaries unfenced = new UnfencedPrimaries(cluster);
+        UnfencedPrimaries unfenced = new UnfencedPrimaries(cluster, leases);
         cluster.observe(elections);
         cluster.observe(unfenced);
         LedgerChecks ledger = new LedgerChecks(cluster, verdicts, elections, unfenced);

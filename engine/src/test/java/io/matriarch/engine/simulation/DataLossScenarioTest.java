@@ -10,7 +10,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /**
- * Scenarios in which a simpler election loses commits or allows split-brain. Each control runs the same steps without the trigger.
+ * Scenarios in which a simpler election loses commits or allows split-brain. Each control runs the
+ * same steps without the trigger.
  */
 class DataLossScenarioTest {
     private static final Timing ASYNCHRONOUS = new Timing(20, 2, 3, 300);
@@ -90,7 +91,8 @@ class DataLossScenarioTest {
         if (restore) {
             dcs.restoreWithVersions(backup);
         }
-        dcs.set(StoreService.State.HEALTHY); run(FAILOVER);
+        dcs.set(StoreService.State.HEALTHY);
+        run(FAILOVER);
     }
 
     @Test
@@ -98,7 +100,7 @@ class DataLossScenarioTest {
         failOverAfterTwinTimelines(true);
 
         assertThat(stage.world().violation()).as(this::trace).isEmpty();
-assertThat(stage.leader()).isSameAs(second);
+        assertThat(stage.leader()).isSameAs(second);
     }
 
     @Test
@@ -118,9 +120,9 @@ assertThat(stage.leader()).isSameAs(second);
         third.loseMachine();
         stage.pass(25);
         // Without this key the old primary cannot know that timeline 2 is taken.
-dcs.delete(EntryKind.HISTORY);
-first.repairMachine();
-// The lag limit would keep the old primary from leading, so the operator names it.
+        dcs.delete(EntryKind.HISTORY);
+        first.repairMachine();
+        // The lag limit would keep the old primary from leading, so the operator names it.
         dcs.put(EntryKind.FAILOVER, "{\"member\":\"" + first.name() + "\"}");
         stage.await(FAILOVER, "a primary", () -> first.server().takesWrites());
         assertThat(first.server().timeline().number())
@@ -128,7 +130,10 @@ first.repairMachine();
         second.loseDisk();
         second.repairMachine();
         stage.awaitStandby(second, FAILOVER);
-        if (twinReturns) { third.configure(Node.Mending.NONE); third.repairMachine(); }
+        if (twinReturns) {
+            third.configure(Node.Mending.NONE);
+            third.repairMachine();
+        }
         stage.pass(20);
         first.loseMachine();
         run(AFTER_FAULT);
@@ -142,7 +147,7 @@ first.repairMachine();
         run(AFTER_FAULT);
 
         assertNothingLost(stage.leader());
-assertThat(stage.leader()).isNotSameAs(first);
+        assertThat(stage.leader()).isNotSameAs(first);
     }
 
     @Test
@@ -160,7 +165,7 @@ assertThat(stage.leader()).isNotSameAs(first);
         restartWithAnEmptyDcs(true);
 
         assertNothingLost(first);
-assertThat(third.server().isStreaming()).isTrue();
+        assertThat(third.server().isStreaming()).isTrue();
     }
 
     @Test
@@ -202,8 +207,6 @@ assertThat(third.server().isStreaming()).isTrue();
     private String trace() {
         return String.join("\n", stage.world().traceLines());
     }
-
-
 
     private void assertNothingLost(Node primary) {
         assertThat(stage.world().violation()).as(this::trace).isEmpty();

@@ -1,8 +1,7 @@
 package io.matriarch.engine.simulation;
 
-import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.decide.state.Vacancy;
-
+import io.matriarch.engine.port.PostgresAction;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -29,7 +28,7 @@ final class Elections implements Observer {
     private final Map<Node, Map<Node, WalEnd>> standbysAtElection = new HashMap<>();
     private final Map<Node, Long> namedAt = new HashMap<>();
     private final Map<Node, Long> fetchingSince = new HashMap<>();
-private final Set<Node> forced = new HashSet<>();
+    private final Set<Node> forced = new HashSet<>();
     private final Map<Node, Long> readAt = new HashMap<>();
     private Map<Node, Long> readBeforeRollback = Map.of();
     private long rolledBackAt = NEVER;
@@ -49,6 +48,7 @@ private final Set<Node> forced = new HashSet<>();
             rolledBackAt = store.rolledBackAt();
             readBeforeRollback = Map.copyOf(readAt);
         }
+        store.holder().flatMap(cluster::find).ifPresent(Node::leads);
         if (store.awaitsForcedLeader()) {
             cluster.nodes().stream()
                     .filter(node -> store.isForced(node.name()))
@@ -95,18 +95,22 @@ private final Set<Node> forced = new HashSet<>();
     }
 
     @Override
- public void starts(Node node, PostgresAction action, boolean busy) {
- if (action instanceof PostgresAction.FetchWal) { fetchingSince.putIfAbsent(node, world.nanos()); }
- }
+    public void starts(Node node, PostgresAction action, boolean busy) {
+        if (action instanceof PostgresAction.FetchWal) {
+            fetchingSince.putIfAbsent(node, world.nanos());
+        }
+    }
 
- /** Whether the winner began to fetch WAL a whole time limit ago. Its clock may run 1% fast. */
- boolean hasCatchUpTimedOut(Node winner) {
- return world.nanos() - fetchingSince.getOrDefault(winner, world.nanos()) >= Vacancy.CATCH_UP.toNanos() * 0.99;
- }
+    /** Whether the winner began to fetch WAL a whole time limit ago. Its clock may run 1% fast. */
+    boolean hasCatchUpTimedOut(Node winner) {
+        return world.nanos() - fetchingSince.getOrDefault(winner, world.nanos())
+                >= Vacancy.CATCH_UP.toNanos() * 0.99;
+    }
 
- /** Forgets the elections that led to this primary, once it has been judged. */
+    /** Forgets the elections that led to this primary, once it has been judged. */
     void concluded(Node primary) {
-        standbysAtElection.remove(primary); fetchingSince.clear();
+        standbysAtElection.remove(primary);
+        fetchingSince.clear();
         forced.removeIf(node -> !node.server().isBeingPromoted());
     }
 

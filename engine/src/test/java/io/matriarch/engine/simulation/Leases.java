@@ -71,7 +71,7 @@ final class Leases implements Observer {
             }
         }
         if (operation.proves() > 0) {
-            keyAtLastProof = key.get(); node.leads();
+            keyAtLastProof = key.get();
             promised.merge(node.name(), operation.sentAt() + operation.proves(), Math::max);
         }
         if (operation.verb() == StoreCall.Verb.RELEASE && operation.applied()) {

@@ -119,8 +119,10 @@ final class LedgerChecks implements World.Watcher {
         if (cluster.store().followedWithin(world.nanos() - batch.firstAt)) {
             return Optional.of(Assumption.STANDBY_CLUSTER);
         }
-        if (primary.server().timeline().isMistakenFor(batch.branch)) { return Optional.of(Assumption.IDENTICAL_TIMELINES); }
-// Of two primaries that wrote at the same time, one must lose its commits.
+        if (primary.server().timeline().isMistakenFor(batch.branch)) {
+            return Optional.of(Assumption.IDENTICAL_TIMELINES);
+        }
+        // Of two primaries that wrote at the same time, one must lose its commits.
         Optional<Assumption> splitBrain =
                 batch.conditions
                         .unfenced()
@@ -136,9 +138,20 @@ final class LedgerChecks implements World.Watcher {
                     .filter(any -> elections.isRollbackUndetectable(primary, batch.firstAt));
         }
         if (reachableCopy(loss).isEmpty()) {
-            return Optional.of(Assumption.ASYNCHRONOUS_MODE); }
-if (elections.hasCatchUpTimedOut(primary)) { return Optional.of(Assumption.CATCH_UP_TIMED_OUT); }
-        return Optional.of(Assumption.PATRONI_MEMBER).filter(any -> primary.isPeer());
+            return Optional.of(Assumption.ASYNCHRONOUS_MODE);
+        }
+        if (elections.hasCatchUpTimedOut(primary)) {
+            return Optional.of(Assumption.CATCH_UP_TIMED_OUT);
+        }
+        return Optional.of(Assumption.PATRONI_MEMBER)
+                .filter(
+                        any ->
+                                primary.isPeer()
+                                        || reachableCopy(loss).get().isPeer()
+                                                && !reachableCopy(loss)
+                                                        .get()
+                                                        .server()
+                                                        .reportsReceived());
     }
 
     private boolean isPromised(Batch batch) {

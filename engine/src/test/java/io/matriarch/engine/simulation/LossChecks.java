@@ -39,7 +39,7 @@ final class LossChecks implements Observer, World.Watcher {
 
     private final Cluster cluster;
     private final World world;
-    
+
     private final Map<String, Long> aloneSince = new HashMap<>();
     private final Map<String, Long> streamedAt = new HashMap<>();
     private final Map<String, Long> streamsSince = new HashMap<>();
@@ -52,7 +52,7 @@ final class LossChecks implements Observer, World.Watcher {
     private record Holding(Node holder, long since) {}
 
     LossChecks(Cluster cluster) {
-        
+
         this.cluster = cluster;
         this.world = cluster.world();
     }
@@ -251,9 +251,11 @@ final class LossChecks implements Observer, World.Watcher {
             boolean ended =
                     server.timeline() != own && own.descendsFrom(server.timeline())
                             || isLeftFor(server.timeline(), own);
+            // Patroni cannot report the WAL that it has not replayed since a restart.
+            long theirs = other.isPeer() ? server.reportedPosition() : server.position();
             // Positions on two branches do not compare. S4 judges such an election by the commits.
-            boolean comparable =  server.timeline().descendsFrom(own);
-            if (could && !ended && comparable && server.position() > mine + underWay) {
+            boolean comparable = server.timeline().descendsFrom(own);
+            if (could && !ended && comparable && theirs > mine + underWay) {
                 world.violated(
                         "R2",
                         node.name()

@@ -1,14 +1,16 @@
 package io.matriarch.engine.simulation;
 
-import io.matriarch.spi.EntryKind;
-import java.util.Optional;
-
 import io.matriarch.engine.codec.ClusterCodec;
+import io.matriarch.engine.decide.election.RecordedState;
+import io.matriarch.engine.model.Branch;
 import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.SyncState;
+import io.matriarch.engine.model.Term;
+import io.matriarch.spi.EntryKind;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 
 /** P9: the cluster gets a primary although a member, usually the old primary, never returns. */
 final class LostMemberCheck {
@@ -75,13 +77,31 @@ final class LostMemberCheck {
     }
 
     /**
-     * No survivor can tell a leader that was lost in maintenance mode from one that still writes. The same holds if that mode began after its last renewal. Only for the synchronous standby of {@code synchronous_mode: on} does that not matter.
+     * No survivor can tell a leader that was lost in maintenance mode from one that still writes.
+     * The same holds if that mode began while its key was still there. Only for the synchronous
+     * standby of {@code synchronous_mode: on} does that not matter.
      */
     private boolean mayWriteUnfenced(Node node) {
         StoreService store = cluster.store();
-        boolean paused = node.hasLed() && store.pausedWithin(world.nanos() - node.ledAt()) || node.hasLed() && Boolean.TRUE.equals(node.server().remembered().get("pause"));
-        SyncState sync = ClusterCodec.view(store.snapshot()).sync();
-        boolean blocked = store.text(EntryKind.CONFIG).orElse("").contains("\"synchronous_mode\":true") && sync.leader().equals(Optional.of(node.name())) && sync.quorum() == 0 && candidates().stream().anyMatch(other -> sync.isVoter(other.name()));
+        boolean paused =
+                node.hasLed() && store.pausedWithin(world.nanos() - node.ledAt())
+                        || node.hasLed()
+                                && Boolean.TRUE.equals(node.server().remembered().get("pause"));
+        List<SyncState> sets = recorded().syncSets();
+        boolean blocked =
+                store.text(EntryKind.CONFIG).orElse("").contains("\"synchronous_mode\":true")
+                        && !sets.isEmpty()
+                        && sets.stream()
+                                .allMatch(
+                                        set ->
+                                                set.leader().equals(Optional.of(node.name()))
+                                                        && set.quorum() == 0)
+                        && candidates().stream()
+                                .anyMatch(
+                                        other ->
+                                                sets.stream()
+                                                        .allMatch(
+                                                                set -> set.isVoter(other.name())));
         return node.isLost() && paused && !blocked;
     }
 
@@ -93,22 +113,54 @@ final class LostMemberCheck {
                 .toList();
     }
 
-    /** What failsafe mode, synchronous mode and maximum_lag_on_failover allow. */
+    /** What the DCS and the term files of the survivors say. */
+    private RecordedState recorded() {
+        ClusterView view = ClusterCodec.view(cluster.store().snapshot());
+        Optional<Term> newest =
+                survivors().stream()
+                        .flatMap(node -> node.server().termFile().stream())
+                        .map(Server.TermFile::term)
+                        .reduce((a, b) -> b.isNewerThan(a) ? b : a);
+        return new RecordedState(
+                newest,
+                view.history().map(Branch::ofHistoryKey),
+                view.sync(),
+                cluster.store().failsafe());
+    }
+
+    private List<Node> survivors() {
+        return cluster.nodes().stream()
+                .filter(
+                        node ->
+                                !node.isLost()
+                                        && node.server().hasData()
+                                        && !cluster.isForeign(node))
+                .toList();
+    }
+
+    /** What the branch, failsafe mode, synchronous mode and maximum_lag_on_failover allow. */
     private boolean isEligible(Node node, ClusterView view) {
-        SyncState sync = view.sync();
-        if (sync.leader().filter(node.name()::equals).isPresent()) {
-            return true;
-        }
-        if (!cluster.voters().contains(node.name())) {
+        RecordedState recorded = recorded();
+        Optional<Lsn> share = recorded.branch().orElse(Branch.FIRST).shareOf(node.server().wal());
+        boolean synchronous =
+                cluster.store().text(EntryKind.CONFIG).orElse("").contains("\"synchronous_mode\":");
+        List<SyncState> sets = synchronous ? recorded.syncSets() : List.of();
+        boolean ledLast = sets.stream().anyMatch(set -> isLeader(set, node));
+        if (share.isEmpty() || !ledLast && !recorded.isInFailsafeSet(node.name())) {
             return false;
         }
-        if (sync.isEmpty()) {
-            return view.status().optime().bytes() - node.server().position() <= MAXIMUM_LAG;
-        }
-        List<Node> voters =
-                cluster.nodes().stream()
-                        .filter(n -> !n.isLost() && n.server().hasData() && sync.isVoter(n.name()))
-                        .toList();
-        return voters.contains(node) && voters.size() > sync.quorum();
+        return sets.isEmpty()
+                ? view.status().optime().minus(share.get()) <= MAXIMUM_LAG
+                : sets.stream().allMatch(this::hasSurvivingQuorum);
+    }
+
+    private boolean hasSurvivingQuorum(SyncState set) {
+        return survivors().stream().anyMatch(node -> isLeader(set, node))
+                || survivors().stream().filter(node -> set.isVoter(node.name())).count()
+                        > set.quorum();
+    }
+
+    private static boolean isLeader(SyncState set, Node node) {
+        return set.leader().equals(Optional.of(node.name()));
     }
 }

@@ -139,7 +139,8 @@ final class ModelPeers implements PeerPort {
                         primary ? Lsn.ZERO : new Lsn(server.replayed()),
                         server.shownTimeline().number(),
                         peer.options().tags(),
-                        false,
+                        node.isPeer()
+                                && election(peer).filter(ElectionReport::diverged).isPresent(),
                         peer.isPeer(),
                         election));
     }

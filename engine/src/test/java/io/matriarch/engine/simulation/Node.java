@@ -41,7 +41,7 @@ final class Node {
     private int lastRule;
     private long reconnectedAt = NEVER;
     private long orderedAt = NEVER;
-private long ledAt = NEVER;
+    private long ledAt = NEVER;
     private long lostDiskAt = NEVER;
     private boolean reinitializeOrdered;
 
@@ -372,14 +372,20 @@ private long ledAt = NEVER;
         return bootedAt < nanos;
     }
 
-    /** The DCS has granted or renewed its lease. */
-void leads() { ledAt = world.nanos(); }
+    /** The leader key names it. */
+    void leads() {
+        ledAt = world.nanos();
+    }
 
-boolean hasLed() { return ledAt != NEVER; }
+    boolean hasLed() {
+        return ledAt != NEVER;
+    }
 
-long ledAt() { return ledAt; }
+    long ledAt() {
+        return ledAt;
+    }
 
-/** An operator asked something of this node. */
+    /** An operator asked something of this node. */
     void ordered() {
         orderedAt = world.nanos();
     }

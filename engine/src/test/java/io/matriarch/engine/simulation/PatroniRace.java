@@ -29,7 +29,12 @@ final class PatroniRace {
         this.settings = settings;
         this.view = view;
         able.putAll(answers);
-        able.values().removeIf(other -> !other.running() || other.tags().nofailover());
+        able.values()
+                .removeIf(
+                        other ->
+                                !other.running()
+                                        || other.tags().nofailover()
+                                        || other.watchdogFailed());
     }
 
     /** May this standby take the free lease? */

@@ -26,7 +26,6 @@ class PlantedLossTest {
     private Script script;
     private StoreService dcs;
 
-
     @Test
     void s3DoesNotNeedASyncKey() {
         startSynchronous();
@@ -201,7 +200,7 @@ class PlantedLossTest {
 
     /** a is the primary, and b and c stream from it. */
     private void start() {
-        script = new Script(3,  "a", "b", "c");
+        script = new Script(3, "a", "b", "c");
         dcs = script.cluster().store();
         script.makePrimary("a");
         script.makeStandby("b", "a");

@@ -110,7 +110,7 @@ class PlantedStallsTest {
     }
 
     private static Script primaryAndStandby() {
-        Script script = new Script(3,  "a", "b");
+        Script script = new Script(3, "a", "b");
         script.makePrimary("a");
         script.makeStandby("b", "a");
         script.pass(3);

@@ -31,8 +31,7 @@ final class Script {
     private final Map<String, Puppet> puppets = new HashMap<>();
     private boolean pause;
 
-
-    Script(long seed,  String... names) {
+    Script(long seed, String... names) {
         world = new World(seed, 200);
         cluster =
                 new Cluster(

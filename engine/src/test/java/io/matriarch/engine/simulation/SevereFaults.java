@@ -157,12 +157,21 @@ final class SevereFaults {
         cluster.store().deleteLeaderKey();
     }
 
-    /** With an empty DCS, nothing tells which of two clusters' data directories is the right one. */
- private boolean hasForeignData() {
- return cluster.nodes().stream().flatMap(node -> node.server().systemId().stream()).distinct().count() > 1;
- }
+    /**
+     * With an empty DCS, nothing tells which of two clusters' data directories is the right one.
+     */
+    private boolean hasForeignData() {
+        return cluster.nodes().stream()
+                        .flatMap(node -> node.server().systemId().stream())
+                        .distinct()
+                        .count()
+                > 1;
+    }
 
- private void emptyDcs() { if (hasForeignData()) { return; }
+    private void emptyDcs() {
+        if (hasForeignData()) {
+            return;
+        }
         if (world.chance(0.5)) {
             withPrimary(faults::crashMachine);
         }
@@ -170,7 +179,10 @@ final class SevereFaults {
         cluster.store().replaceWithEmpty();
     }
 
-    private void startEmptyMemberFirst() { if (hasForeignData()) { return; }
+    private void startEmptyMemberFirst() {
+        if (hasForeignData()) {
+            return;
+        }
         Node empty = anyMember();
         faults.trace("all members stop, the DCS is emptied, and " + empty.name() + " has no data");
         cluster.nodes().forEach(SevereFaults::powerOff);

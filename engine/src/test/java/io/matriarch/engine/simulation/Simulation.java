@@ -1,11 +1,9 @@
 package io.matriarch.engine.simulation;
 
-import io.matriarch.engine.codec.ClusterCodec;
 import io.matriarch.engine.model.Tags;
 import io.matriarch.spi.EntryKind;
 import java.time.Duration;
 import java.util.BitSet;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -127,7 +125,6 @@ final class Simulation {
         return new Simulation(seed, traceLines, RealMember.FACTORY, Cluster.Wrapping.NONE).run();
     }
 
-
     Cluster cluster() {
         return cluster;
     }
@@ -155,7 +152,7 @@ final class Simulation {
         elsewhere.ifPresent(SecondSite::end);
         recover(elsewhere.isPresent());
         checks.finish();
-        if ( world.violation().isEmpty()) {
+        if (world.violation().isEmpty() && cluster.servingPrimary().isPresent()) {
             lostMembers.losePrimary();
             checks.finish();
         }
@@ -169,7 +166,6 @@ final class Simulation {
                 cluster.rules(),
                 checks.verdicts());
     }
-
 
     private void awaitBirth(String check, Duration patience) {
         if (!world.runUntil(() -> cluster.servingPrimary().isPresent(), patience)) {
@@ -255,17 +251,22 @@ final class Simulation {
             return;
         }
         faults.end();
-            severeFaults.end();
-            lostMembers.checkAfterFaults();
-            cluster.nodes().stream().filter(Node::isLost).forEach(Node::repairMachine);
+        severeFaults.end();
+        lostMembers.checkAfterFaults();
+        cluster.nodes().stream().filter(Node::isLost).forEach(Node::repairMachine);
+        Operator operator = new Operator(cluster, checks.verdicts());
+        if (operator.needsBackup()) {
+            return;
+        }
         Duration bound = RECOVERY.plusSeconds(timing.ttl()).plusSeconds(timing.loopWait());
         BooleanSupplier serves = () -> cluster.servingPrimary().isPresent();
         boolean served =
                 world.runUntil(serves, bound)
-                        || (helpPeer() || removeOlderKeys(moved)) && world.runUntil(serves, bound)
+                        || (operator.helpPatroni() || operator.failOverManually(moved))
+                                && world.runUntil(serves, bound)
                         // A script may have refused the promotion that the operator asked for.
                         || cluster.rules().get(FAILED_PROMOTION)
-                                && helpPeer()
+                                && operator.helpPatroni()
                                 && world.runUntil(serves, bound);
         if (!served) {
             world.violated(
@@ -281,59 +282,6 @@ final class Simulation {
             aftermath.check();
             leftForOperator = aftermath.leftForOperator();
         }
-    }
-
-    /**
-     * The peer waits for ever for a member that has more and that the failsafe key lacks. If the
-     * best of those that may lead is of the peer, an operator has to name that member.
-     */
-    private boolean helpPeer() {
-        List<Node> ranked =
-                cluster.nodes().stream()
-                        .filter(n -> n.server().isUp() && !n.options().tags().nofailover())
-                        .sorted(
-                                Comparator.comparingLong((Node n) -> -n.server().position())
-                                        .thenComparing(Node::isPeer))
-                        .toList();
-        boolean waits =
-                ranked.stream()
-                        .filter(n -> cluster.voters().contains(n.name()))
-                        .findFirst()
-                        .filter(
-                                n ->
-                                        n.isPeer()
-                                                && n.server().position()
-                                                        < ranked.get(0).server().position())
-                        .isPresent();
-        if (waits) {
-            cluster.store()
-                    .put(EntryKind.FAILOVER, "{\"member\":\"" + ranked.get(0).name() + "\"}");
-        }
-        return waits;
-    }
-
-    /**
-     * After a move the sync key of a backup may name only members that have left the other site's
-     * timeline; at any time its leader may have lost its data since. The manual tells an operator
-     * to remove it then, and two others with it.
-     */
-    private boolean removeOlderKeys(boolean moved) {
-        StoreService store = cluster.store();
-        boolean emptied =
-                ClusterCodec.view(store.snapshot())
-                        .sync()
-                        .leader()
-                        .flatMap(cluster::find)
-                        .filter(node -> !node.server().hasData())
-                        .isPresent();
-        if (!store.isSyncOutdated() || !moved && !emptied) {
-            return false;
-        }
-        faults.trace("operator removes the leader, sync and failsafe keys of the backup");
-        store.delete(EntryKind.FAILSAFE);
-        store.endLeaseEarly();
-        store.delete(EntryKind.SYNC);
-        return true;
     }
 
     /** A switchover may be under way, or a rewind; but not for long. */

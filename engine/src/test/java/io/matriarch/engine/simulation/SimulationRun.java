@@ -12,9 +12,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Runs many seeds: {@code --seeds N [--first S] [--trace LINES]}. A violation is printed
- * with its seed, what led to it, and how to run it again; the last line is {@code seeds N,
- * violations K}.
+ * Runs many seeds: {@code --seeds N [--first S] [--trace LINES]}. A violation is printed with its
+ * seed, what led to it, and how to run it again; the last line is {@code seeds N, violations K}.
  */
 public final class SimulationRun {
     private static final int TRACE_LINES = 40;
@@ -50,7 +49,7 @@ public final class SimulationRun {
      * is told how many have been run, which are successive ones.
      */
     static List<Simulation.Result> run(
-            long seeds, long first, long nanos, int trace,  PrintStream out) {
+            long seeds, long first, long nanos, int trace, PrintStream out) {
         Quiet.engine();
         long begun = System.nanoTime();
         Tally tally = new Tally(seeds);
@@ -131,9 +130,6 @@ public final class SimulationRun {
         out.println("seed " + result.seed() + ": " + violation);
         result.trace().forEach(line -> out.println("  " + line));
         out.println(
-                "replay: ./test simulation --seeds 1 --first "
-                        + result.seed()
-                        + " --trace 400"
-                        );
+                "replay: ./test simulation --seeds 1 --first " + result.seed() + " --trace 400");
     }
 }

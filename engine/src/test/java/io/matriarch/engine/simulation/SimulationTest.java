@@ -20,8 +20,7 @@ class SimulationTest {
         long seconds = Long.getLong("simulation.seconds", 0);
         long seeds = Long.getLong("simulation.seeds", seconds > 0 ? Integer.MAX_VALUE : FEW);
         long nanos = seconds > 0 ? Duration.ofSeconds(seconds).toNanos() : Long.MAX_VALUE;
-        List<Simulation.Result> found =
-                SimulationRun.run(seeds, first, nanos, 60, System.out);
+        List<Simulation.Result> found = SimulationRun.run(seeds, first, nanos, 60, System.out);
 
         assertThat(found.stream().map(r -> "seed " + r.seed() + ": " + r.violation().orElseThrow()))
                 .isEmpty();

@@ -86,9 +86,11 @@ final class Timeline {
     }
 
     /** The history files say that the other is an ancestor or this timeline, but it is not. */
- boolean isMistakenFor(Timeline other) { return root() == other.root() && branch.includes(other.branch) && !descendsFrom(other); }
+    boolean isMistakenFor(Timeline other) {
+        return root() == other.root() && branch.includes(other.branch) && !descendsFrom(other);
+    }
 
- /** How far WAL that ends at {@code end} on this timeline contains the branch; else 0. */
+    /** How far WAL that ends at {@code end} on this timeline contains the branch; else 0. */
     long extentOf(Timeline branch, long end) {
         if (this == branch) {
             return end;

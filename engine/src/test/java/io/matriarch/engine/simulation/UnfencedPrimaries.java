@@ -1,17 +1,25 @@
 package io.matriarch.engine.simulation;
 
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
 /** Knows which primaries nothing could have stopped in time, and under which assumption. */
 final class UnfencedPrimaries implements Observer {
+    private static final long STEADY = Duration.ofSeconds(4).toNanos();
+
     private final Cluster cluster;
+    private final Leases leases;
+    private final SeenRenewals renewals;
 
     /** An entry lasts until the member renews its lease or stops accepting writes. */
     private final Map<Node, Assumption> reasons = new HashMap<>();
 
-    UnfencedPrimaries(Cluster cluster) {
+    UnfencedPrimaries(Cluster cluster, Leases leases) {
+        this.leases = leases;
+        this.renewals = new SeenRenewals(cluster);
+        cluster.observe(renewals);
         this.cluster = cluster;
     }
 
@@ -31,6 +39,32 @@ final class UnfencedPrimaries implements Observer {
         if (operation.proves() > 0) {
             reasons.remove(node);
         }
+    }
+
+    @Override
+    public void atStore(Node winner, StoreCall.Operation operation) {
+        if (operation.proves() == 0 || operation.holderBefore().isPresent()) {
+            return;
+        }
+        for (Node former : cluster.nodes()) {
+            if (former != winner
+                    && leases.deceivedUntil(former) > cluster.world().nanos()
+                    && !isDetectable(winner, former)) {
+                reasons.putIfAbsent(former, Assumption.UNDETECTABLE_LEASE_END);
+            }
+        }
+    }
+
+    private boolean isDetectable(Node winner, Node former) {
+        boolean reachable =
+                cluster.network().talksFor(winner.name(), former.name(), STEADY)
+                        && !former.server().machine().isFrozen()
+                        && (former.server().phase() == Server.Phase.PRIMARY
+                                || former.isDaemonRunning())
+                        && winner.hasMet(former);
+        return reachable
+                || cluster.store().snapshot().members().containsKey(former.name())
+                || renewals.sawRecently(winner, former);
     }
 
     /** Call after each event. */

@@ -1,7 +1,6 @@
 package io.matriarch.engine.simulation;
 
 import io.matriarch.engine.model.StandbyNames;
-
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -105,7 +104,14 @@ final class WriterChecks implements Observer, World.Watcher {
             writers.stream().filter(n -> !holdsLease(n)).forEach(leftBehind::add);
             return;
         }
-        if (writers.stream().filter(n -> !isLatePeer(n) && !overruled.contains(n) && !isBlockedInPause(n)).count() < 2) {
+        if (writers.stream()
+                        .filter(
+                                n ->
+                                        !isLatePeer(n)
+                                                && !overruled.contains(n)
+                                                && !isBlockedInPause(n))
+                        .count()
+                < 2) {
             return;
         }
         if (writers.stream().anyMatch(leftBehind::contains)) {
@@ -123,12 +129,22 @@ final class WriterChecks implements Observer, World.Watcher {
     }
 
     /** It led in maintenance mode, and its commits wait for a standby that has been promoted. */
- private boolean isBlockedInPause(Node node) {
- StandbyNames names = node.server().commits().names();
- return !holdsLease(node) && Boolean.TRUE.equals(node.server().remembered().get("pause")) && names.count() > 0 && names.names().stream().filter(name -> node.server().standbys().stream().anyMatch(s -> s.name().equals(name))).count() < names.count();
- }
+    private boolean isBlockedInPause(Node node) {
+        StandbyNames names = node.server().commits().names();
+        return !holdsLease(node)
+                && (node.sawPauseWithin(Checks.RESUME_GRACE)
+                        || Boolean.TRUE.equals(node.server().remembered().get("pause")))
+                && names.count() > 0
+                && names.names().stream()
+                                .filter(
+                                        name ->
+                                                node.server().standbys().stream()
+                                                        .anyMatch(s -> s.name().equals(name)))
+                                .count()
+                        < names.count();
+    }
 
- /** Neither a daemon nor a guardian could end its server. */
+    /** Neither a daemon nor a guardian could end its server. */
     private static boolean isAbandoned(Node node) {
         return Checks.helpless(node) && node.guardian().isOff()
                 || node.server().machine().thawedWithin(Checks.GUARDIAN_REACTION);

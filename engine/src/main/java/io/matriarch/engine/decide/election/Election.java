@@ -41,13 +41,14 @@ public final class Election {
         Lsn reachable = share(source.orElse(me));
         Optional<Obstacle> lossNow = dataLoss(share(me), reachable);
 
-        Optional<Verdict> deferral = deferral(lossNow);
-        if (deferral.isPresent()) {
-            return deferral.get();
-        }
+        // No wait is of use to a member that would fail stage 5 even after its catch-up.
         Optional<Obstacle> lossAfterCatchUp = dataLoss(reachable, reachable);
         if (lossAfterCatchUp.isPresent()) {
             return new Verdict.Blocked(lossAfterCatchUp.get());
+        }
+        Optional<Verdict> deferral = deferral(lossNow);
+        if (deferral.isPresent()) {
+            return deferral.get();
         }
         boolean timeLeft = source.filter(s -> !ballot.catchUpOver().contains(s.name())).isPresent();
         return timeLeft || lossNow.isPresent()

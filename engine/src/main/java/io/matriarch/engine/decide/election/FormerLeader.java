@@ -32,8 +32,10 @@ public record FormerLeader(
         if (daemonMayWrite.orElse(server == ServerState.PRIMARY)) {
             return Optional.of(Evidence.STILL_WRITING);
         }
-        // A refused connection proves nothing here, because a firewall can refuse one too.
-        if (daemonMayWrite.isPresent() || server == ServerState.STANDBY) {
+        // Only the daemon can say that there will be no more writes. A server in recovery may be in
+        // the
+        // middle of its promotion, and a refused connection may come from a firewall.
+        if (daemonMayWrite.isPresent()) {
             return Optional.empty();
         }
         if (sessionAlive) {

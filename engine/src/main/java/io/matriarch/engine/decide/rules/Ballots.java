@@ -51,7 +51,7 @@ public final class Ballots {
                 s.recorded(),
                 new Ballot.Policy(
                         SynchronousRules.isOn(s),
-                        s.followsOtherSite() || s.leavesOtherSite(),
+                        s.followsOtherSite(),
                         s.checksTimelines(),
                         s.settings().maximumLagOnFailover(),
                         s.cluster().status().optime()),

@@ -1,5 +1,6 @@
 package io.matriarch.engine.decide.rules;
 
+import io.matriarch.engine.decide.election.Ballot;
 import io.matriarch.engine.decide.election.Contender;
 import io.matriarch.engine.decide.election.Election;
 import io.matriarch.engine.decide.election.Verdict;
@@ -126,7 +127,8 @@ final class Candidacy {
     }
 
     private Move act() {
-        Verdict verdict = Election.decide(Ballots.of(s, request));
+        Ballot ballot = Ballots.of(s, request);
+        Verdict verdict = Election.decide(ballot);
         if (verdict instanceof Verdict.Lead lead) {
             return acquire(lead);
         }
@@ -134,8 +136,11 @@ final class Candidacy {
             return fetch(catchUp.source());
         }
         Move move = standBack(ElectionReasons.of(s, verdict).orElseThrow());
-        return verdict instanceof Verdict.Defer defer
-                ? move.remembering(withVacancy(it -> it.deferringTo(defer.to().name(), s.now())))
+        // The waits for all members that are there now run at the same time.
+        List<String> present =
+                ballot.others().stream().filter(Contender::willing).map(Contender::name).toList();
+        return verdict instanceof Verdict.Defer
+                ? move.remembering(withVacancy(it -> it.deferringTo(present, s.now())))
                 : move;
     }
 

@@ -261,10 +261,13 @@ final class ElectionRules {
     private static boolean isSynchronousStandbyOf(Situation s, String leader) {
         List<SyncState> sets = s.recorded().syncSets();
         return s.settings().synchronousMode() == SynchronousMode.ON
-                && sets.size() == 1
-                && sets.get(0).leader().equals(Optional.of(leader))
-                && sets.get(0).isVoter(s.me().name())
-                && sets.get(0).quorum() == 0;
+                && !sets.isEmpty()
+                && sets.stream()
+                        .allMatch(
+                                set ->
+                                        set.leader().equals(Optional.of(leader))
+                                                && set.isVoter(s.me().name())
+                                                && set.quorum() == 0);
     }
 
     /** A primary in maintenance mode may not know that its cluster is now a standby cluster. */

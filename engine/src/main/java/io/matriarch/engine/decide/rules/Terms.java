@@ -79,10 +79,7 @@ final class Terms {
         if (newer.isEmpty() && own.isPresent()) {
             return memory;
         }
-        if (own.isPresent()
-                && s.hasOwnTerm()
-                && s.named()
-                && (leadsOwnBranch() || s.promoting())) {
+        if (own.isPresent() && s.hasOwnTerm() && s.named() && (leadsOwnBranch() || s.promoting())) {
             // No member has led since this term began. The other term is from before, and belongs
             // to a member that was unreachable during the election.
             return memory.withNewest(Optional.of(own.get().overtaking(newer.get())));
@@ -205,7 +202,7 @@ final class Terms {
                 && !(s.recorded().isDcsBehind() && s.cluster().history().isPresent());
     }
 
-    /** Depends only on the DCS and the previous term, so that all members make the same term. */
+    /** All members must arrive at the same facts, or they would revise the term in turns. */
     private Term onBehalfOfLeader(Map<String, Long> absent) {
         String leader = s.cluster().leader().orElseThrow();
         Term.Timelines before =
@@ -220,17 +217,37 @@ final class Terms {
                         same.map(Term::number).orElseGet(this::nextNumber),
                         same.map(Term::revision).orElse(0L),
                         leader,
-                        before.on(s.recorded().history().orElse(before.current()), historyInDcs()),
+                        before.on(branchOfLeader(before.current()), historyInDcs()),
                         s.cluster().sync(),
                         failsafeNames(),
                         members(absent, s.cluster().sync()));
         return same.map(known -> revised(known, term)).orElse(term);
     }
 
+    /** Patroni does not rewrite {@code /history} if another timeline had the same number. */
+    private Branch branchOfLeader(Branch known) {
+        int timeline = s.leaderMember().orElseThrow().timeline();
+        return s.myWal()
+                .map(WalPosition::branch)
+                .filter(own -> own.timeline() == timeline && !LockedRules.receivesNothing(s))
+                .or(() -> Optional.of(known).filter(it -> it.timeline() == timeline))
+                .or(() -> s.recorded().history())
+                .orElse(known);
+    }
+
     // ---- the facts of a term
 
+    /** What a DCS has lost stays on record until the leader has written its own history there. */
     private Optional<Branch> historyInDcs() {
-        return s.recorded().history().map(Branch::tip);
+        RecordedState recorded = s.recorded();
+        boolean rewritten =
+                s.primary()
+                        && recorded.history()
+                                .filter(it -> it.timeline() == s.myTimeline())
+                                .isPresent();
+        return recorded.isDcsBehind() && !rewritten
+                ? memory.newest().flatMap(term -> term.timelines().inDcs())
+                : recorded.history().map(Branch::tip);
     }
 
     /** A leader in failsafe mode goes on asking the members of a key that the DCS has lost. */

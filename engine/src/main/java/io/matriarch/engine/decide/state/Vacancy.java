@@ -3,6 +3,7 @@ package io.matriarch.engine.decide.state;
 import io.matriarch.engine.model.ClusterView;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -105,21 +106,22 @@ public record Vacancy(
         return expired(fetchingSince, CATCH_UP, s);
     }
 
-    /** Starts the wait for a preferred member, unless it has begun. */
-    public Vacancy deferringTo(String member, long now) {
-        Map<String, Long> since = started(deferredSince, member, now);
+    /** Starts the wait for each of these members, unless it has begun. */
+    public Vacancy deferringTo(List<String> members, long now) {
+        Map<String, Long> since = started(deferredSince, members, now);
         return new Vacancy(freeSince, incompleteSince, dcsMissedAt, since, fetchingSince);
     }
 
     /** Starts the catch-up from a member, unless it has begun. */
     public Vacancy fetchingFrom(String member, long now) {
-        Map<String, Long> since = started(fetchingSince, member, now);
+        Map<String, Long> since = started(fetchingSince, List.of(member), now);
         return new Vacancy(freeSince, incompleteSince, dcsMissedAt, deferredSince, since);
     }
 
-    private static Map<String, Long> started(Map<String, Long> waits, String member, long now) {
+    private static Map<String, Long> started(
+            Map<String, Long> waits, List<String> members, long now) {
         Map<String, Long> all = new HashMap<>(waits);
-        all.putIfAbsent(member, now);
+        members.forEach(member -> all.putIfAbsent(member, now));
         return all;
     }
 
