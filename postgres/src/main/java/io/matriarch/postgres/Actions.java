@@ -86,8 +86,27 @@ final class Actions {
 
     ActionResult run(
             PostgresAction action, Consumer<ActionProgress> progress, Cancellation cancellation) {
-        return notYetOurs(action, cancellation)
-                .orElseGet(() -> carryOut(action, progress, cancellation));
+        boolean replacesData = replacesData(action);
+        if (replacesData) {
+            instance.termFile().suspend();
+        }
+        try {
+            return notYetOurs(action, cancellation)
+                    .orElseGet(() -> carryOut(action, progress, cancellation));
+        } finally {
+            if (replacesData) {
+                instance.termFile().restore();
+            }
+        }
+    }
+
+    private static boolean replacesData(PostgresAction action) {
+        return action instanceof PostgresAction.Bootstrap
+                || action instanceof PostgresAction.Clone
+                || action instanceof PostgresAction.CloneFromBackup
+                || action instanceof PostgresAction.CloneOtherSite
+                || action instanceof PostgresAction.Reinitialize
+                || action instanceof PostgresAction.Rewind;
     }
 
     /**

@@ -31,6 +31,8 @@ import io.matriarch.postgres.lifecycle.Stopper;
 import io.matriarch.postgres.monitor.Heartbeat;
 import io.matriarch.postgres.monitor.Observations;
 import io.matriarch.postgres.monitor.Observer;
+import io.matriarch.postgres.monitor.ServerProbe;
+import io.matriarch.postgres.monitor.WalTracker;
 import io.matriarch.postgres.monitor.Watcher;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.Commands;
@@ -39,6 +41,7 @@ import io.matriarch.postgres.os.Lanes;
 import io.matriarch.postgres.server.Callbacks;
 import io.matriarch.postgres.server.DynamicCache;
 import io.matriarch.postgres.server.FailsafeNotes;
+import io.matriarch.postgres.server.FormerMembersFile;
 import io.matriarch.postgres.server.HistoryFile;
 import io.matriarch.postgres.server.Instance;
 import io.matriarch.postgres.server.LeaseNote;
@@ -100,6 +103,7 @@ public final class LocalPostgres implements PostgresPort {
     private final Callbacks callbacks;
     private final LeaseNote note;
     private final FailsafeNotes failsafe;
+    private final FormerMembersFile formerMembers;
     private final AwaitedStandbys awaited;
     private final EventListener events;
     private final Map<String, Object> remembered;
@@ -130,6 +134,7 @@ public final class LocalPostgres implements PostgresPort {
                         setup, commands, setup.effective().apply(remembered), scheduler::nanos);
         this.note = new LeaseNote(instance, lanes.notes());
         this.failsafe = new FailsafeNotes(instance, lanes.notes());
+        this.formerMembers = new FormerMembersFile(instance);
         this.files = new ConfigFiles(instance);
         Launcher launcher = new Launcher(instance);
         this.guardian = new Guardian(instance, lanes.guardian());
@@ -158,10 +163,7 @@ public final class LocalPostgres implements PostgresPort {
                         outside,
                         lanes.readers());
         this.heartbeat = new Heartbeat(instance);
-        Observer observer =
-                new Observer(
-                        instance, heartbeat, files, callbacks, outside, () -> !running.isEmpty());
-        this.observations = new Observations(lanes.observing(), scheduler, observer::observe);
+        this.observations = observations(outside);
         this.applier =
                 new Applier(
                         instance,
@@ -177,6 +179,40 @@ public final class LocalPostgres implements PostgresPort {
         this.deadman = new Deadman(instance, fencing, lanes, () -> !running.isEmpty());
         new Watcher(instance, exits, this::tell, lanes.timer()).start();
         lanes.fence().execute(fencing::rehearse);
+        lanes.terms().execute(this::saveMemberId);
+    }
+
+    private Observations observations(OutsideServer outside) {
+        WalTracker wal =
+                new WalTracker(instance, lanes.readers(), () -> tell("the end of WAL is known"));
+        Observer observer =
+                new Observer(
+                        instance,
+                        heartbeat,
+                        files,
+                        callbacks,
+                        outside,
+                        wal,
+                        () -> !running.isEmpty());
+        return new Observations(
+                lanes.observing(),
+                scheduler,
+                () -> {
+                    LocalState state = observer.observe();
+                    formerMembers.refresh(state.dataDirectory());
+                    return state;
+                });
+    }
+
+    /** A data directory that no member has used yet stays unchanged until it is taken over. */
+    private void saveMemberId() {
+        try {
+            if (files.managed()) {
+                instance.termFile().write();
+            }
+        } catch (IOException e) {
+            log.debug("the member ID is saved with the next term: {}", ErrorText.of(e));
+        }
     }
 
     private void tell(String event) {
@@ -209,6 +245,9 @@ public final class LocalPostgres implements PostgresPort {
     private void run(PostgresAction action, ActionListener listener, Cancellation cancellation) {
         ActionResult result;
         try {
+            if (action instanceof PostgresAction.Bootstrap) {
+                formerMembers.removeOverride();
+            }
             result =
                     actions.run(
                             action,
@@ -415,27 +454,38 @@ public final class LocalPostgres implements PostgresPort {
 
     @Override
     public String memberId() {
-        return "stand-in";
+        return instance.termFile().memberId();
     }
 
     @Override
     public Optional<Term> inheritedTerm() {
-        return Optional.empty();
+        return instance.termFile().inherited();
     }
 
     @Override
     public void saveTerm(Term term, Runnable done) {
-        done.run();
+        lanes.terms()
+                .execute(
+                        () -> {
+                            try {
+                                instance.termFile().save(term);
+                                formerMembers.save(term);
+                            } finally {
+                                scheduler.execute(done);
+                            }
+                        });
     }
 
     @Override
     public FormerMembers formerMembers() {
-        return FormerMembers.NONE;
+        return formerMembers.current();
     }
 
     @Override
     public void probeServer(String connUrl, Duration budget, Consumer<ServerState> to) {
-        to.accept(ServerState.UNKNOWN);
+        new ServerProbe(instance, lanes.readers())
+                .probe(connUrl, budget)
+                .thenAccept(state -> scheduler.execute(() -> to.accept(state)));
     }
 
     @Override

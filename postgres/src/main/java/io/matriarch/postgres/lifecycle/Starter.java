@@ -84,6 +84,7 @@ public final class Starter {
             }
             // A rewind has taken it away.
             instance.agreement().restore();
+            instance.termFile().restore();
             files.writeSignals(recovery);
             files.write(role, recovery);
             if (recovery.standby()) {

@@ -37,6 +37,7 @@ public final class Observer {
     private final HalfRewound halfRewound;
     private final OutsideServer outside;
     private final PromoteRequest promotion;
+    private final WalTracker wal;
     private boolean joining;
 
     /**
@@ -48,6 +49,7 @@ public final class Observer {
             ConfigFiles files,
             Callbacks callbacks,
             OutsideServer outside,
+            WalTracker wal,
             BooleanSupplier busy) {
         this.instance = instance;
         this.heartbeat = heartbeat;
@@ -55,6 +57,7 @@ public final class Observer {
         this.recovery = new RecoveryParameters(instance);
         this.callbacks = callbacks;
         this.outside = outside;
+        this.wal = wal;
         this.busy = busy;
         this.halfRewound = new HalfRewound(instance);
         this.promotion = new PromoteRequest(instance);
@@ -80,7 +83,7 @@ public final class Observer {
         return picture(
                 look,
                 true,
-                answer.map(StatusQuery.Answer::status),
+                answer.map(each -> wal.complete(each.status(), postmaster.get())),
                 Optional.empty(),
                 answer.map(StatusQuery.Answer::connInfo)
                         .or(files::configuredConnInfo)

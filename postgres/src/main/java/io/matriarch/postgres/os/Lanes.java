@@ -21,6 +21,7 @@ public final class Lanes {
     private final ExecutorService fence = waiting("fence");
     private final ExecutorService callbacks = Executors.newSingleThreadExecutor(named("callback"));
     private final ExecutorService notes = Executors.newSingleThreadExecutor(named("note"));
+    private final ExecutorService terms = Executors.newSingleThreadExecutor(named("term"));
     private final ExecutorService guardian = Executors.newSingleThreadExecutor(named("guardian"));
     private final ExecutorService readers = Executors.newCachedThreadPool(named("io"));
     private final ScheduledExecutorService timer =
@@ -96,6 +97,11 @@ public final class Lanes {
         return open(notes);
     }
 
+    /** Saves terms in order. Nothing else waits for its fsync calls. */
+    public Executor terms() {
+        return open(terms);
+    }
+
     /** Waits for the answers of another process. */
     public Executor guardian() {
         return open(guardian);
@@ -118,11 +124,12 @@ public final class Lanes {
         callbacks.shutdown();
         fence.shutdown();
         notes.shutdown();
+        terms.shutdown();
         guardian.shutdown();
         readers.shutdown();
         try {
             // These write into the data directory, which is somebody else's from here on.
-            for (ExecutorService lane : List.of(applying, notes)) {
+            for (ExecutorService lane : List.of(applying, notes, terms)) {
                 if (!lane.awaitTermination(1, TimeUnit.SECONDS)) {
                     lane.shutdownNow();
                 }

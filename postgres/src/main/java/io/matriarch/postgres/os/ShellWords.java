@@ -7,6 +7,11 @@ import java.util.List;
 public final class ShellWords {
     private ShellWords() {}
 
+    /** The text as one word of a shell command, in quotes if it needs them. */
+    public static String quote(String text) {
+        return text.matches("[A-Za-z0-9_./-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
+    }
+
     /**
      * @throws IllegalArgumentException if a quotation is not closed
      */

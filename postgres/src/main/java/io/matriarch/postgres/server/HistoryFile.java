@@ -3,6 +3,7 @@ package io.matriarch.postgres.server;
 import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.Lsn;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.OffsetDateTime;
@@ -33,6 +34,11 @@ public final class HistoryFile {
         return lines;
     }
 
+    /** The reason in a line may name a restore point, in any encoding. */
+    public static String text(Path file) throws IOException {
+        return new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+    }
+
     /** Of a server that has always been on its first timeline there is none. */
     public static Path of(Path dataDirectory, int timeline) {
         return dataDirectory.resolve(String.format(Locale.ROOT, "pg_wal/%08X.history", timeline));
@@ -45,7 +51,7 @@ public final class HistoryFile {
             return List.of();
         }
         Path file = of(dataDirectory, timeline);
-        List<HistoryLine> lines = new ArrayList<>(parse(Files.readString(file)));
+        List<HistoryLine> lines = new ArrayList<>(parse(text(file)));
         if (!lines.isEmpty() && lines.get(lines.size() - 1).timeline() == timeline - 1) {
             HistoryLine last = lines.remove(lines.size() - 1);
             OffsetDateTime time =

@@ -58,6 +58,7 @@ public final class Instance {
             new AtomicReference<>(Optional.empty());
 
     private final ServerProcesses processes;
+    private final TermFile termFile;
 
     private Optional<Long> lastPid = Optional.empty();
     private Set<ServerProcess> knownChildren = Set.of();
@@ -89,6 +90,7 @@ public final class Instance {
         this.config = config;
         this.processes = new ServerProcesses(this::config);
         this.role = initialRole();
+        this.termFile = new TermFile(this);
     }
 
     private Role initialRole() {
@@ -207,6 +209,10 @@ public final class Instance {
     /** It has to be there before data are used that were not: see {@link MemberNote#restore}. */
     public MemberNote agreement() {
         return agreement;
+    }
+
+    public TermFile termFile() {
+        return termFile;
     }
 
     /** Nothing lies in the data directory but perhaps the rest of an own unfinished copy. */

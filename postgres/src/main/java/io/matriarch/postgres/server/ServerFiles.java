@@ -37,6 +37,12 @@ public final class ServerFiles {
         write(file, content, mode(file.toAbsolutePath().getParent()));
     }
 
+    /** Like {@link #write}, and the new file also survives a power failure. */
+    public void writeDurably(Path file, String content) throws IOException {
+        write(file, content);
+        sync(file.toAbsolutePath().getParent());
+    }
+
     /** Replaces a file that holds a secret. */
     public void writePrivate(Path file, String content) throws IOException {
         write(file, content, PRIVATE);

@@ -80,11 +80,25 @@ public final class Sql {
         }
     }
 
+    /** Asks one server over a physical replication connection, which cannot call functions. */
+    public static boolean inRecovery(Map<String, String> keys) throws SQLException {
+        Properties properties = replicationProperties(keys);
+        // Otherwise a primary whose transactions are read-only by default looks like a standby.
+        PGProperty.OPTIONS.set(properties, "-c default_transaction_read_only=off");
+        try (Connection connection = connect(keys, properties)) {
+            return !takesWrites(connection);
+        }
+    }
+
     private static Connection singleReplication(Map<String, String> keys) throws SQLException {
+        return connect(keys, replicationProperties(keys));
+    }
+
+    private static Properties replicationProperties(Map<String, String> keys) {
         Properties properties = properties(keys, "Patroni");
         PGProperty.REPLICATION.set(properties, "true");
         PGProperty.SOCKET_TIMEOUT.set(properties, (int) CONNECT.toSeconds());
-        return connect(keys, properties);
+        return properties;
     }
 
     private static Connection connect(Map<String, String> keys, Properties properties)

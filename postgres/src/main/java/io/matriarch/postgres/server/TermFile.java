@@ -1,0 +1,139 @@
+package io.matriarch.postgres.server;
+
+import io.matriarch.engine.codec.TermCodec;
+import io.matriarch.engine.model.Term;
+import io.matriarch.spi.ErrorText;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The file {@code matriarch.term} in the data directory. Its lines are the member's name, the
+ * member's ID, and the newest term if there is one.
+ *
+ * <p>A base backup or a rewind brings the source's file. Its term is valid here too, but its ID is
+ * not. This process keeps both in memory, and writes them again afterwards.
+ *
+ * <p>The synchronized methods wait for the disk.
+ */
+public final class TermFile {
+    private static final Logger log = LoggerFactory.getLogger(TermFile.class);
+    private static final String NAME = "matriarch.term";
+    private static final Pattern ID = Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
+
+    private final Instance instance;
+    private final String memberId;
+    private final Optional<Term> inherited;
+    private Optional<Term> term;
+    private boolean suspended;
+
+    /** The last write failed, so the file may have the right contents without being durable. */
+    private boolean failed;
+
+    /** Reads what an earlier daemon has saved. */
+    TermFile(Instance instance) {
+        this.instance = instance;
+        List<String> lines = read();
+        boolean hasId = lines.size() >= 2 && ID.matcher(lines.get(1)).matches();
+        boolean own = hasId && lines.get(0).equals(instance.setup().memberName());
+        this.memberId = own ? lines.get(1) : UUID.randomUUID().toString();
+        this.inherited = lines.size() >= 3 ? TermCodec.parse(lines.get(2)) : Optional.empty();
+        this.term = inherited;
+        if (!lines.isEmpty() && (!hasId || lines.size() >= 3 && inherited.isEmpty())) {
+            warnUnusable("the file is damaged");
+        }
+    }
+
+    /** No lines if there is no readable file; at least one otherwise. */
+    private List<String> read() {
+        try {
+            return Files.exists(file()) ? List.of(contents().split("\n")) : List.of();
+        } catch (IOException e) {
+            warnUnusable(ErrorText.of(e));
+            return List.of();
+        }
+    }
+
+    private String contents() throws IOException {
+        return new String(Files.readAllBytes(file()), StandardCharsets.UTF_8);
+    }
+
+    private void warnUnusable(String reason) {
+        log.warn(
+                "could not read {}: {}; the file will be replaced, and this member will learn the"
+                        + " current term from the DCS and the other members",
+                file(),
+                reason);
+    }
+
+    private Path file() {
+        return instance.dataPath().resolve(NAME);
+    }
+
+    public String memberId() {
+        return memberId;
+    }
+
+    /** The term that was in the file when this process started. */
+    public Optional<Term> inherited() {
+        return inherited;
+    }
+
+    /** Writes the term, or keeps it in memory until there is data. Logs a failure. */
+    public synchronized void save(Term next) {
+        term = Optional.of(next);
+        write();
+    }
+
+    /** Stops writing while the data directory is being emptied, filled or rewound. */
+    public synchronized void suspend() {
+        suspended = true;
+    }
+
+    /** Ends a suspension, and writes the file if it is missing or differs. */
+    public synchronized void restore() {
+        suspended = false;
+        write();
+    }
+
+    /** Writes the file if it is missing or differs, unless writing is suspended. */
+    public synchronized void write() {
+        if (suspended || !hasData()) {
+            return;
+        }
+        String text =
+                instance.setup().memberName()
+                        + "\n"
+                        + memberId
+                        + "\n"
+                        + term.map(known -> TermCodec.text(known) + "\n").orElse("");
+        try {
+            if (failed || !Files.isReadable(file()) || !contents().equals(text)) {
+                instance.files().writeDurably(file(), text);
+            }
+            failed = false;
+            if (!hasData()) {
+                // The operator is emptying the directory, and this file would make it look used.
+                Files.deleteIfExists(file());
+            }
+        } catch (IOException e) {
+            failed = true;
+            log.warn(
+                    "could not write {}: {}; if the daemon restarts now, this member will not"
+                            + " remember the current term",
+                    file(),
+                    ErrorText.of(e));
+        }
+    }
+
+    private boolean hasData() {
+        return Files.exists(instance.dataPath().resolve("global/pg_control"));
+    }
+}
