@@ -179,8 +179,8 @@ final class Actions {
             return stop(it, progress, cancellation);
         } else if (action instanceof PostgresAction.Restart it) {
             return restart(it.timeout(), cancellation);
-        } else if (action instanceof PostgresAction.Promote) {
-            return promoter.promote(progress, cancellation);
+        } else if (action instanceof PostgresAction.Promote it) {
+            return promoter.promote(it.highestTimeline(), progress, cancellation);
         } else if (action instanceof PostgresAction.Follow it) {
             return follower.follow(it.upstream(), cancellation);
         } else if (action instanceof PostgresAction.CheckDivergence it) {

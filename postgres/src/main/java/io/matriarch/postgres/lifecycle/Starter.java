@@ -18,6 +18,7 @@ import io.matriarch.postgres.server.HalfRewound;
 import io.matriarch.postgres.server.Instance;
 import io.matriarch.postgres.server.PostmasterFile;
 import io.matriarch.postgres.server.PromoteRequest;
+import io.matriarch.postgres.server.TimelinePlaceholders;
 import io.matriarch.postgres.slots.SlotCopies;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
@@ -85,6 +86,7 @@ public final class Starter {
             // A rewind has taken it away.
             instance.agreement().restore();
             instance.termFile().restore();
+            new TimelinePlaceholders(instance).removeUnused();
             files.writeSignals(recovery);
             files.write(role, recovery);
             if (recovery.standby()) {

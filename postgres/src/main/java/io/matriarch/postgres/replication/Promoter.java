@@ -14,6 +14,7 @@ import io.matriarch.postgres.os.ShellWords;
 import io.matriarch.postgres.server.Callbacks;
 import io.matriarch.postgres.server.Instance;
 import io.matriarch.postgres.server.PromoteRequest;
+import io.matriarch.postgres.server.TimelinePlaceholders;
 import io.matriarch.postgres.slots.Headway;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
@@ -41,6 +42,7 @@ public final class Promoter {
     private final Guardian guardian;
     private final PromoteRequest request;
     private final Headway headway;
+    private final TimelinePlaceholders placeholders;
 
     /**
      * Also takes back the request of an earlier daemon. A server that may have heard it counts as
@@ -58,15 +60,18 @@ public final class Promoter {
         this.guardian = guardian;
         this.request = new PromoteRequest(instance);
         this.headway = new Headway(instance, reloader);
+        this.placeholders = new TimelinePlaceholders(instance);
         request.withdraw();
         if (request.concernsRunningServer() && !request.isDone()) {
             instance.become(Role.PROMOTED);
         } else {
             request.forget();
+            placeholders.removeUnused();
         }
     }
 
-    public ActionResult promote(Consumer<ActionProgress> progress, Cancellation cancellation) {
+    public ActionResult promote(
+            int highestTimeline, Consumer<ActionProgress> progress, Cancellation cancellation) {
         if (instance.role() == Role.PRIMARY) {
             return new ActionResult.Succeeded();
         }
@@ -89,7 +94,7 @@ public final class Promoter {
         headway.hold();
         // From here on the server may open at any moment: for every fence it counts as a primary.
         instance.become(Role.PROMOTED);
-        ActionResult result = request(progress, cancellation);
+        ActionResult result = request(highestTimeline, progress, cancellation);
         if (!result.succeeded()) {
             giveUp(result);
         } else if (!cancellation.cancelled()) {
@@ -100,7 +105,8 @@ public final class Promoter {
         return result;
     }
 
-    private ActionResult request(Consumer<ActionProgress> progress, Cancellation cancellation) {
+    private ActionResult request(
+            int highestTimeline, Consumer<ActionProgress> progress, Cancellation cancellation) {
         Optional<ServerProcess> postmaster = instance.postmaster();
         if (postmaster.isEmpty()) {
             return new ActionResult.Failed("cannot promote: PostgreSQL is not running");
@@ -108,6 +114,7 @@ public final class Promoter {
         try {
             if (!request.isDone()) {
                 new PausedReplay(instance).beforePromotion();
+                placeholders.skipThrough(highestTimeline);
                 request.make(postmaster.get());
             }
         } catch (IOException e) {
@@ -135,6 +142,7 @@ public final class Promoter {
                     result.describe());
         }
         stopper.fence(StopMode.IMMEDIATE, END, new Cancellation());
+        placeholders.removeUnused();
     }
 
     private Optional<String> prePromote(Cancellation cancellation) {

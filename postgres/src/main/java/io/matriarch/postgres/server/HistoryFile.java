@@ -52,7 +52,7 @@ public final class HistoryFile {
         }
         Path file = of(dataDirectory, timeline);
         List<HistoryLine> lines = new ArrayList<>(parse(text(file)));
-        if (!lines.isEmpty() && lines.get(lines.size() - 1).timeline() == timeline - 1) {
+        if (!lines.isEmpty()) {
             HistoryLine last = lines.remove(lines.size() - 1);
             OffsetDateTime time =
                     Files.getLastModifiedTime(file)

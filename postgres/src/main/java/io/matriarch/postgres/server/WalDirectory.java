@@ -4,6 +4,7 @@ import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.Lsn;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
@@ -87,9 +88,14 @@ public final class WalDirectory {
         return dataDirectory.resolve("pg_wal");
     }
 
+    /** Empty if there is no such directory. */
     static List<String> fileNames(Path dataDirectory) throws IOException {
         try (Stream<Path> files = Files.list(path(dataDirectory))) {
             return files.map(file -> file.getFileName().toString()).toList();
+        } catch (NoSuchFileException e) {
+            return List.of();
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
         }
     }
 

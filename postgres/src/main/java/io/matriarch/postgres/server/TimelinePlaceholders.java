@@ -1,0 +1,90 @@
+package io.matriarch.postgres.server;
+
+import io.matriarch.spi.ErrorText;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes a promotion skip timeline numbers that other members have used.
+ *
+ * <p>PostgreSQL takes the first number that has no history file. A placeholder is a history file
+ * with only a comment. It stays after the promotion, because a WAL receiver requests the file of
+ * every number between its own timeline and the primary's. It gets no {@code .ready} file, so it is
+ * not archived over the real history file of that number.
+ */
+public final class TimelinePlaceholders {
+    private static final Logger log = LoggerFactory.getLogger(TimelinePlaceholders.class);
+
+    /** Identifies a placeholder, also one that another member wrote. Do not change it. */
+    private static final String TEXT = "# Matriarch skipped this timeline number.\n";
+
+    /** A larger gap comes from a wrong value in the DCS. */
+    private static final int MAX_GAP = 100;
+
+    private final Instance instance;
+
+    public TimelinePlaceholders(Instance instance) {
+        this.instance = instance;
+    }
+
+    /**
+     * Writes the placeholders that make the next timeline higher than this one. A failure does not
+     * prevent the promotion: members also tell timelines apart by their switchpoints.
+     */
+    public void skipThrough(int highest) {
+        int current =
+                ControlFile.head(instance.dataPath())
+                        .map(ControlFile.Head::timeline)
+                        .orElse(highest);
+        if (highest <= current) {
+            return;
+        }
+        if (highest - current > MAX_GAP) {
+            log.warn(
+                    "cannot skip the timeline numbers from {} to {}: the limit is {}; the new"
+                            + " timeline may get a number that another member has used",
+                    current + 1,
+                    highest,
+                    MAX_GAP);
+            return;
+        }
+        try {
+            for (int timeline = current + 1; timeline <= highest; timeline++) {
+                Path file = HistoryFile.of(instance.dataPath(), timeline);
+                if (!Files.exists(file)) {
+                    // PostgreSQL syncs the directory when it writes the real history file.
+                    instance.files().write(file, TEXT);
+                    log.info("skipping timeline {}, which another member may have used", timeline);
+                }
+            }
+        } catch (IOException e) {
+            log.warn(
+                    "could not write a placeholder history file: {}; the new timeline may get a"
+                            + " number that another member has used",
+                    ErrorText.of(e));
+        }
+    }
+
+    /**
+     * Removes the placeholders above the newest real timeline. A standby would take the last one
+     * for the latest timeline, and fail to start.
+     */
+    public void removeUnused() {
+        try {
+            for (int timeline :
+                    WalDirectory.timelines(WalDirectory.fileNames(instance.dataPath()))) {
+                Path file = HistoryFile.of(instance.dataPath(), timeline);
+                if (!HistoryFile.text(file).equals(TEXT)) {
+                    return;
+                }
+                Files.delete(file);
+                log.info("removed the unused placeholder {}", file);
+            }
+        } catch (IOException e) {
+            log.warn("could not check for unused placeholder history files: {}", ErrorText.of(e));
+        }
+    }
+}
