@@ -5,6 +5,7 @@ import io.matriarch.engine.model.Role;
 import io.matriarch.engine.port.ActionProgress;
 import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.PostgresAction;
+import io.matriarch.engine.port.PostgresStatus;
 import io.matriarch.engine.port.StopMode;
 import io.matriarch.engine.port.Upstream;
 import io.matriarch.postgres.bootstrap.Adoption;
@@ -22,6 +23,8 @@ import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.replication.Follower;
 import io.matriarch.postgres.replication.Promoter;
 import io.matriarch.postgres.replication.SiteCatchUp;
+import io.matriarch.postgres.replication.WalFetcher;
+import io.matriarch.postgres.replication.WalInstaller;
 import io.matriarch.postgres.rewind.CrashRecoverer;
 import io.matriarch.postgres.rewind.Divergence;
 import io.matriarch.postgres.rewind.ReadyWal;
@@ -34,6 +37,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,6 +54,7 @@ final class Actions {
     private final ReplicaCreator creator;
     private final Follower follower;
     private final SiteCatchUp catchUp;
+    private final WalFetcher walFetcher;
     private final Rewinder rewinder;
     private final Divergence divergence;
     private final CrashRecoverer recoverer;
@@ -65,6 +70,7 @@ final class Actions {
             Guardian guardian,
             Reloader reloader,
             OutsideServer outside,
+            Supplier<Optional<PostgresStatus>> status,
             Executor threads) {
         this.instance = instance;
         this.callbacks = callbacks;
@@ -75,6 +81,8 @@ final class Actions {
         this.creator = new ReplicaCreator(instance, files, threads);
         this.follower = new Follower(instance, files, callbacks, starter, stopper, reloader);
         this.catchUp = new SiteCatchUp(instance, follower, threads);
+        WalInstaller installer = new WalInstaller(instance, follower, starter, stopper, callbacks);
+        this.walFetcher = new WalFetcher(instance, files, follower, installer, status);
         this.divergence = new Divergence(instance);
         StoppedSettings settings = new StoppedSettings(instance, files);
         ReadyWal readyWal = new ReadyWal(instance, settings);
@@ -87,6 +95,11 @@ final class Actions {
     ActionResult run(
             PostgresAction action, Consumer<ActionProgress> progress, Cancellation cancellation) {
         boolean replacesData = replacesData(action);
+        if (replacesData
+                || action instanceof PostgresAction.Follow
+                || action instanceof PostgresAction.StartStandby) {
+            instance.walFetch().end();
+        }
         if (replacesData) {
             instance.termFile().suspend();
         }
@@ -162,6 +175,8 @@ final class Actions {
             return created.succeeded() ? startClone(Optional.of(it.site()), cancellation) : created;
         } else if (action instanceof PostgresAction.CatchUp it) {
             return catchUp.run(it.site(), cancellation);
+        } else if (action instanceof PostgresAction.FetchWal it) {
+            return walFetcher.fetch(it.source(), it.target(), cancellation);
         } else if (action instanceof PostgresAction.Reinitialize it) {
             return reinitialize(it, cancellation);
         } else if (action instanceof PostgresAction.StartPrimary it) {
@@ -180,6 +195,7 @@ final class Actions {
         } else if (action instanceof PostgresAction.Restart it) {
             return restart(it.timeout(), cancellation);
         } else if (action instanceof PostgresAction.Promote it) {
+            instance.walFetch().discardDownload();
             return promoter.promote(it.highestTimeline(), progress, cancellation);
         } else if (action instanceof PostgresAction.Follow it) {
             return follower.follow(it.upstream(), cancellation);

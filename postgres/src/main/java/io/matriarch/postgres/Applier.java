@@ -149,10 +149,20 @@ final class Applier {
             cached = document;
         }
         next.view().ifPresent(reconnector::see);
+        if (hasOtherLeader(next.view()) && instance.walFetch().end()) {
+            // If the source of the WAL has become the leader, no action restores the slot.
+            loaded = Optional.empty();
+        }
         reloadIfChanged();
         replay.letGo(next.settings());
         receiver.end(reconnector.receiver().filter(ServerProcess::alive), next.settings());
         next.view().ifPresent(view -> slots.keep(next.settings(), view));
+    }
+
+    private boolean hasOtherLeader(Optional<ClusterView> view) {
+        return view.flatMap(ClusterView::leader)
+                .filter(leader -> !leader.equals(instance.setup().memberName()))
+                .isPresent();
     }
 
     private void configure(Map<String, Object> document) {

@@ -15,6 +15,7 @@ import io.matriarch.engine.port.FormerMembers;
 import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.PostgresPort;
+import io.matriarch.engine.port.PostgresStatus;
 import io.matriarch.engine.port.Scheduler;
 import io.matriarch.engine.port.StopMode;
 import io.matriarch.postgres.bootstrap.OutsideServer;
@@ -67,6 +68,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -112,6 +114,8 @@ public final class LocalPostgres implements PostgresPort {
     private static final Duration FIRST_ANSWER = Duration.ofSeconds(3);
 
     private static final Duration GENTLE_STOP = Duration.ofSeconds(2);
+
+    private static final Duration STATUS_LIMIT = Duration.ofSeconds(4);
 
     private final Fencing fencing;
     private final Deadman deadman;
@@ -161,6 +165,7 @@ public final class LocalPostgres implements PostgresPort {
                         guardian,
                         reloader,
                         outside,
+                        this::statusForAction,
                         lanes.readers());
         this.heartbeat = new Heartbeat(instance);
         this.observations = observations(outside);
@@ -232,6 +237,13 @@ public final class LocalPostgres implements PostgresPort {
         CompletableFuture<LocalState> seen = new CompletableFuture<>();
         observations.ask(seen::complete);
         return seen;
+    }
+
+    /** Empty if the server is not running, or if the observation takes too long. */
+    private Optional<PostgresStatus> statusForAction() {
+        return look().thenApply(LocalState::status)
+                .completeOnTimeout(Optional.empty(), STATUS_LIMIT.toNanos(), TimeUnit.NANOSECONDS)
+                .join();
     }
 
     @Override

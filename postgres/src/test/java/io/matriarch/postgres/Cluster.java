@@ -19,15 +19,19 @@ public final class Cluster {
     public final Map<String, Lsn> positions = new TreeMap<>();
     private final TreeMap<String, Member> members = new TreeMap<>();
     private final List<String> retained = new ArrayList<>();
-    private Node leader;
+    private Optional<Node> leader;
 
     public Cluster(Node leader) {
         leads(leader);
     }
 
     public void leads(Node next) {
-        leader = next;
+        leader = Optional.of(next);
         members.put(next.name, next.member(Role.PRIMARY));
+    }
+
+    public void losesLeader() {
+        leader = Optional.empty();
     }
 
     public Cluster with(String member) {
@@ -47,13 +51,14 @@ public final class Cluster {
 
     /** The leader publishes where its slots are, as its daemon would. */
     public void publish() {
-        leader.observe()
+        Node primary = leader.orElseThrow();
+        primary.observe()
                 .status()
                 .ifPresent(
                         status -> {
                             positions.clear();
                             positions.putAll(status.slots());
-                            positions.put(leader.name, status.position());
+                            positions.put(primary.name, status.position());
                         });
     }
 
@@ -67,7 +72,7 @@ public final class Cluster {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                Optional.of(leader.name),
+                leader.map(node -> node.name),
                 members,
                 Optional.empty(),
                 Optional.empty(),

@@ -89,7 +89,7 @@ public final class RecoveryParameters {
                     .filter(site -> site.url().equals(upstream.connUrl()))
                     .flatMap(OtherSite::slot);
         }
-        return config.useSlots()
+        return config.useSlots() && !instance.walFetch().streaming()
                 ? Optional.of(SlotName.of(instance.setup().memberName()))
                 : Optional.empty();
     }

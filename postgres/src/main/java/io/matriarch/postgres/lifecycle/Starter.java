@@ -87,6 +87,7 @@ public final class Starter {
             instance.agreement().restore();
             instance.termFile().restore();
             new TimelinePlaceholders(instance).removeUnused();
+            instance.walFetch().removeTemporaryFiles();
             files.writeSignals(recovery);
             files.write(role, recovery);
             if (recovery.standby()) {

@@ -71,7 +71,11 @@ public final class WalTracker {
             warned = false;
         }
         try {
-            return find(status).map(this::withBranch).map(status::withWal).orElse(status);
+            return find(status)
+                    .map(this::withBranch)
+                    .map(wal -> instance.walFetch().withCopied(postmaster, wal))
+                    .map(status::withWal)
+                    .orElse(status);
         } catch (IOException | UncheckedIOException | IllegalArgumentException e) {
             warnOnce(e);
         } catch (CompletionException e) {

@@ -42,6 +42,7 @@ public final class Instance {
     private final LongSupplier clock;
     private final ServerFiles files;
     private final UnfinishedCopy unfinished = new UnfinishedCopy(this);
+    private final WalFetchState walFetch = new WalFetchState(this);
     private final MemberNote agreement = new MemberNote(this, FailsafeNotes.AGREEMENT);
 
     private volatile PostgresConfig configured;
@@ -209,6 +210,10 @@ public final class Instance {
     /** It has to be there before data are used that were not: see {@link MemberNote#restore}. */
     public MemberNote agreement() {
         return agreement;
+    }
+
+    public WalFetchState walFetch() {
+        return walFetch;
     }
 
     public TermFile termFile() {

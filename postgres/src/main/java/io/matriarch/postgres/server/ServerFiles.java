@@ -43,6 +43,16 @@ public final class ServerFiles {
         sync(file.toAbsolutePath().getParent());
     }
 
+    /** Renames a complete file over another in the same directory, and syncs both. */
+    public void moveDurably(Path from, Path to) throws IOException {
+        Path directory = to.toAbsolutePath().getParent();
+        Files.setPosixFilePermissions(from, mode(directory.toRealPath()));
+        giveAway(from);
+        sync(from);
+        Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+        sync(directory);
+    }
+
     /** Replaces a file that holds a secret. */
     public void writePrivate(Path file, String content) throws IOException {
         write(file, content, PRIVATE);
@@ -91,8 +101,8 @@ public final class ServerFiles {
         sync(directory.toAbsolutePath().getParent());
     }
 
-    private static void sync(Path directory) throws IOException {
-        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+    private static void sync(Path path) throws IOException {
+        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
             channel.force(true);
         }
     }

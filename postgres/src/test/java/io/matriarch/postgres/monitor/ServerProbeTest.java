@@ -1,6 +1,7 @@
 package io.matriarch.postgres.monitor;
 
 import static io.matriarch.postgres.Standbys.LIMIT;
+import static io.matriarch.postgres.Standbys.eventually;
 import static io.matriarch.postgres.Standbys.start;
 import static io.matriarch.postgres.Standbys.stop;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -27,7 +28,6 @@ class ServerProbeTest {
         try (Node a = new Node(base, "a");
                 Node b = new Node(base, "b")) {
             a.mustRun(new PostgresAction.Bootstrap());
-            a.sql("ALTER ROLE replicator SET default_transaction_read_only = on");
             assertThat(probe(b, a.url(), LIMIT)).isEqualTo(ServerState.PRIMARY);
             assertThat(probe(b, b.url(), LIMIT)).isEqualTo(ServerState.DOWN);
             assertThat(probe(b, "no URL", LIMIT)).isEqualTo(ServerState.UNKNOWN);
@@ -44,6 +44,11 @@ class ServerProbeTest {
             a.sql("ALTER ROLE replicator NOLOGIN");
             assertThat(probe(b, both, LIMIT)).isEqualTo(ServerState.UNKNOWN);
             a.sql("ALTER ROLE replicator LOGIN");
+
+            a.sql("ALTER SYSTEM SET default_transaction_read_only = on");
+            a.sql("SELECT pg_reload_conf()");
+            eventually().until(() -> a.sql("SHOW transaction_read_only").equals("on"));
+            assertThat(probe(b, both, LIMIT)).isEqualTo(ServerState.PRIMARY);
 
             stop(a, StopMode.FAST);
             assertThat(probe(b, both, LIMIT)).isEqualTo(ServerState.DOWN);
