@@ -15,6 +15,7 @@ import io.matriarch.engine.port.FormerMembers;
 import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.PostgresPort;
+import io.matriarch.engine.port.PostgresStatus;
 import io.matriarch.engine.port.Scheduler;
 import io.matriarch.engine.port.StopMode;
 import io.matriarch.postgres.bootstrap.OutsideServer;
@@ -31,6 +32,8 @@ import io.matriarch.postgres.lifecycle.Stopper;
 import io.matriarch.postgres.monitor.Heartbeat;
 import io.matriarch.postgres.monitor.Observations;
 import io.matriarch.postgres.monitor.Observer;
+import io.matriarch.postgres.monitor.ServerProbe;
+import io.matriarch.postgres.monitor.WalTracker;
 import io.matriarch.postgres.monitor.Watcher;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.Commands;
@@ -39,6 +42,7 @@ import io.matriarch.postgres.os.Lanes;
 import io.matriarch.postgres.server.Callbacks;
 import io.matriarch.postgres.server.DynamicCache;
 import io.matriarch.postgres.server.FailsafeNotes;
+import io.matriarch.postgres.server.FormerMembersFile;
 import io.matriarch.postgres.server.HistoryFile;
 import io.matriarch.postgres.server.Instance;
 import io.matriarch.postgres.server.LeaseNote;
@@ -64,6 +68,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -100,6 +105,7 @@ public final class LocalPostgres implements PostgresPort {
     private final Callbacks callbacks;
     private final LeaseNote note;
     private final FailsafeNotes failsafe;
+    private final FormerMembersFile formerMembers;
     private final AwaitedStandbys awaited;
     private final EventListener events;
     private final Map<String, Object> remembered;
@@ -108,6 +114,8 @@ public final class LocalPostgres implements PostgresPort {
     private static final Duration FIRST_ANSWER = Duration.ofSeconds(3);
 
     private static final Duration GENTLE_STOP = Duration.ofSeconds(2);
+
+    private static final Duration STATUS_LIMIT = Duration.ofSeconds(4);
 
     private final Fencing fencing;
     private final Deadman deadman;
@@ -130,6 +138,7 @@ public final class LocalPostgres implements PostgresPort {
                         setup, commands, setup.effective().apply(remembered), scheduler::nanos);
         this.note = new LeaseNote(instance, lanes.notes());
         this.failsafe = new FailsafeNotes(instance, lanes.notes());
+        this.formerMembers = new FormerMembersFile(instance);
         this.files = new ConfigFiles(instance);
         Launcher launcher = new Launcher(instance);
         this.guardian = new Guardian(instance, lanes.guardian());
@@ -156,12 +165,10 @@ public final class LocalPostgres implements PostgresPort {
                         guardian,
                         reloader,
                         outside,
+                        this::statusForAction,
                         lanes.readers());
         this.heartbeat = new Heartbeat(instance);
-        Observer observer =
-                new Observer(
-                        instance, heartbeat, files, callbacks, outside, () -> !running.isEmpty());
-        this.observations = new Observations(lanes.observing(), scheduler, observer::observe);
+        this.observations = observations(outside);
         this.applier =
                 new Applier(
                         instance,
@@ -177,6 +184,40 @@ public final class LocalPostgres implements PostgresPort {
         this.deadman = new Deadman(instance, fencing, lanes, () -> !running.isEmpty());
         new Watcher(instance, exits, this::tell, lanes.timer()).start();
         lanes.fence().execute(fencing::rehearse);
+        lanes.terms().execute(this::saveMemberId);
+    }
+
+    private Observations observations(OutsideServer outside) {
+        WalTracker wal =
+                new WalTracker(instance, lanes.readers(), () -> tell("the end of WAL is known"));
+        Observer observer =
+                new Observer(
+                        instance,
+                        heartbeat,
+                        files,
+                        callbacks,
+                        outside,
+                        wal,
+                        () -> !running.isEmpty());
+        return new Observations(
+                lanes.observing(),
+                scheduler,
+                () -> {
+                    LocalState state = observer.observe();
+                    formerMembers.refresh(state.dataDirectory());
+                    return state;
+                });
+    }
+
+    /** A data directory that no member has used yet stays unchanged until it is taken over. */
+    private void saveMemberId() {
+        try {
+            if (files.managed()) {
+                instance.termFile().write();
+            }
+        } catch (IOException e) {
+            log.debug("the member ID is saved with the next term: {}", ErrorText.of(e));
+        }
     }
 
     private void tell(String event) {
@@ -198,6 +239,13 @@ public final class LocalPostgres implements PostgresPort {
         return seen;
     }
 
+    /** Empty if the server is not running, or if the observation takes too long. */
+    private Optional<PostgresStatus> statusForAction() {
+        return look().thenApply(LocalState::status)
+                .completeOnTimeout(Optional.empty(), STATUS_LIMIT.toNanos(), TimeUnit.NANOSECONDS)
+                .join();
+    }
+
     @Override
     public Running start(PostgresAction action, ActionListener listener) {
         Cancellation cancellation = new Cancellation();
@@ -209,6 +257,9 @@ public final class LocalPostgres implements PostgresPort {
     private void run(PostgresAction action, ActionListener listener, Cancellation cancellation) {
         ActionResult result;
         try {
+            if (action instanceof PostgresAction.Bootstrap) {
+                formerMembers.removeOverride();
+            }
             result =
                     actions.run(
                             action,
@@ -415,27 +466,38 @@ public final class LocalPostgres implements PostgresPort {
 
     @Override
     public String memberId() {
-        return "stand-in";
+        return instance.termFile().memberId();
     }
 
     @Override
     public Optional<Term> inheritedTerm() {
-        return Optional.empty();
+        return instance.termFile().inherited();
     }
 
     @Override
     public void saveTerm(Term term, Runnable done) {
-        done.run();
+        lanes.terms()
+                .execute(
+                        () -> {
+                            try {
+                                instance.termFile().save(term);
+                                formerMembers.save(term);
+                            } finally {
+                                scheduler.execute(done);
+                            }
+                        });
     }
 
     @Override
     public FormerMembers formerMembers() {
-        return FormerMembers.NONE;
+        return formerMembers.current();
     }
 
     @Override
     public void probeServer(String connUrl, Duration budget, Consumer<ServerState> to) {
-        to.accept(ServerState.UNKNOWN);
+        new ServerProbe(instance, lanes.readers())
+                .probe(connUrl, budget)
+                .thenAccept(state -> scheduler.execute(() -> to.accept(state)));
     }
 
     @Override

@@ -42,6 +42,7 @@ public final class Instance {
     private final LongSupplier clock;
     private final ServerFiles files;
     private final UnfinishedCopy unfinished = new UnfinishedCopy(this);
+    private final WalFetchState walFetch = new WalFetchState(this);
     private final MemberNote agreement = new MemberNote(this, FailsafeNotes.AGREEMENT);
 
     private volatile PostgresConfig configured;
@@ -58,6 +59,7 @@ public final class Instance {
             new AtomicReference<>(Optional.empty());
 
     private final ServerProcesses processes;
+    private final TermFile termFile;
 
     private Optional<Long> lastPid = Optional.empty();
     private Set<ServerProcess> knownChildren = Set.of();
@@ -89,6 +91,7 @@ public final class Instance {
         this.config = config;
         this.processes = new ServerProcesses(this::config);
         this.role = initialRole();
+        this.termFile = new TermFile(this);
     }
 
     private Role initialRole() {
@@ -207,6 +210,14 @@ public final class Instance {
     /** It has to be there before data are used that were not: see {@link MemberNote#restore}. */
     public MemberNote agreement() {
         return agreement;
+    }
+
+    public WalFetchState walFetch() {
+        return walFetch;
+    }
+
+    public TermFile termFile() {
+        return termFile;
     }
 
     /** Nothing lies in the data directory but perhaps the rest of an own unfinished copy. */
