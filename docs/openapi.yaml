@@ -927,6 +927,7 @@ components:
             message: {type: string, description: The log message of that rule.}
             action: {type: string, description: The operation on PostgreSQL that is in progress.}
             failsafe: {type: string, description: 'Whether writes would continue during a DCS outage, and why.'}
+            election: {type: object, description: 'What the other members need for the leader election, such as the term and the end of the WAL on disk.'}
 
     Cluster:
       type: object
