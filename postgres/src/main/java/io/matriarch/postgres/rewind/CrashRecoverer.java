@@ -60,7 +60,7 @@ public final class CrashRecoverer {
         readyWal.archive(cancellation);
         try {
             emptyArchiveStatus();
-            List<String> words = command();
+            List<String> words = singleUser(instance, options(instance));
             directory.removeRecoverySignals();
             Commands.Result result =
                     instance.commands().run(words, instance.staleOwner(), LIMIT, cancellation);
@@ -90,21 +90,23 @@ public final class CrashRecoverer {
         }
     }
 
-    private List<String> command() throws IOException {
+    static List<String> singleUser(Instance instance, Map<String, String> options) {
         List<String> words = new ArrayList<>();
         words.add(instance.tool("postgres"));
         words.add("--single");
         words.add("-D");
         words.add(instance.config().dataDir());
-        Optional<String> used = ServerFiles.read(instance.dataPath().resolve("postmaster.opts"));
-        options(used.orElse(""))
-                .forEach(
-                        (name, value) -> {
-                            words.add("-c");
-                            words.add(name + "=" + value);
-                        });
+        options.forEach(
+                (name, value) -> {
+                    words.add("-c");
+                    words.add(name + "=" + value);
+                });
         words.add("template1");
         return words;
+    }
+
+    static Map<String, String> options(Instance instance) throws IOException {
+        return options(ServerFiles.read(instance.dataPath().resolve("postmaster.opts")).orElse(""));
     }
 
     /** What the last start was given; archiving on but failing keeps all WAL where it is. */

@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The WAL of a primary that ended without a shutdown: pg_control does not say where it ends. It is
+ * The WAL of a stopped standby or a crashed primary: pg_control does not say where it ends. It is
  * only read, because a recovery as primary would add records that no other server has.
  */
 final class CrashedWal {
@@ -93,6 +93,14 @@ final class CrashedWal {
             return false;
         }
         throw new IOException("pg_waldump: " + result.lastLine());
+    }
+
+    /** Whether pg_wal has the segment of this timeline that contains the position. */
+    boolean hasSegment(int timeline, Lsn at) throws IOException {
+        long size = segmentSize();
+        long segment = at.bytes() / size;
+        Path file = instance.dataPath().resolve("pg_wal").resolve(name(timeline, segment, size));
+        return begun(file, segment * size);
     }
 
     private long segmentSize() throws IOException {

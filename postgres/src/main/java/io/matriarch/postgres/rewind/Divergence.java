@@ -6,6 +6,7 @@ import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.port.ActionResult;
 import io.matriarch.postgres.lifecycle.ShutdownCheckpoint;
+import io.matriarch.postgres.server.ControlFile;
 import io.matriarch.postgres.server.HalfRewound;
 import io.matriarch.postgres.server.HistoryFile;
 import io.matriarch.postgres.server.Instance;
@@ -23,6 +24,7 @@ import java.sql.Statement;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,6 +32,9 @@ import org.slf4j.LoggerFactory;
 /** Finds out whether the local WAL left the leader's timeline. */
 public final class Divergence {
     private static final Logger log = LoggerFactory.getLogger(Divergence.class);
+
+    private static final Set<ControlFile.State> CLEAN =
+            Set.of(ControlFile.State.SHUT_DOWN, ControlFile.State.SHUT_DOWN_IN_RECOVERY);
 
     private final Instance instance;
     private final ShutdownCheckpoint checkpoint;
@@ -42,9 +47,10 @@ public final class Divergence {
     }
 
     /**
-     * Where the local WAL ends.
+     * A position that the local WAL has reached.
      *
-     * @param recovery of a standby; a former primary's is the place of its shutdown checkpoint
+     * @param recovery more WAL may follow, as on a standby or after a crash; otherwise the position
+     *     is the start of the shutdown checkpoint
      */
     record Position(int timeline, Lsn lsn, boolean recovery) {}
 
@@ -57,48 +63,25 @@ public final class Divergence {
         if (new HalfRewound(instance).present()) {
             return new ActionResult.Divergence(true); // whatever its control file says by now
         }
-        Optional<Position> local = running().or(this::stopped);
-        if (local.isEmpty() && instance.directory().restoredCopy()) {
-            log.info(
-                    "skipping the divergence check: backup_label exists, so this is a base backup"
-                            + " that was never started");
-            return new ActionResult.Divergence(false);
-        }
-        Optional<CrashedWal.Start> crashed =
-                local.isPresent() || instance.postmaster().isPresent()
-                        ? Optional.empty()
-                        : CrashedWal.start(instance.control());
-        if (local.isEmpty() && crashed.isEmpty()) {
+        Optional<Position> running = running();
+        Optional<Position> local = running.or(this::stopped);
+        if (local.isEmpty()) {
             return new ActionResult.NotYet("could not determine the end of the local WAL");
         }
-        int timeline = local.map(Position::timeline).orElseGet(() -> crashed.get().timeline());
-        log.info(
-                "Local timeline={} lsn={}",
-                timeline,
-                local.map(at -> at.lsn().toString()).orElse("unknown (crashed)"));
         try {
             LeaderProbe probe = new LeaderProbe(instance.config(), leader);
-            if (!probe.readiness().writable()) {
+            if (!probe.isPrimary()) {
                 return new ActionResult.NotYet(leader.name() + " is still in recovery");
             }
-            LeaderProbe.Timelines there = probe.timelines(timeline);
-            log.info("primary_timeline={}", there.timeline());
-            if (isNamesake(timeline, there.history())) {
-                log.warn(
-                        "timeline {} starts at a different LSN on {} than on this member: two"
-                                + " servers were promoted independently and have diverged",
-                        timeline,
-                        leader.name());
-                return new ActionResult.Divergence(true);
+            LeaderProbe.Timelines there = probe.timelines(local.get().timeline());
+            boolean diverged =
+                    leftHistory(local.get(), there)
+                            || hasForeignHistoryFile(local.get(), there)
+                            || (running.isEmpty() && hasWalPastFork(local.get(), there));
+            if (diverged) {
+                logDivergence(local.get(), there, leader.name());
             }
-            return new ActionResult.Divergence(
-                    local.isPresent()
-                            ? rewindNeeded(
-                                    local.get(),
-                                    there.timeline(),
-                                    there.history(),
-                                    () -> checkpoint.end(timeline, local.get().lsn()))
-                            : crashedNeedsRewind(crashed.get(), there));
+            return new ActionResult.Divergence(diverged);
         } catch (SQLException | IllegalArgumentException e) {
             return new ActionResult.NotYet(
                     "could not query " + leader.name() + ": " + e.getMessage());
@@ -112,6 +95,94 @@ public final class Divergence {
                     leader.name());
             return new ActionResult.Divergence(false);
         }
+    }
+
+    /**
+     * Whether the stopped server has diverged in a way that pg_rewind would miss or refuse.
+     *
+     * @see PrivateTimeline
+     */
+    boolean needsPrivateTimeline(LeaderProbe.Timelines there) throws IOException {
+        Position local = stopped().orElseThrow(() -> new IOException("could not read pg_control"));
+        if (!leftHistory(local, there)) {
+            return hasForeignHistoryFile(local, there) || hasWalPastFork(local, there);
+        }
+        // Before version 16, pg_rewind takes the timeline from the last checkpoint.
+        boolean visible =
+                local.timeline() != there.timeline()
+                        && ControlFile.head(instance.dataPath())
+                                .filter(head -> CLEAN.contains(head.state()))
+                                .filter(head -> head.timeline() == local.timeline())
+                                .isPresent();
+        return !visible;
+    }
+
+    private void logDivergence(Position local, LeaderProbe.Timelines there, String leader)
+            throws IOException {
+        log.info("Local timeline={} lsn={}", local.timeline(), local.lsn());
+        log.info("primary_timeline={}", there.timeline());
+        if (isNamesake(local.timeline(), there.history())) {
+            log.warn(
+                    "timeline {} starts at a different LSN on {} than on this member: two"
+                            + " servers were promoted independently and have diverged",
+                    local.timeline(),
+                    leader);
+        }
+    }
+
+    /** Whether the position itself is outside the leader's history. */
+    private boolean leftHistory(Position local, LeaderProbe.Timelines there) throws IOException {
+        return isNamesake(local.timeline(), there.history())
+                || rewindNeeded(
+                        local,
+                        there.timeline(),
+                        there.history(),
+                        () -> checkpoint.end(local.timeline(), local.lsn()));
+    }
+
+    /**
+     * A standby follows the newest timeline whose history file it has, even if pg_control does not
+     * show that timeline yet. It cannot change to a leader that does not descend from it.
+     */
+    private boolean hasForeignHistoryFile(Position local, LeaderProbe.Timelines there)
+            throws IOException {
+        int newest = newestTimeline(local.timeline());
+        if (newest == local.timeline()) {
+            return false;
+        }
+        boolean known =
+                newest == there.timeline()
+                        || there.history().stream().anyMatch(line -> line.timeline() == newest);
+        return !known || isNamesake(newest, there.history());
+    }
+
+    private int newestTimeline(int current) {
+        int newest = current;
+        while (Files.exists(HistoryFile.of(instance.dataPath(), newest + 1))) {
+            newest++;
+        }
+        return newest;
+    }
+
+    /**
+     * Whether the next start would replay a record that the leader does not have. Recovery reads
+     * the old timeline past a switchpoint unless it has that segment of the next timeline.
+     */
+    private boolean hasWalPastFork(Position local, LeaderProbe.Timelines there) throws IOException {
+        if (!local.recovery()) {
+            return false; // The shutdown checkpoint is the last record.
+        }
+        List<HistoryLine> history = there.history();
+        for (int i = 0; i < history.size(); i++) {
+            HistoryLine fork = history.get(i);
+            int next = i + 1 < history.size() ? history.get(i + 1).timeline() : there.timeline();
+            if (fork.timeline() >= local.timeline()
+                    && !crashedWal.hasSegment(next, fork.switchedAt())
+                    && crashedWal.goesOn(fork.timeline(), fork.switchedAt())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private boolean isNamesake(int timeline, List<HistoryLine> theirs) throws IOException {
@@ -132,22 +203,6 @@ public final class Divergence {
                 .filter(line -> line.timeline() < timeline)
                 .reduce((earlier, later) -> later)
                 .map(HistoryLine::switchedAt);
-    }
-
-    /** What the leader has of the common timeline ends at the switch; any record there is ours. */
-    private boolean crashedNeedsRewind(CrashedWal.Start local, LeaderProbe.Timelines there)
-            throws IOException {
-        if (local.timeline() >= there.timeline()) {
-            return local.timeline() > there.timeline();
-        }
-        Optional<Lsn> left =
-                there.history().stream()
-                        .filter(line -> line.timeline() == local.timeline())
-                        .map(HistoryLine::switchedAt)
-                        .findFirst();
-        return left.isEmpty()
-                || local.checkpoint().compareTo(left.get()) >= 0
-                || crashedWal.goesOn(local.timeline(), left.get());
     }
 
     /** The rule itself. The end of the checkpoint record is asked for only if it matters. */
@@ -208,8 +263,14 @@ public final class Divergence {
         }
     }
 
-    private Optional<Position> stopped() {
-        return position(instance.control());
+    /** By pg_control; for a crashed primary or a base backup, the last checkpoint. */
+    Optional<Position> stopped() {
+        Map<String, String> control = instance.control();
+        Optional<Position> known = position(control);
+        return known.isPresent() || instance.postmaster().isPresent()
+                ? known
+                : CrashedWal.start(control)
+                        .map(start -> new Position(start.timeline(), start.checkpoint(), true));
     }
 
     /** By pg_controldata; only a clean end, or one in recovery, says where the WAL ends. */
@@ -235,7 +296,7 @@ public final class Divergence {
                                                     "Latest checkpoint's TimeLineID", "")),
                                     Lsn.parse(
                                             control.getOrDefault("Latest checkpoint location", "")),
-                                    false))
+                                    recovery))
                     : Optional.empty();
         } catch (IllegalArgumentException e) {
             return Optional.empty(); // damaged pg_control: nothing is known

@@ -54,6 +54,18 @@ public final class LeaderProbe {
     }
 
     /**
+     * Whether the leader has left recovery. Asks over a replication connection first, because
+     * pg_hba.conf admits that one even in a cluster that does not use pg_rewind.
+     */
+    boolean isPrimary() throws SQLException {
+        try (Connection connection =
+                Sql.replication(Addresses.remote(config, connUrl, config.replication()))) {
+            // With default_transaction_read_only, a primary is read-only too.
+            return Sql.takesWrites(connection) || readiness().writable();
+        }
+    }
+
+    /**
      * @param timeline its current one
      * @param history the timelines behind it; empty on the first
      */

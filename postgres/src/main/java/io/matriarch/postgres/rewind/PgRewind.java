@@ -38,17 +38,20 @@ final class PgRewind {
     private final ConfigFiles files;
     private final StoppedSettings settings;
     private final HalfRewound halfRewound;
+    private final PrivateTimeline privateTimeline;
     private final MissingWal missingWal;
 
     PgRewind(
             Instance instance,
             ConfigFiles files,
             StoppedSettings settings,
-            HalfRewound halfRewound) {
+            HalfRewound halfRewound,
+            PrivateTimeline privateTimeline) {
         this.instance = instance;
         this.files = files;
         this.settings = settings;
         this.halfRewound = halfRewound;
+        this.privateTimeline = privateTimeline;
         this.missingWal = new MissingWal(instance);
     }
 
@@ -86,10 +89,13 @@ final class PgRewind {
             List<String> words, Map<String, String> environment, Cancellation cancellation)
             throws IOException {
         boolean again = halfRewound.present();
+        boolean prepared = privateTimeline.isMarked();
         halfRewound.begin();
         Commands.Result result = instance.commands().run(words, environment, LIMIT, cancellation);
         if (result.code() < 0) {
             halfRewound.end(); // the shell does not pass on that it was cancelled
+        } else if (prepared && !result.output().contains(HalfRewound.POINT_OF_NO_RETURN)) {
+            privateTimeline.mark(); // No file was changed, so the preparation can be repeated.
         } else if (!result.ok() && !again) {
             halfRewound.failed(result);
         }

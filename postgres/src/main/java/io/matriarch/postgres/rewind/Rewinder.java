@@ -15,6 +15,7 @@ import io.matriarch.postgres.server.HalfRewound;
 import io.matriarch.postgres.server.Instance;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.sql.SQLException;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -27,11 +28,14 @@ public final class Rewinder {
     /** It goes by the number alone, and then does nothing. */
     private static final String SAME_NUMBER = "are on the same timeline";
 
+    private static final String NOT_REQUIRED = "no rewind required";
+
     private final Instance instance;
     private final ConfigFiles files;
     private final Stopper stopper;
     private final ReadyWal readyWal;
     private final HalfRewound halfRewound;
+    private final PrivateTimeline privateTimeline;
     private final PgRewind pgRewind;
 
     public Rewinder(
@@ -45,7 +49,8 @@ public final class Rewinder {
         this.stopper = stopper;
         this.readyWal = readyWal;
         this.halfRewound = new HalfRewound(instance);
-        this.pgRewind = new PgRewind(instance, files, settings, halfRewound);
+        this.privateTimeline = new PrivateTimeline(instance, files, halfRewound);
+        this.pgRewind = new PgRewind(instance, files, settings, halfRewound, privateTimeline);
     }
 
     public ActionResult rewind(Member leader, Cancellation cancellation) {
@@ -75,18 +80,16 @@ public final class Rewinder {
                     Recovery.standbyOf(
                             Optional.of(
                                     new Upstream(leader.name(), leader.connUrl().orElseThrow()))));
-            boolean again = halfRewound.present();
+            Optional<ActionResult> unprepared = prepare(leader, cancellation);
+            if (unprepared.isPresent()) {
+                return unprepared.get();
+            }
+            boolean marked = halfRewound.present();
             Commands.Result result = pgRewind.run(leader, cancellation);
             log.info("pg_rewind exit code={}", result.code());
             log.info(" output={}", result.output().strip());
             if (result.ok()) {
-                return !again && result.output().contains(SAME_NUMBER)
-                        ? new ActionResult.Failed(
-                                "pg_rewind cannot rewind this member: its timeline has diverged"
-                                        + " from that of "
-                                        + leader.name()
-                                        + ", but has the same number")
-                        : new ActionResult.Succeeded();
+                return outcome(leader, result, marked);
             }
             return cancellation.cancelled()
                     ? new ActionResult.Cancelled()
@@ -94,9 +97,70 @@ public final class Rewinder {
         } catch (HalfRewound.Unmarked e) {
             log.error("{}", e.getMessage());
             return new ActionResult.NotYet(e.getMessage());
-        } catch (IOException | IllegalArgumentException e) {
+        } catch (SQLException e) {
+            return new ActionResult.NotYet(
+                    "could not query " + leader.name() + ": " + e.getMessage());
+        } catch (IOException | UncheckedIOException | IllegalArgumentException e) {
             return new ActionResult.Failed("could not run pg_rewind: " + ErrorText.of(e));
         }
+    }
+
+    /**
+     * Moves to a private timeline if pg_rewind needs that.
+     *
+     * @return how the action ends, if pg_rewind cannot run
+     */
+    private Optional<ActionResult> prepare(Member leader, Cancellation cancellation)
+            throws IOException, SQLException {
+        if (halfRewound.present() && !privateTimeline.isMarked()) {
+            return Optional.empty(); // An earlier pg_rewind may have changed files.
+        }
+        Divergence divergence = new Divergence(instance);
+        int local = divergence.stopped().map(Divergence.Position::timeline).orElse(0);
+        LeaderProbe.Timelines there = new LeaderProbe(instance.config(), leader).timelines(local);
+        if (!halfRewound.present()) {
+            if (!divergence.needsPrivateTimeline(there)) {
+                return Optional.empty();
+            }
+            try {
+                privateTimeline.mark();
+            } catch (IOException e) {
+                String reason =
+                        "postponing pg_rewind: could not write %s: %s"
+                                .formatted(halfRewound.file(), ErrorText.of(e));
+                log.error("{}", reason);
+                return Optional.of(new ActionResult.NotYet(reason));
+            }
+        }
+        return privateTimeline
+                .moveAbove(there.timeline(), cancellation)
+                .map(
+                        reason ->
+                                cancellation.cancelled()
+                                        ? new ActionResult.Cancelled()
+                                        : new ActionResult.Failed(
+                                                "could not replay the local WAL before pg_rewind: "
+                                                        + reason));
+    }
+
+    /**
+     * pg_rewind also exits with 0 when it has done nothing.
+     *
+     * @param marked the data directory could not be started before this run
+     */
+    private ActionResult outcome(Member leader, Commands.Result result, boolean marked)
+            throws IOException {
+        boolean skipped = result.output().contains(NOT_REQUIRED);
+        if (skipped && marked && !halfRewound.present()) {
+            halfRewound.begin();
+        }
+        return skipped && (marked || result.output().contains(SAME_NUMBER))
+                ? new ActionResult.Failed(
+                        "could not rewind from "
+                                + leader.name()
+                                + ": pg_rewind did not find where the timelines diverged;"
+                                + " reinitialize this member")
+                : new ActionResult.Succeeded();
     }
 
     /** Before its checkpoint a new primary's control file still shows the old timeline. */

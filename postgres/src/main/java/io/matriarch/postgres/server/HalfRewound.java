@@ -24,7 +24,7 @@ public final class HalfRewound {
     private static final String VARIABLE = "MATRIARCH_REWINDS";
 
     /** With {@code --progress} it says this last before it changes anything. */
-    private static final String POINT_OF_NO_RETURN = "need to copy";
+    public static final String POINT_OF_NO_RETURN = "need to copy";
 
     private final Instance instance;
 

@@ -78,7 +78,6 @@ class OtherSiteTest {
             assertThat(node.run(fetch)).as("it takes writes").isInstanceOf(succeeded());
             fetchTheLast(site, node, fetch, elsewhere);
             stop(site);
-            assertThat(node.run(fetch)).as("it does not answer").isInstanceOf(succeeded());
             node.mustRun(new PostgresAction.Promote(0));
             assertThat(node.sql("SELECT sum(a) FROM t")).isEqualTo("3");
             await().atMost(LIMIT)
@@ -113,10 +112,9 @@ class OtherSiteTest {
 
             assertThat(node.run(new PostgresAction.CheckDivergence(elsewhere.asPrimary())))
                     .isEqualTo(new ActionResult.Divergence(true));
-            assertThat(node.run(new PostgresAction.Rewind(elsewhere.asPrimary())))
-                    .isInstanceOfSatisfying(
-                            ActionResult.Failed.class,
-                            failed -> assertThat(failed.reason()).contains("the same number"));
+            node.mustRun(new PostgresAction.Rewind(elsewhere.asPrimary()));
+            node.mustRun(start(Optional.of(elsewhere)));
+            await().atMost(LIMIT).until(() -> "t".equals(node.sql("SELECT to_regclass('t')")));
         }
     }
 

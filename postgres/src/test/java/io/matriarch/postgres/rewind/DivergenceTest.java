@@ -68,7 +68,7 @@ class DivergenceTest {
                 .contains(new Divergence.Position(3, Lsn.parse("0/4000000"), true));
         control.put("Minimum recovery ending location", "0/0");
         assertThat(Divergence.position(control))
-                .contains(new Divergence.Position(2, Lsn.parse("0/3000028"), false));
+                .contains(new Divergence.Position(2, Lsn.parse("0/3000028"), true));
         control.put("Database cluster state", "in production");
         assertThat(Divergence.position(control)).isEmpty();
     }
