@@ -8,15 +8,18 @@ import io.matriarch.engine.port.Upstream;
 import io.matriarch.postgres.conf.ConfigFiles;
 import io.matriarch.postgres.conf.Recovery;
 import io.matriarch.postgres.conf.Reloader;
+import io.matriarch.postgres.conf.StoppedSettings;
 import io.matriarch.postgres.lifecycle.Starter;
 import io.matriarch.postgres.lifecycle.Stopper;
 import io.matriarch.postgres.os.Cancellation;
+import io.matriarch.postgres.rewind.ShutdownSegment;
 import io.matriarch.postgres.server.Callbacks;
 import io.matriarch.postgres.server.Instance;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 
 /** Makes the server a standby of somebody, or of nobody: by reload where that is enough. */
 public final class Follower {
@@ -29,6 +32,7 @@ public final class Follower {
     private final Starter starter;
     private final Stopper stopper;
     private final Reloader reloader;
+    private final ShutdownSegment shutdownSegment;
 
     public Follower(
             Instance instance,
@@ -43,6 +47,7 @@ public final class Follower {
         this.starter = starter;
         this.stopper = stopper;
         this.reloader = reloader;
+        this.shutdownSegment = new ShutdownSegment(instance, new StoppedSettings(instance, files));
     }
 
     /** By postgresql.conf. */
@@ -64,10 +69,7 @@ public final class Follower {
         }
         Role role = role(upstream);
         Callbacks.Event event = event(Callbacks.Event.ON_START, role);
-        ActionResult result =
-                starter.start(role, Recovery.standbyOf(upstream), timeout, cancellation);
-        called(event, role, result);
-        return result;
+        return start(event, upstream, timeout, cancellation);
     }
 
     public ActionResult follow(Optional<Upstream> upstream, Cancellation cancellation) {
@@ -114,10 +116,45 @@ public final class Follower {
         if (!stopped.succeeded()) {
             return stopped;
         }
+        return start(event, upstream, timeout, cancellation);
+    }
+
+    private ActionResult start(
+            Callbacks.Event event,
+            Optional<Upstream> upstream,
+            Duration timeout,
+            Cancellation cancellation) {
+        Role role = role(upstream);
+        if (isDemotedWithItsCluster(role)) {
+            shutdownSegment.archive(cancellation);
+            if (cancellation.cancelled()) {
+                return new ActionResult.Cancelled();
+            }
+        }
         ActionResult result =
                 starter.start(role, Recovery.standbyOf(upstream), timeout, cancellation);
         called(event, role, result);
         return result;
+    }
+
+    /**
+     * Whether the last primary of this cluster is starting in a standby cluster. A cold copy of
+     * another primary has the same pg_control, but its original goes on writing to the last
+     * segment. So this daemon must have run it as a primary, or this member must lead a cluster
+     * that has published a WAL position.
+     */
+    private boolean isDemotedWithItsCluster(Role next) {
+        boolean leads = next == Role.STANDBY_LEADER;
+        if (!leads && instance.config().site().isEmpty()) {
+            return false;
+        }
+        boolean wasPrimaryHere =
+                callbacks.called()
+                        && Set.of(Role.PRIMARY, Role.PROMOTED, Role.DEMOTED)
+                                .contains(instance.role());
+        boolean published =
+                instance.view().filter(view -> !view.status().optime().isZero()).isPresent();
+        return wasPrimaryHere || (leads && published);
     }
 
     /** A former primary changes its role; first contact does not. */

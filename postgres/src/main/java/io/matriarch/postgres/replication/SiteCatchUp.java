@@ -15,6 +15,7 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Before this server takes writes in place of another site: has anybody there more of the common
@@ -30,6 +32,11 @@ import org.slf4j.LoggerFactory;
  */
 public final class SiteCatchUp {
     private static final Logger log = LoggerFactory.getLogger(SiteCatchUp.class);
+
+    /** How long the promotion waits if no server of the primary cluster responds. */
+    private static final Duration UNREACHABLE_LIMIT = Duration.ofSeconds(10);
+
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
 
     private final Instance instance;
     private final Follower follower;
@@ -59,16 +66,21 @@ public final class SiteCatchUp {
 
     public ActionResult run(Upstream site, Cancellation cancellation) {
         Optional<Answer> mine =
-                ask("the local server", Addresses.localReplication(instance.config()));
+                ask("the local server", Addresses.localReplication(instance.config()), Level.INFO);
         if (mine.isEmpty()) {
             return new ActionResult.NotYet("could not query the WAL position of the local server");
         }
-        List<Answer> others = ask(mine.get(), ConnInfo.eachAddress(site.connUrl()));
+        List<Answer> others =
+                askUntilReachable(mine.get(), ConnInfo.eachAddress(site.connUrl()), cancellation);
+        if (cancellation.cancelled()) {
+            return new ActionResult.Cancelled();
+        }
         Optional<Answer> writer = others.stream().filter(Answer::takesWrites).findFirst();
         if (others.isEmpty()) {
             log.warn(
-                    "no server of the primary cluster is reachable; the promotion continues, and"
-                            + " commits that were not replicated to this cluster are lost");
+                    "no server of the primary cluster has responded for {} s; the promotion continues,"
+                            + " and commits that were not replicated to this cluster are lost",
+                    UNREACHABLE_LIMIT.toSeconds());
         } else if (writer.isPresent()) {
             log.warn(
                     "{} in the primary cluster still accepts writes while this cluster is being"
@@ -121,8 +133,21 @@ public final class SiteCatchUp {
         }
     }
 
+    /** Empty if no server has responded within the limit, or if the action was cancelled. */
+    private List<Answer> askUntilReachable(
+            Answer mine, List<String> urls, Cancellation cancellation) {
+        long deadline = System.nanoTime() + UNREACHABLE_LIMIT.toNanos();
+        List<Answer> answers = ask(mine, urls, Level.INFO);
+        while (answers.isEmpty()
+                && System.nanoTime() - deadline < 0
+                && cancellation.pause(RETRY_INTERVAL)) {
+            answers = ask(mine, urls, Level.DEBUG);
+        }
+        return answers;
+    }
+
     /** All at one time: one that is gone costs the whole time for an answer. */
-    private List<Answer> ask(Answer mine, List<String> urls) {
+    private List<Answer> ask(Answer mine, List<String> urls, Level failures) {
         PostgresConfig config = instance.config();
         List<CompletableFuture<Optional<Answer>>> asked =
                 urls.stream()
@@ -135,7 +160,8 @@ public final class SiteCatchUp {
                                                                 Addresses.remote(
                                                                         config,
                                                                         url,
-                                                                        config.replication())),
+                                                                        config.replication()),
+                                                                failures),
                                                 threads))
                         .toList();
         return asked.stream()
@@ -145,7 +171,7 @@ public final class SiteCatchUp {
     }
 
     /** By the account for replication, which is known to be let in. */
-    private static Optional<Answer> ask(String url, Map<String, String> keys) {
+    private static Optional<Answer> ask(String url, Map<String, String> keys, Level failures) {
         try (Connection connection = Sql.replication(keys);
                 Statement statement = connection.createStatement()) {
             boolean takesWrites = Sql.takesWrites(connection);
@@ -160,7 +186,8 @@ public final class SiteCatchUp {
                                 takesWrites));
             }
         } catch (SQLException e) {
-            log.info("could not query the WAL position of {}: {}", url, e.getMessage());
+            log.atLevel(failures)
+                    .log("could not query the WAL position of {}: {}", url, e.getMessage());
             return Optional.empty();
         }
     }

@@ -51,7 +51,7 @@ public final class ReadyWal {
         }
     }
 
-    private static List<String> ready(Path status) throws IOException {
+    static List<String> ready(Path status) throws IOException {
         if (!Files.isDirectory(status)) {
             return List.of();
         }

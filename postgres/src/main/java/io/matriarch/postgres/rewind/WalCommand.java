@@ -2,6 +2,7 @@ package io.matriarch.postgres.rewind;
 
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.Commands;
+import io.matriarch.postgres.os.SignedProcesses;
 import io.matriarch.postgres.server.Instance;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -20,6 +21,8 @@ public final class WalCommand {
     private static final String FIRST_SEGMENT = "000000010000000000000001";
     private static final Duration LIMIT = Duration.ofHours(1);
 
+    private static final String VARIABLE = "MATRIARCH_WAL_COMMAND";
+
     private WalCommand() {}
 
     /**
@@ -29,15 +32,37 @@ public final class WalCommand {
     static Commands.Result run(
             Instance instance, String command, Path file, String name, Cancellation cancellation)
             throws IOException {
+        return run(instance, command, file, name, LIMIT, cancellation);
+    }
+
+    /** The same with a time limit. A command that is cancelled or too slow has the code -1. */
+    static Commands.Result run(
+            Instance instance,
+            String command,
+            Path file,
+            String name,
+            Duration limit,
+            Cancellation cancellation)
+            throws IOException {
         Path data = instance.dataPath().toAbsolutePath();
         // As PostgreSQL names it: a space in the path of the directory breaks no command.
         String line = fill(command, data.relativize(file.toAbsolutePath()).toString(), name);
-        return instance.commands()
-                .run(
-                        List.of("/bin/sh", "-c", "cd \"$0\" || exit\n" + line, data.toString()),
-                        Map.of(),
-                        LIMIT,
-                        cancellation);
+        Commands.Result result =
+                instance.commands()
+                        .run(
+                                List.of(
+                                        "/bin/sh",
+                                        "-c",
+                                        "cd \"$0\" || exit\n" + line,
+                                        data.toString()),
+                                Map.of(VARIABLE, data.toString()),
+                                limit,
+                                cancellation);
+        if (result.code() < 0) {
+            // The shell does not pass the signal on to its children.
+            new SignedProcesses(VARIABLE + "=" + data).end();
+        }
+        return result;
     }
 
     public static String fill(String command, String path, String name) {
