@@ -112,7 +112,7 @@ public final class LocalFile implements MemberOptions.Source {
                 postgres.removeOnRewindFailure(),
                 !postgres.methodsWithoutLeader().isEmpty(),
                 SettingsWithoutEffect.unkept(local, document),
-                Map.of());
+                ConfiguredMembers.of(local));
     }
 
     /** Reads again what may change while the daemon runs; name and cluster may not. */

@@ -5,6 +5,7 @@ import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.PeerStatus;
+import io.matriarch.engine.model.Tags;
 import io.matriarch.engine.port.FailsafeQuestion;
 import io.matriarch.engine.port.PeerPort;
 import io.matriarch.engine.port.Scheduler;
@@ -21,11 +22,17 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Asks members by {@code GET /patroni}; any number of them at the same time. */
+/**
+ * Asks members by {@code GET /patroni}; any number of them at the same time. A member with the
+ * address {@code tcp://host:port} counts as responding, with PostgreSQL stopped, if it accepts a
+ * connection.
+ */
 public final class PeerProbe implements PeerPort {
     private static final Logger LOG = LoggerFactory.getLogger(PeerProbe.class);
     private static final int OK = 200;
     private static final int FAILSAFE_OFF = 502;
+    private static final PeerStatus PORT_OPEN =
+            new PeerStatus(false, false, Lsn.ZERO, 0, Tags.NONE, false);
 
     private final Scheduler scheduler;
     private final Supplier<RestClient> client;
@@ -94,6 +101,10 @@ public final class PeerProbe implements PeerPort {
 
     /** The same, for a caller on another thread; never completes exceptionally. */
     public CompletableFuture<Optional<PeerStatus>> ask(Member member, Duration budget) {
+        if (member.apiUrl().filter(url -> url.startsWith(TcpProbe.SCHEME)).isPresent()) {
+            return TcpProbe.connects(member.apiUrl().get(), budget)
+                    .thenApply(open -> open ? Optional.of(PORT_OPEN) : Optional.empty());
+        }
         if (!isAskable(member)) {
             tell(member);
             return CompletableFuture.completedFuture(Optional.empty());

@@ -111,6 +111,22 @@ class RestClientTest {
         assertThat(probe(probe, at("ftp://127.0.0.1:1/patroni"))).isEmpty();
     }
 
+    @Test
+    void aTcpAddressRespondsWhileItsPortIsOpen() throws Exception {
+        PeerProbe probe = new PeerProbe(new Direct(), () -> client);
+        Member partner;
+        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+            partner = at("tcp://127.0.0.1:" + server.getLocalPort());
+            assertThat(probe(probe, partner))
+                    .hasValueSatisfying(status -> assertThat(status.running()).isFalse());
+            try (Socket accepted = server.accept()) {
+                assertThat(accepted.getInputStream().read()).as("nothing was sent").isEqualTo(-1);
+            }
+        }
+        assertThat(probe(probe, partner)).isEmpty();
+        assertThat(probe(probe, at("tcp://127.0.0.1:port"))).isEmpty();
+    }
+
     /** To a URL 127.1 is no host, as db_one is none; name services know both. */
     @Test
     void asksMembersWhoseNamesAreNoneToAUrl() throws Exception {
