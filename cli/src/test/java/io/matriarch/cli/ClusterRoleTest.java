@@ -2,7 +2,14 @@ package io.matriarch.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.conformance.server.LoopbackPorts;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.util.Collections;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -10,7 +17,13 @@ import org.junit.jupiter.api.Test;
 /** {@code demote-cluster} and {@code promote-cluster}. */
 class ClusterRoleTest {
     private static final String NOON = "2026-11-23 12:00:00 ";
+    private static final int RETRIES = 10;
+
+    private final int port = LoopbackPorts.free(1).get(0);
+    private final ServerSocket primaryCluster = new ServerSocket();
     private CtlRun ctl;
+
+    ClusterRoleTest() throws IOException {}
 
     @BeforeEach
     void open() throws IOException {
@@ -18,8 +31,105 @@ class ClusterRoleTest {
     }
 
     @AfterEach
-    void close() {
+    void close() throws IOException {
         ctl.close();
+        primaryCluster.close();
+    }
+
+    private CtlRun follow(String hosts) {
+        return ctl.key(
+                "config",
+                "{\"standby_cluster\":{\"host\":\"%s\",\"port\":%d}}".formatted(hosts, port));
+    }
+
+    private void startPrimaryCluster() {
+        listen("N");
+    }
+
+    /** Replies to the first packet of each connection, which asks PostgreSQL for TLS. */
+    private void listen(String reply) {
+        try {
+            primaryCluster.bind(new InetSocketAddress("127.0.0.1", port));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        Thread thread = new Thread(() -> serve(reply), "primary-cluster");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    private void serve(String reply) {
+        while (!primaryCluster.isClosed()) {
+            try (Socket client = primaryCluster.accept()) {
+                client.getInputStream().readNBytes(8);
+                client.getOutputStream().write(reply.getBytes(StandardCharsets.US_ASCII));
+            } catch (IOException e) {
+                if (!primaryCluster.isClosed()) {
+                    throw new UncheckedIOException(e);
+                }
+            }
+        }
+    }
+
+    private void nothingChangesFor(int naps) {
+        ctl.naps.addAll(Collections.nCopies(naps, () -> {}));
+    }
+
+    @Test
+    void aPromotionWaitsForAPrimaryClusterThatComesBack() {
+        become("standby_leader", "running");
+        follow("127.0.0.1");
+        nothingChangesFor(2);
+        ctl.naps.add(
+                () -> {
+                    assertThat(ctl.requests).isEmpty();
+                    startPrimaryCluster();
+                });
+        ctl.naps.add(() -> become("primary", "running"));
+        CtlRun.Result result = ctl.run("", "promote-cluster", "demo", "--force");
+        assertThat(result.code()).isZero();
+        assertThat(result.out()).contains("cluster is successfully promoted");
+        assertThat(result.err()).contains("retrying for 10 s").doesNotContain("WARNING");
+    }
+
+    @Test
+    void aPromotionWithoutThePrimaryClusterSaysWhatMayBeLostAndAsks() {
+        become("standby_leader", "running");
+        follow("127.0.0.1");
+        nothingChangesFor(RETRIES);
+        CtlRun.Result result = ctl.run("n\n", "promote-cluster", "demo");
+        assertThat(result.err())
+                .contains("127.0.0.1:" + port, "WARNING", "will be lost")
+                .endsWith("Error: Aborted cluster promotion\n");
+        assertThat(result.out()).endsWith("Are you sure you want to promote demo cluster? [y/N]: ");
+        assertThat(result.code()).isEqualTo(1);
+        assertThat(ctl.naps).isEmpty();
+        assertThat(ctl.requests).isEmpty();
+    }
+
+    /** A proxy without a backend accepts the connection and closes it. */
+    @Test
+    void aForcedPromotionWithoutThePrimaryClusterEndsWithAWarning() {
+        become("standby_leader", "running");
+        follow("127.0.0.1");
+        listen("");
+        nothingChangesFor(RETRIES);
+        ctl.naps.add(() -> become("primary", "running"));
+        CtlRun.Result result = ctl.run("", "promote-cluster", "demo", "--force");
+        assertThat(result.code()).isZero();
+        assertThat(result.out()).contains("cluster is successfully promoted");
+        assertThat(result.err().lines().reduce((first, second) -> second).orElse(""))
+                .contains("WARNING", "was promoted while the primary cluster was unreachable");
+    }
+
+    @Test
+    void aPromotionFromAnArchiveHasNoServerToWaitFor() {
+        become("standby_leader", "running");
+        ctl.key("config", "{\"standby_cluster\":{\"restore_command\":\"false\"}}");
+        ctl.naps.add(() -> become("primary", "running"));
+        CtlRun.Result result = ctl.run("", "promote-cluster", "demo", "--force");
+        assertThat(result.code()).isZero();
+        assertThat(result.err()).isEmpty();
     }
 
     private void become(String role, String state) {
@@ -93,7 +203,8 @@ class ClusterRoleTest {
 
     @Test
     void aPromotionAsksWhetherTheOtherSiteStillWrites() {
-        ctl.key("config", "{\"standby_cluster\":{\"host\":\"10.0.0.9\"}}")
+        startPrimaryCluster();
+        follow("127.0.0.1")
                 .member(
                         "pg1",
                         15431,
@@ -106,7 +217,7 @@ class ClusterRoleTest {
         assertThat(declined.code()).isEqualTo(1);
         assertThat(ctl.requests).isEmpty();
 
-        ctl.key("config", "{\"standby_cluster\":{\"host\":\"10.0.0.8,10.0.0.9\"}}");
+        follow("127.0.0.1,127.0.0.1");
         CtlRun.Result refused = ctl.run("y\n", "promote-cluster", "demo");
         assertThat(refused.err())
                 .startsWith("Error: The primary cluster still accepts writes. Demote it first");

@@ -15,6 +15,7 @@ import io.matriarch.cli.terminal.Verdict;
 import io.matriarch.cli.view.MemberListing;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Member;
+import io.matriarch.engine.model.OtherSite;
 import io.matriarch.engine.model.Role;
 import java.time.Duration;
 import java.util.Collections;
@@ -88,14 +89,46 @@ public final class ClusterRoleFlow {
         }
         console.line("Current cluster topology");
         printTable(picture);
+        if (!force && turn == Turn.PROMOTE && streams(leader)) {
+            mindTheOther(picture);
+        }
+        boolean mayLoseCommits = turn == Turn.PROMOTE && warnIfPrimaryUnreachable(picture);
         if (!force) {
-            if (turn == Turn.PROMOTE && streams(leader)) {
-                mindTheOther(picture);
-            }
             confirm();
         }
         Optional<Verdict> refused = patch(leader, section);
-        return refused.isPresent() ? refused.get() : await(leader.name());
+        if (refused.isPresent()) {
+            return refused.get();
+        }
+        Verdict verdict = await(leader.name());
+        if (mayLoseCommits) {
+            console.warn(
+                    surroundings.clock(),
+                    "Cluster "
+                            + session.cluster()
+                            + " was promoted while the primary cluster was unreachable, and may lack"
+                            + " its last commits. If the primary cluster comes back and accepts writes, demote it immediately.");
+        }
+        return verdict;
+    }
+
+    /** Whether the primary cluster is still unreachable after a short wait. */
+    private boolean warnIfPrimaryUnreachable(ClusterPicture picture) throws InterruptedException {
+        Optional<OtherSite> site = picture.settings().otherSite();
+        if (site.isEmpty()) {
+            return false;
+        }
+        Optional<String> errors = new PrimaryClusterProbe(surroundings, site.get()).awaitResponse();
+        errors.ifPresent(
+                reasons ->
+                        console.warn(
+                                surroundings.clock(),
+                                "Could not connect to the primary cluster from this host ("
+                                        + reasons
+                                        + "). If the standby leader cannot connect either, commits that have not been"
+                                        + " replicated to this cluster will be lost. If the primary cluster still accepts"
+                                        + " writes, promotion causes split-brain."));
+        return errors.isPresent();
     }
 
     private boolean leads(Member member) {
