@@ -196,8 +196,8 @@ final class MeantDifferences {
                     better(
                             Section.STORE,
                             "members/NAME",
-                            "\\+ .* matriarch_version = .*",
-                            "also has `matriarch_version`, and `matriarch_copy` during a base"
+                            "\\+ .* matriarch_(version|id|term).* = .*",
+                            "also has `matriarch_version`, `matriarch_id` and `matriarch_term`, and `matriarch_copy` during a base"
                                     + " backup"));
 
     static final List<Meant> ALL =

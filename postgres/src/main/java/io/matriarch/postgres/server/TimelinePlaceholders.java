@@ -1,5 +1,6 @@
 package io.matriarch.postgres.server;
 
+import java.util.stream.Stream;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,6 +36,10 @@ public final class TimelinePlaceholders {
      * prevent the promotion: members also tell timelines apart by their switchpoints.
      */
     public void skipThrough(int highest) {
+ if (readsArchive()) {
+ // PostgreSQL itself skips the numbers in the archive. Any other gap would end a recovery from that archive early.
+ return;
+ }
         int current =
                 ControlFile.head(instance.dataPath())
                         .map(ControlFile.Head::timeline)
@@ -86,5 +91,9 @@ public final class TimelinePlaceholders {
         } catch (IOException e) {
             log.warn("could not check for unused placeholder history files: {}", ErrorText.of(e));
         }
+    }
+
+    private boolean readsArchive() {
+        return Stream.of(instance.config().recoveryConf(), instance.config().parameters()).anyMatch(settings -> !settings.getOrDefault("restore_command", "").isBlank());
     }
 }

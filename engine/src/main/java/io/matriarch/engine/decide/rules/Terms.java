@@ -198,7 +198,7 @@ final class Terms {
         return !s.named()
                 && s.leaderMember().filter(m -> !m.isBlank() && m.id().isEmpty()).isPresent()
                 && s.local().systemId().isPresent()
-                && s.local().systemId().equals(s.cluster().systemId())
+                && s.cluster().systemId().or(s.local()::systemId).equals(s.local().systemId())
                 && !(s.recorded().isDcsBehind() && s.cluster().history().isPresent());
     }
 
