@@ -18,8 +18,8 @@ import org.opentest4j.TestAbortedException;
  * Hosts of a network of their own: one network namespace each, joined by a bridge in the namespace
  * of a hub. Nothing of it is seen outside, and all of it goes with {@link #close}.
  */
-final class Network implements AutoCloseable {
-    static final String HUB = "hub";
+public final class Network implements AutoCloseable {
+    public static final String HUB = "hub";
 
     private static final String NET = "10.99.7.";
     private static final int COMMAND_SECONDS = 20;
@@ -93,7 +93,7 @@ final class Network implements AutoCloseable {
         return NET + "0/24";
     }
 
-    String address(String host) {
+    public String address(String host) {
         return NET + (host.equals(HUB) ? 1 : 11 + hosts.indexOf(host));
     }
 
@@ -109,7 +109,7 @@ final class Network implements AutoCloseable {
     /**
      * What the one sends to the other is lost without a word from now on; the way back stays open.
      */
-    void loseWay(String from, String to) throws IOException, InterruptedException {
+    public void loseWay(String from, String to) throws IOException, InterruptedException {
         // Nobody has this link-layer address: the bridge shows the packets to all, and none takes
         // them.
         ip(
@@ -121,13 +121,17 @@ final class Network implements AutoCloseable {
                 "lladdr",
                 "02:00:00:00:00:01",
                 "dev",
-                "eth0",
+                device(from),
                 "nud",
                 "permanent");
     }
 
-    void findWay(String from, String to) throws IOException, InterruptedException {
-        ip("-n", space(from), "neigh", "del", address(to), "dev", "eth0");
+    public void findWay(String from, String to) throws IOException, InterruptedException {
+        ip("-n", space(from), "neigh", "del", address(to), "dev", device(from));
+    }
+
+    private static String device(String host) {
+        return host.equals(HUB) ? "br0" : "eth0";
     }
 
     /** Starts a process on the host, which ends with the network at the latest. */
@@ -146,7 +150,7 @@ final class Network implements AutoCloseable {
     }
 
     /** Starts a program of the tests on the host. */
-    Process start(
+    public Process start(
             String host,
             Class<?> program,
             List<String> arguments,
@@ -218,10 +222,16 @@ final class Network implements AutoCloseable {
         if (!ip("netns", "list").lines().anyMatch(line -> line.split(" ")[0].equals(space(host)))) {
             return; // it was never made
         }
-        for (String pid : ip("netns", "pids", space(host)).lines().toList()) {
-            ProcessHandle.of(Long.parseLong(pid.trim())).ifPresent(left -> end(left, true));
-        }
+        processes(host).forEach(left -> end(left, true));
         ip("netns", "del", space(host));
+    }
+
+    /** The processes in the host's namespace. */
+    public List<ProcessHandle> processes(String host) throws IOException, InterruptedException {
+        return ip("netns", "pids", space(host))
+                .lines()
+                .flatMap(pid -> ProcessHandle.of(Long.parseLong(pid.trim())).stream())
+                .toList();
     }
 
     private static void end(ProcessHandle process, boolean now) {

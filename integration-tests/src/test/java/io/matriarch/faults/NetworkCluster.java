@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 import org.opentest4j.TestAbortedException;
 
 /** Members, each on a host of its own, their store, and a writer beside each member. */
-final class NetworkCluster implements AutoCloseable {
+public final class NetworkCluster implements AutoCloseable {
     static final List<String> MEMBERS = List.of("node1", "node2", "node3");
 
     /** The host of the voter without data. */
@@ -43,11 +43,11 @@ final class NetworkCluster implements AutoCloseable {
      */
     record Row(long sent, long answered) {}
 
-    static final int POSTGRES = 5432;
-    private static final int REST = 8008;
-    private static final int ETCD = 2379;
+    public static final int POSTGRES = 5432;
+    public static final int REST = 8008;
+    public static final int ETCD = 2379;
     private static final int RAFT = 2222;
-    private static final String PASSWORD = "of-the-network";
+    public static final String PASSWORD = "of-the-network";
     private static final Duration ANSWER = Duration.ofSeconds(60);
 
     private final Account account;
@@ -87,7 +87,7 @@ final class NetworkCluster implements AutoCloseable {
     }
 
     /** Three members of the plan's product, and etcd on the hub. */
-    static NetworkCluster open(LabPlan plan) throws IOException, InterruptedException {
+    public static NetworkCluster open(LabPlan plan) throws IOException, InterruptedException {
         return open(MEMBERS, false, plan);
     }
 
@@ -141,11 +141,11 @@ final class NetworkCluster implements AutoCloseable {
         }
     }
 
-    Network network() {
+    public Network network() {
         return network;
     }
 
-    List<String> members() {
+    public List<String> members() {
         return members;
     }
 
@@ -159,15 +159,33 @@ final class NetworkCluster implements AutoCloseable {
                             "rw-------");
             run(WITNESS, List.of(launcher.toString(), "witness", file.toString()), "witness.log");
         } else {
-            String client = "http://" + network.address(store) + ":" + ETCD;
-            String peer = "http://127.0.0.1:2380";
-            run(store, binaries.etcdCommand(scratch.file("etcd"), client, peer), "etcd.log");
+            startEtcd();
         }
         for (String member : members) {
-            Path file = scratch.write(member + ".yml", yaml(member), "rw-------");
-            run(member, daemon(file), member + ".log");
+            startDaemon(member);
             startWriter(member);
         }
+    }
+
+    /** Starts etcd, on its existing data if there is any. */
+    public Process startEtcd() throws IOException, LabException {
+        String client = "http://" + network.address(store) + ":" + ETCD;
+        String peer = "http://127.0.0.1:2380";
+        return run(store, binaries.etcdCommand(scratch.file("etcd"), client, peer), "etcd.log");
+    }
+
+    /** Starts a member's daemon. The first start writes its configuration file. */
+    public Process startDaemon(String member) throws IOException {
+        Path file = scratch.file(member + ".yml");
+        if (!Files.exists(file)) {
+            scratch.write(member + ".yml", yaml(member), "rw-------");
+        }
+        return run(member, daemon(file), member + ".log");
+    }
+
+    /** The directory of all data directories, configuration files and logs. */
+    public Path directory() {
+        return scratch.directory();
     }
 
     private List<String> daemon(Path file) {
@@ -202,8 +220,8 @@ final class NetworkCluster implements AutoCloseable {
                         PASSWORD);
     }
 
-    private void run(String host, List<String> command, String log) throws IOException {
-        network.start(
+    private Process run(String host, List<String> command, String log) throws IOException {
+        return network.start(
                 host,
                 account.command(command),
                 Map.of("HOME", scratch.directory().toString()),
@@ -257,7 +275,7 @@ final class NetworkCluster implements AutoCloseable {
     }
 
     /** What the server answers at this address; nothing without an answer. */
-    String query(String address, String command) {
+    public String query(String address, String command) {
         String where =
                 "host=%s port=%d dbname=postgres user=postgres password=%s connect_timeout=2"
                         .formatted(address, POSTGRES, PASSWORD);
@@ -267,7 +285,7 @@ final class NetworkCluster implements AutoCloseable {
     }
 
     /** What a short command prints on a host. */
-    String ask(String host, List<String> command) {
+    public String ask(String host, List<String> command) {
         try {
             return network.ask(host, command);
         } catch (IOException e) {
@@ -318,7 +336,7 @@ final class NetworkCluster implements AutoCloseable {
     }
 
     /** Whether the member shows such a cluster now. */
-    boolean sees(String member, Predicate<ClusterPicture> wanted) {
+    public boolean sees(String member, Predicate<ClusterPicture> wanted) {
         try {
             return wanted.test(picture(member));
         } catch (IOException e) {
@@ -343,7 +361,8 @@ final class NetworkCluster implements AutoCloseable {
     }
 
     /** Waits, or fails with what the daemons said last. */
-    void await(String what, Duration patience, BooleanSupplier seen) throws InterruptedException {
+    public void await(String what, Duration patience, BooleanSupplier seen)
+            throws InterruptedException {
         long until = System.nanoTime() + patience.toNanos();
         while (!seen.getAsBoolean()) {
             if (System.nanoTime() - until > 0) {

@@ -10,7 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** The built distribution that is under test. */
-final class Product {
+public final class Product {
     private Product() {}
 
     /** Its folder; the test is skipped if it was not built. */
@@ -27,7 +27,7 @@ final class Product {
     }
 
     /** A lab of it; the test is skipped, with the reason, if a server's program is missing. */
-    static Lab lab(LabPlan plan) {
+    public static Lab lab(LabPlan plan) {
         Path home = home();
         try {
             return Lab.prepare(plan, home);
