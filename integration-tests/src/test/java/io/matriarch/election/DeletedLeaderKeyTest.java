@@ -1,0 +1,78 @@
+package io.matriarch.election;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.lab.LabPlan.Store;
+import io.matriarch.lab.Signals;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/**
+ * The leader key is deleted while the daemon of the leader is frozen or dead and its primary runs.
+ */
+@Tag("real")
+@Tag("long")
+class DeletedLeaderKeyTest {
+    /** Seconds. The old primary must outlive the deletion, and Consul grants no shorter lease. */
+    private static final int TTL = 20;
+
+    @RegisterExtension final TestCluster cluster = new TestCluster();
+
+    @Test
+    void causesNoSplitBrainOnEtcd() throws Exception {
+        causesNoSplitBrain(Store.ETCD3);
+    }
+
+    @Test
+    void causesNoSplitBrainOnConsul() throws Exception {
+        causesNoSplitBrain(Store.CONSUL);
+    }
+
+    @Test
+    void causesNoSplitBrainOnZooKeeper() throws Exception {
+        causesNoSplitBrain(Store.ZOOKEEPER);
+    }
+
+    @Test
+    void causesNoSplitBrainOnKubernetes() throws Exception {
+        causesNoSplitBrain(Store.KUBERNETES);
+    }
+
+    @Test
+    void causesNoSplitBrainOnEmbeddedRaft() throws Exception {
+        causesNoSplitBrain(Store.RAFT);
+    }
+
+    private void causesNoSplitBrain(Store store) throws Exception {
+        Node primary = cluster.start(Plans.withTtl(Plans.asynchronous(), TTL).on(store));
+        try (Workload workload = Workload.start(cluster)) {
+            workload.awaitCommits(primary);
+
+            // On embedded Raft, matriarchctl would wait for a frozen member until the lease
+            // expires.
+            boolean freeze = store.isApart();
+            if (freeze) {
+                Signals.freeze(primary.daemon().pid());
+            } else {
+                primary.killDaemon();
+            }
+            try {
+                cluster.dcs().deleteLeaderKey(primary);
+                assertThat(primary.isPrimary()).as("the old primary outlives its key").isTrue();
+                workload.awaitCommits(cluster.awaitPrimary(cluster.others(primary)));
+                cluster.await("the old primary to stop", () -> !primary.isPrimary());
+            } finally {
+                if (freeze) {
+                    Signals.thaw(primary.daemon().pid());
+                } else {
+                    primary.start();
+                }
+            }
+
+            workload.assertNoSplitBrain();
+            workload.awaitCommits(cluster.awaitHealthy());
+            workload.assertNoSplitBrain();
+        }
+    }
+}

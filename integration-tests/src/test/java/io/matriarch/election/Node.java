@@ -1,0 +1,203 @@
+package io.matriarch.election;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.lab.Lab;
+import io.matriarch.lab.LabException;
+import io.matriarch.lab.LabMember;
+import io.matriarch.lab.MemberWriter;
+import io.matriarch.lab.Signals;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** One member of a {@link TestCluster}: its processes, files, PostgreSQL and REST API. */
+final class Node {
+    private static final HttpClient HTTP =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+    private final Lab lab;
+    private final LabMember member;
+
+    Node(Lab lab, LabMember member) {
+        this.lab = lab;
+        this.member = member;
+    }
+
+    String name() {
+        return member.name();
+    }
+
+    String address() {
+        return "127.0.0.1:" + member.postgresPort();
+    }
+
+    Path dataDirectory() {
+        return lab.directory().resolve(name());
+    }
+
+    List<String> logLines(String part) throws IOException {
+        return Files.readAllLines(log()).stream().filter(line -> line.contains(part)).toList();
+    }
+
+    void clearLog() throws IOException {
+        Files.writeString(log(), "");
+    }
+
+    private Path log() {
+        return lab.directory().resolve(name() + ".log");
+    }
+
+    /** Puts another member's name into this member's configuration file. */
+    void takeNameOf(Node other) throws IOException {
+        Path file = lab.directory().resolve(name() + ".yml");
+        Files.writeString(
+                file,
+                Files.readString(file).replace("\nname: " + name(), "\nname: " + other.name()));
+    }
+
+    Process daemon() {
+        return lab.daemon(name());
+    }
+
+    void start() throws LabException {
+        lab.startDaemon(member);
+    }
+
+    /** Starts the daemon of another distribution than the one under test. */
+    void start(Path home) throws LabException {
+        // The lab appends its own command. The script replaces the first word of that command.
+        String launcher = home.resolve("bin/matriarch").toString();
+        lab.startDaemon(member, List.of("sh", "-c", "shift; exec \"$0\" \"$@\"", launcher));
+    }
+
+    /** Sends SIGTERM to the daemon. Outside maintenance mode, the daemon stops PostgreSQL. */
+    void stop() throws InterruptedException {
+        daemon().destroy();
+        assertThat(daemon().waitFor(1, TimeUnit.MINUTES)).as("%s has stopped", name()).isTrue();
+    }
+
+    /** Kills the daemon, the guardian and PostgreSQL. */
+    void kill() throws LabException, InterruptedException {
+        Process daemon = daemon();
+        lab.loseNode(name());
+        daemon.waitFor();
+    }
+
+    void killDaemon() throws InterruptedException {
+        daemon().destroyForcibly().waitFor();
+    }
+
+    void killPostmaster() throws LabException {
+        Signals.kill(lab.postmaster(member));
+    }
+
+    /** Stops sending WAL to a standby. The standby stays in pg_stat_replication. */
+    void freezeWalSender(Node standby) throws SQLException, LabException {
+        Signals.freeze(Long.parseLong(walSender(standby, "pid")));
+    }
+
+    /**
+     * Disconnects this standby from the primary, and keeps it from connecting again.
+     *
+     * @return the process id of the frozen WAL receiver, for {@link Signals#thaw}
+     */
+    long disconnectFrom(Node primary) throws SQLException, LabException {
+        long receiver = Long.parseLong(value("select pid from pg_stat_wal_receiver"));
+        Signals.freeze(receiver);
+        primary.walSender(this, "pg_terminate_backend(pid)");
+        return receiver;
+    }
+
+    private String walSender(Node standby, String expression) throws SQLException {
+        return value(
+                "select %s from pg_stat_replication where application_name = '%s'"
+                        .formatted(expression, standby.name()));
+    }
+
+    /** Commits 100 rows with this label, one at a time. */
+    void commitRows(String label, String... settings) throws SQLException {
+        try (Connection connection = connect();
+                Statement statement = connection.createStatement()) {
+            for (String setting : settings) {
+                statement.execute("set " + setting);
+            }
+            for (int i = 0; i < TestCluster.ROWS; i++) {
+                statement.execute("insert into commits values ('%s-%d')".formatted(label, i));
+                assertThat((Throwable) statement.getWarnings()).isNull();
+            }
+        }
+    }
+
+    int rows(String label) throws SQLException {
+        return column(CommitWriter.SELECT_IDS + " where id like '" + label + "-%'").size();
+    }
+
+    boolean isPrimary() {
+        try {
+            return value("select pg_is_in_recovery()").equals("f");
+        } catch (SQLException e) {
+            return false; // PostgreSQL is stopped or starting.
+        }
+    }
+
+    void execute(String sql) throws SQLException {
+        try (Connection connection = connect();
+                Statement statement = connection.createStatement()) {
+            statement.execute(sql);
+        }
+    }
+
+    String value(String query) throws SQLException {
+        List<String> values = column(query);
+        assertThat(values).as("%s on %s", query, name()).hasSize(1);
+        return values.get(0);
+    }
+
+    List<String> column(String query) throws SQLException {
+        try (Connection connection = connect();
+                Statement statement = connection.createStatement();
+                ResultSet rows = statement.executeQuery(query)) {
+            List<String> values = new ArrayList<>();
+            while (rows.next()) {
+                values.add(rows.getString(1));
+            }
+            return values;
+        }
+    }
+
+    private Connection connect() throws SQLException {
+        return MemberWriter.connectPatiently(member.postgresPort(), lab.password());
+    }
+
+    /** The HTTP status of a health check, or 0 if the daemon does not respond. */
+    int status(String path) throws InterruptedException {
+        try {
+            return request("GET", path, "").statusCode();
+        } catch (IOException e) {
+            return 0;
+        }
+    }
+
+    HttpResponse<String> request(String method, String path, String body)
+            throws IOException, InterruptedException {
+        return HTTP.send(
+                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + member.restPort() + path))
+                        .timeout(Duration.ofSeconds(10))
+                        .method(method, HttpRequest.BodyPublishers.ofString(body))
+                        .build(),
+                HttpResponse.BodyHandlers.ofString());
+    }
+}

@@ -1,0 +1,81 @@
+package io.matriarch.election;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** The daemon of the leader is stopped in maintenance mode, and then the cluster is resumed. */
+@Tag("real")
+@Tag("long")
+class PausedLeaderTest {
+    @RegisterExtension final TestCluster cluster = new TestCluster();
+
+    @Test
+    void theSynchronousStandbyTakesOver() throws Exception {
+        Node primary = cluster.start(Plans.synchronous());
+        Node synchronous = cluster.awaitSynchronous(primary, cluster.others(primary));
+        try (Workload workload = Workload.start(cluster)) {
+            workload.awaitCommits(primary);
+
+            stopDaemonInMaintenanceMode(primary);
+
+            workload.awaitCommits(cluster.awaitPrimary(List.of(synchronous)));
+            workload.assertNoSplitBrain();
+            workload.assertNoLoss(synchronous);
+        }
+    }
+
+    @Test
+    void anAsynchronousStandbyTakesOverOnceTheOldPrimaryIsDown() throws Throwable {
+        Node primary = cluster.start(Plans.asynchronous());
+        stopDaemonInMaintenanceMode(primary);
+        cluster.await("the leader key to expire", () -> cluster.dcs().get("leader").isEmpty());
+        cluster.during(
+                Duration.ofSeconds(Plans.TTL + 2 * Plans.LOOP_WAIT),
+                () ->
+                        assertThat(cluster.nodes())
+                                .filteredOn(Node::isPrimary)
+                                .map(Node::name)
+                                .as("primaries")
+                                .containsExactly(primary.name()));
+        primary.commitRows("old");
+
+        pgCtl(primary, "stop");
+
+        assertThat(cluster.awaitPrimary(cluster.others(primary)).rows("old"))
+                .isEqualTo(TestCluster.ROWS);
+    }
+
+    /** The old primary is restarted before the cluster is resumed, so no member sees it down. */
+    @Test
+    void anAsynchronousStandbyTakesOverOnceTheOldPrimaryIsInRecovery() throws Exception {
+        Node primary = cluster.start(Plans.asynchronous());
+        primary.commitRows("old");
+        cluster.setPaused(true, cluster.nodes());
+        primary.stop();
+        cluster.run("touch", primary.dataDirectory().resolve("standby.signal").toString());
+        pgCtl(primary, "restart");
+        assertThat(primary.value("select pg_is_in_recovery()")).isEqualTo("t");
+
+        cluster.setPaused(false, cluster.others(primary));
+
+        assertThat(cluster.awaitPrimary(cluster.others(primary)).rows("old"))
+                .isEqualTo(TestCluster.ROWS);
+    }
+
+    private void stopDaemonInMaintenanceMode(Node primary) throws Exception {
+        cluster.setPaused(true, cluster.nodes());
+        primary.stop();
+        cluster.setPaused(false, cluster.others(primary));
+    }
+
+    private void pgCtl(Node node, String action) throws Exception {
+        Path program = cluster.lab().binaries().postgres().resolve("pg_ctl");
+        cluster.run(program.toString(), action, "-D", node.dataDirectory().toString());
+    }
+}

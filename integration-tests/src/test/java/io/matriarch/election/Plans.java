@@ -1,0 +1,70 @@
+package io.matriarch.election;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.lab.LabPlan;
+import java.util.function.Predicate;
+
+/** Cluster configurations for the election tests. */
+final class Plans {
+    /** Seconds. Short enough for quick tests, and long enough for a busy machine. */
+    static final int TTL = 10;
+
+    static final int LOOP_WAIT = 2;
+
+    private static final String MAXIMUM_LAG = "maximum_lag_on_failover: 1048576";
+
+    private Plans() {}
+
+    static LabPlan asynchronous() {
+        return withTtl(LabPlan.three(), TTL);
+    }
+
+    static LabPlan synchronous() {
+        return withDynamic(asynchronous(), "synchronous_mode: true");
+    }
+
+    static LabPlan quorum() {
+        return withDynamic(asynchronous(), "synchronous_mode: quorum");
+    }
+
+    static LabPlan strict(LabPlan plan) {
+        return withDynamic(plan, "synchronous_mode_strict: true");
+    }
+
+    static LabPlan withTtl(LabPlan plan, int seconds) {
+        return plan.timed(seconds, LOOP_WAIT, 5);
+    }
+
+    static LabPlan withoutLagLimit(LabPlan plan) {
+        return replace(plan, MAXIMUM_LAG, "maximum_lag_on_failover: 1073741824");
+    }
+
+    /** Adds a line to the {@code postgresql} section of one member. */
+    static LabPlan withPostgresql(LabPlan plan, String member, String line) {
+        return replace(plan, member::equals, "  pgpass:", "  " + line + "\n  pgpass:");
+    }
+
+    static LabPlan withNofailover(LabPlan plan, String member) {
+        return replace(plan, member::equals, "nofailover: false", "nofailover: true");
+    }
+
+    /** Replaces text in the configuration file of every member. */
+    static LabPlan replace(LabPlan plan, String text, String replacement) {
+        return replace(plan, member -> true, text, replacement);
+    }
+
+    private static LabPlan withDynamic(LabPlan plan, String line) {
+        return replace(plan, "    loop_wait:", "    " + line + "\n    loop_wait:");
+    }
+
+    private static LabPlan replace(
+            LabPlan plan, Predicate<String> members, String text, String replacement) {
+        return plan.customized(
+                (member, original) -> {
+                    String yaml = plan.customize().apply(member, original);
+                    assertThat(yaml).contains(text);
+                    return members.test(member) ? yaml.replace(text, replacement) : yaml;
+                });
+    }
+}

@@ -1,0 +1,225 @@
+package io.matriarch.election;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.matriarch.faults.Product;
+import io.matriarch.lab.ClusterPicture;
+import io.matriarch.lab.Lab;
+import io.matriarch.lab.LabException;
+import io.matriarch.lab.LabPlan;
+import java.io.IOException;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
+import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.ExtensionContext;
+
+/**
+ * A cluster on the loopback interface for one test. After the test it is stopped, and its logs are
+ * kept if the test has failed.
+ */
+final class TestCluster implements AfterEachCallback {
+    /** How many rows {@link Node#commitRows} commits. */
+    static final int ROWS = 100;
+
+    /** Stands for the cluster's directory in a configuration file. */
+    static final String DIRECTORY = "@DIRECTORY@";
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(90);
+    private static final Duration POLL = Duration.ofMillis(300);
+
+    private Lab lab;
+    private List<Node> nodes = List.of();
+
+    /**
+     * Starts a healthy cluster, and returns its primary. Except on embedded Raft, that is node1.
+     */
+    Node start(LabPlan plan) throws Exception {
+        prepare(plan);
+        nodes.get(0).start();
+        if (plan.store().isApart()) {
+            awaitPrimary(nodes);
+        }
+        for (Node node : others(nodes.get(0))) {
+            node.start();
+        }
+        return createTable();
+    }
+
+    /** Starts the DCS and writes the configuration files, but starts no member. */
+    void prepare(LabPlan plan) throws LabException, IOException {
+        lab = Product.lab(plan);
+        lab.startStoreOnly();
+        nodes = lab.members().stream().map(member -> new Node(lab, member)).toList();
+        for (Node node : nodes) {
+            Path file = lab.directory().resolve(node.name() + ".yml");
+            Files.writeString(
+                    file, Files.readString(file).replace(DIRECTORY, lab.directory().toString()));
+        }
+    }
+
+    /** Waits for a healthy cluster, creates the table for the commits, and returns the primary. */
+    Node createTable() throws Exception {
+        Node primary = awaitHealthy();
+        primary.execute(CommitWriter.CREATE_TABLE);
+        awaitReplication(primary, others(primary));
+        return primary;
+    }
+
+    Lab lab() {
+        return lab;
+    }
+
+    DcsAdmin dcs() {
+        return new DcsAdmin(this);
+    }
+
+    List<Node> nodes() {
+        return nodes;
+    }
+
+    Node node(String name) {
+        return nodes.stream().filter(node -> node.name().equals(name)).findFirst().orElseThrow();
+    }
+
+    List<Node> others(Node... excluded) {
+        return nodes.stream().filter(node -> !List.of(excluded).contains(node)).toList();
+    }
+
+    /** Waits until one of these members runs a primary and holds the leader lease. */
+    Node awaitPrimary(List<Node> candidates) {
+        return awaitNode(
+                "a primary among " + candidates.stream().map(Node::name).toList(),
+                () -> {
+                    for (Node node : candidates) {
+                        if (node.status("/primary") == 200 && node.isPrimary()) {
+                            return Optional.of(node);
+                        }
+                    }
+                    return Optional.empty();
+                });
+    }
+
+    /** Waits until all other members stream from a primary, and returns the primary. */
+    Node awaitHealthy() {
+        return awaitNode(
+                "a primary from which all other members stream",
+                () -> {
+                    ClusterPicture picture = lab.picture();
+                    if (!lab.isWhole(picture)) {
+                        return Optional.empty();
+                    }
+                    String leader = picture.leader().orElseThrow();
+                    return lab.standbysOf(leader) == nodes.size() - 1
+                            ? Optional.of(node(leader))
+                            : Optional.empty();
+                });
+    }
+
+    /** Waits until both PostgreSQL and the DCS name one of these members as synchronous. */
+    Node awaitSynchronous(Node primary, List<Node> candidates) {
+        return awaitNode(
+                "a synchronous standby among " + candidates.stream().map(Node::name).toList(),
+                () -> {
+                    List<String> names =
+                            primary.column(
+                                    "select application_name from pg_stat_replication where sync_state in ('sync', 'quorum')");
+                    for (Node node : candidates) {
+                        if (names.contains(node.name())
+                                && (node.status("/sync") == 200 || node.status("/quorum") == 200)) {
+                            return Optional.of(node);
+                        }
+                    }
+                    return Optional.empty();
+                });
+    }
+
+    /** Waits until the standbys have flushed all WAL that the primary has now. */
+    void awaitReplication(Node primary, List<Node> standbys) throws SQLException {
+        String query =
+                "select application_name from pg_stat_replication where flush_lsn >= '%s'"
+                        .formatted(primary.value("select pg_current_wal_lsn()"));
+        List<String> names = standbys.stream().map(Node::name).toList();
+        await("replication to " + names, () -> primary.column(query).containsAll(names));
+    }
+
+    void switchover(Node primary, Node candidate) throws Exception {
+        lab.rest().switchover(lab.member(primary.name()), primary.name(), candidate.name());
+        awaitPrimary(List.of(candidate));
+    }
+
+    /** Turns maintenance mode on or off, and waits until these members report the change. */
+    void setPaused(boolean paused, List<Node> running) throws Exception {
+        HttpResponse<String> response =
+                running.get(0).request("PATCH", "/config", "{\"pause\": " + paused + "}");
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+        ObjectMapper json = new ObjectMapper();
+        for (Node node : running) {
+            await(
+                    "pause = " + paused + " on " + node.name(),
+                    () ->
+                            json.readTree(node.request("GET", "/patroni", "").body())
+                                            .path("pause")
+                                            .asBoolean()
+                                    == paused);
+        }
+    }
+
+    /** Runs a command as the user of the members, and checks that it succeeds. */
+    void run(String... command) throws Exception {
+        assertThat(lab.startBeside(List.of(command), "commands.log").waitFor())
+                .as("exit code of %s; see commands.log", String.join(" ", command))
+                .isZero();
+    }
+
+    /** Waits for a condition. A server that does not accept the query counts as "not yet". */
+    void await(String what, Callable<Boolean> condition) {
+        polling(what).until(condition);
+    }
+
+    /** Repeats a check for the given time. */
+    void during(Duration time, ThrowingRunnable check) throws Throwable {
+        long end = System.nanoTime() + time.toNanos();
+        while (System.nanoTime() - end < 0) {
+            check.run();
+            Thread.sleep(POLL.toMillis());
+        }
+    }
+
+    private Node awaitNode(String what, Callable<Optional<Node>> search) {
+        return polling(what).until(search, Optional::isPresent).orElseThrow();
+    }
+
+    private static ConditionFactory polling(String what) {
+        return Awaitility.await(what)
+                .atMost(TIMEOUT)
+                .pollDelay(Duration.ZERO)
+                .pollInterval(POLL)
+                .ignoreExceptionsInstanceOf(SQLException.class);
+    }
+
+    @Override
+    public void afterEach(ExtensionContext context) throws Exception {
+        if (lab == null) {
+            return;
+        }
+        try (Lab stopping = lab) {
+            if (context.getExecutionException().isPresent()) {
+                String name =
+                        context.getRequiredTestClass().getSimpleName()
+                                + "."
+                                + context.getRequiredTestMethod().getName();
+                System.out.println("The logs are in " + Shell.keepLogs(stopping.directory(), name));
+            }
+        }
+    }
+}

@@ -1,0 +1,75 @@
+package io.matriarch.election;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
+/** One {@link CommitWriter} for each member of a {@link TestCluster}. */
+final class Workload implements AutoCloseable {
+    private final TestCluster cluster;
+    private final Queue<Commit> commits = new ConcurrentLinkedQueue<>();
+    private final List<Thread> writers = new ArrayList<>();
+
+    private Workload(TestCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    static Workload start(TestCluster cluster) {
+        Workload workload = new Workload(cluster);
+        for (Node node : cluster.nodes()) {
+            CommitWriter writer =
+                    new CommitWriter(
+                            node.name(),
+                            node.address(),
+                            cluster.lab().password(),
+                            workload.commits::add);
+            Thread thread = new Thread(writer, "writer-" + node.name());
+            thread.setDaemon(true);
+            thread.start();
+            workload.writers.add(thread);
+        }
+        return workload;
+    }
+
+    CommitHistory history() {
+        return new CommitHistory(List.copyOf(commits));
+    }
+
+    /** Waits until the member has acknowledged 20 more commits, which takes about a second. */
+    void awaitCommits(Node node) {
+        long since = System.nanoTime();
+        cluster.await(
+                "commits on " + node.name(),
+                () ->
+                        commits.stream()
+                                        .filter(
+                                                c ->
+                                                        c.member().equals(node.name())
+                                                                && c.sent() > since)
+                                        .count()
+                                >= 20);
+    }
+
+    void assertNoSplitBrain() {
+        assertThat(history().overlaps()).as("split-brain").isEmpty();
+    }
+
+    void assertNoLoss(Node primary) throws SQLException {
+        // The history is read first: a later commit need not be in the query's snapshot.
+        CommitHistory history = history();
+        assertThat(history.losses(Set.copyOf(primary.column(CommitWriter.SELECT_IDS))))
+                .as("data loss on %s", primary.name())
+                .isEmpty();
+    }
+
+    /** A writer that waits for its server ends when the cluster is stopped. */
+    @Override
+    public void close() {
+        writers.forEach(Thread::interrupt);
+    }
+}
