@@ -62,6 +62,8 @@ final class DcsAdmin {
                                     .formatted(server, MemberFile.SCOPE));
             case RAFT -> {
                 String answers = MemberFile.SCOPE + "\nYes I am aware\n" + leader.name() + "\n";
+                // The dead member may have been the Raft leader.
+                cluster.await("a Raft leader", () -> lab.tool("", "show-config").code() == 0);
                 ToolRun remove = lab.tool(answers, "remove", MemberFile.SCOPE);
                 assertThat(remove.code()).as(remove.output()).isZero();
             }

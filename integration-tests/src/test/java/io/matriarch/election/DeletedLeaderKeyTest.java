@@ -45,7 +45,7 @@ class DeletedLeaderKeyTest {
     }
 
     private void causesNoSplitBrain(Store store) throws Exception {
-        Node primary = cluster.start(Plans.withTtl(Plans.asynchronous(), TTL).on(store));
+        Node primary = cluster.start(Plans.on(store, Plans.withTtl(Plans.asynchronous(), TTL)));
         try (Workload workload = Workload.start(cluster)) {
             workload.awaitCommits(primary);
 

@@ -77,7 +77,7 @@ class EmptyMemberTest {
 
     /** Returns the former primary. */
     private Node stopClusterAndEraseDcs(Store store) throws Exception {
-        Node primary = cluster.start(Plans.asynchronous().on(store));
+        Node primary = cluster.start(Plans.on(store, Plans.asynchronous()));
         primary.commitRows("old");
         cluster.awaitReplication(primary, cluster.others(primary));
         for (Node standby : cluster.others(primary)) {

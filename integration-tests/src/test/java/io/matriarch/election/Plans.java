@@ -3,6 +3,7 @@ package io.matriarch.election;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.lab.LabPlan;
+import io.matriarch.lab.LabPlan.Store;
 import java.util.function.Predicate;
 
 /** Cluster configurations for the election tests. */
@@ -34,6 +35,11 @@ final class Plans {
 
     static LabPlan withTtl(LabPlan plan, int seconds) {
         return plan.timed(seconds, LOOP_WAIT, 5);
+    }
+
+    /** Embedded Raft shares the CPU with the members, so it needs longer timeouts. */
+    static LabPlan on(Store store, LabPlan plan) {
+        return store.isApart() ? plan.on(store) : plan.on(store).timed(30, LOOP_WAIT, 10);
     }
 
     static LabPlan withoutLagLimit(LabPlan plan) {

@@ -31,7 +31,7 @@ class RestoredDcsTest {
     }
 
     private void commitsSurviveARestore(Store store) throws Exception {
-        Node first = cluster.start(Plans.synchronous().on(store));
+        Node first = cluster.start(Plans.on(store, Plans.synchronous()));
         Node second = cluster.awaitSynchronous(first, cluster.others(first));
         Node third = cluster.others(first, second).get(0);
         cluster.dcs().backUp();

@@ -34,7 +34,7 @@ final class TestCluster implements AfterEachCallback {
     /** Stands for the cluster's directory in a configuration file. */
     static final String DIRECTORY = "@DIRECTORY@";
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final Duration POLL = Duration.ofMillis(300);
 
     private Lab lab;
