@@ -29,11 +29,21 @@ class EmptyMemberTest {
         waitForTheMembersWithData(cluster.node("node3"));
     }
 
-    /** Two members are a majority of embedded Raft, so they have a working DCS. */
+    /** A new Raft group starts only when all members run, so all of them get the DCS at once. */
     @Test
-    void anEmptyMajorityOfEmbeddedRaftWaitsForTheMemberWithData() throws Throwable {
+    void emptyMembersOfANewRaftGroupCloneTheMemberWithData() throws Exception {
         Node formerPrimary = stopClusterAndEraseDcs(Store.RAFT);
-        waitForTheMembersWithData(cluster.others(formerPrimary).toArray(Node[]::new));
+
+        startEmpty(cluster.others(formerPrimary));
+        formerPrimary.start();
+
+        cluster.awaitPrimary(cluster.nodes());
+        assertThat(cluster.others(formerPrimary))
+                .filteredOn(Node::isPrimary)
+                .map(Node::name)
+                .as("empty members that have bootstrapped")
+                .isEmpty();
+        assertThat(cluster.awaitHealthy().rows("old")).isEqualTo(TestCluster.ROWS);
     }
 
     @Test
@@ -59,7 +69,7 @@ class EmptyMemberTest {
         assertIsNewDatabase(cluster.awaitHealthy());
     }
 
-    private void waitForTheMembersWithData(Node... empty) throws Throwable {
+    private void waitForTheMembersWithData(Node empty) throws Throwable {
         startEmpty(List.of(empty));
         awaitRefusal(empty);
         cluster.during(
@@ -97,22 +107,20 @@ class EmptyMemberTest {
         }
     }
 
-    private String awaitRefusal(Node... empty) throws IOException {
+    private String awaitRefusal(Node empty) throws IOException {
         cluster.await(
                 "a log line with \"" + REFUSAL + "\"",
                 () -> {
                     assertNoInitdb(empty);
-                    return !empty[0].logLines(REFUSAL).isEmpty();
+                    return !empty.logLines(REFUSAL).isEmpty();
                 });
-        return empty[0].logLines(REFUSAL).get(0);
+        return empty.logLines(REFUSAL).get(0);
     }
 
-    private static void assertNoInitdb(Node... empty) {
-        for (Node node : empty) {
-            assertThat(Files.exists(node.dataDirectory().resolve("PG_VERSION")))
-                    .as("%s has run initdb", node.name())
-                    .isFalse();
-        }
+    private static void assertNoInitdb(Node empty) {
+        assertThat(Files.exists(empty.dataDirectory().resolve("PG_VERSION")))
+                .as("%s has run initdb", empty.name())
+                .isFalse();
     }
 
     private static void assertIsNewDatabase(Node primary) throws SQLException {
