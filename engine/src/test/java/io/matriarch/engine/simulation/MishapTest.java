@@ -117,17 +117,19 @@ class MishapTest {
     }
 
     @Test
-    void aCandidateThatIsBehindDoesNotInheritFromALeaderThatDied() {
+    void aCandidateThatIsBehindCatchesUpIfTheLeaderDies() {
         Node behind = lagging();
         faults.request(old, behind);
         stage.pass(0.05);
         old.killDaemon();
         old.server().crash();
+        long most = stage.cluster().nodes().stream().filter(node -> node != old).mapToLong(node -> node.server().position()).max().orElseThrow();
+        assertThat(behind.server().position()).isLessThan(most);
+
         stage.awaitOtherLeader(old, Duration.ofSeconds(60));
 
-        assertThat(stage.leader())
-                .as(() -> String.join("\n", stage.world().traceLines()))
-                .isNotSameAs(behind);
+        assertThat(stage.leader()).isSameAs(behind);
+        assertThat(behind.server().timeline().begins()).isEqualTo(most);
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.matriarch.engine.simulation;
 
+import io.matriarch.engine.decide.state.Vacancy;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -72,8 +74,7 @@ class MixedClusterTest {
         theirs.killDaemon();
         theirs.server().crash();
         new Faults(stage.cluster(), TIMING).request(theirs, ours);
-        stage.awaitOtherLeader(theirs, PATIENCE);
-        assertThat(stage.leader().isPeer()).isTrue();
+        stage.awaitOtherLeader(theirs, PATIENCE.plus(Vacancy.CATCH_UP)); assertThat(stage.leader().isPeer()).isTrue();
     }
 
     private void handOver(Node from, Node to) {

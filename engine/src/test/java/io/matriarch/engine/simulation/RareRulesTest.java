@@ -1,5 +1,7 @@
 package io.matriarch.engine.simulation;
 
+import java.util.Set;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.engine.model.ScheduledRestart;
@@ -30,18 +32,16 @@ class RareRulesTest {
     /** Its server goes on without a daemon, and nothing guards it. */
     @Test
     void whoStillWritesWithoutALeaseIsWaitedForAsLongAsTheOperatorWants() {
-        Stage patient = new Stage(7, TIMING.with(Map.of("primary_race_backoff", 20)));
-        Node leader = patient.leader();
-        leader.guardian().remove();
+        Stage patient = new Stage(7, TIMING.with(Map.of("primary_race_backoff", 45)));
+ Node leader = patient.leader(); leader.guardian().remove();
         leader.killDaemon();
         patient.await(
                 Duration.ofSeconds(40),
                 "the end of the lease",
                 () -> patient.cluster().store().text(EntryKind.LEADER).isEmpty());
-        Duration waited = patient.awaitOtherLeader(leader, Duration.ofSeconds(40));
+        Duration waited = patient.awaitOtherLeader(leader, Duration.ofSeconds(60));
 
-        patient.assertDecided(704);
-        assertThat(waited).isBetween(Duration.ofSeconds(19), Duration.ofSeconds(26));
+patient.assertDecided(704); assertThat(waited).isBetween(Duration.ofSeconds(44), Duration.ofSeconds(51));
     }
 
     @Test
@@ -87,7 +87,7 @@ class RareRulesTest {
     @Test
     void aPrimaryWhoseLeaseIsAnothersStops() {
         stage.cluster().store().replaceLeader("elsewhere");
-        stage.awaitRules(106, 103);
+        stage.awaitRules(105);
         stage.pass(1);
         assertThat(old.server().takesWrites()).isFalse();
     }
@@ -183,51 +183,45 @@ class RareRulesTest {
         assertThat(store.text(EntryKind.HISTORY).orElseThrow()).contains("[[1," + begins + ",");
     }
 
-    /** The store ends two leases early; only the second leader has acknowledged commits since. */
+    /** Patroni does not wait after a lease that ended early, and the DCS ends its lease early too. */
     @Test
-    void aPrimaryThatFindsAnotherLeaderInTheSyncKeyLeavesTheClusterToIt() {
-        Timing timing = TIMING.with(Map.of("synchronous_mode", true));
-        Stage twice = new Stage(9, timing);
-        Faults faults = new Faults(twice.cluster(), timing);
-        Node first = twice.leader();
-        faults.cutOff(first);
+    void aPrimaryThatRecreatesItsKeyAfterAnotherLeaderIsStopped() {
+        Stage twice = new Stage(9, TIMING, StoreKind.CONSUL, Set.of("b"));
+        Faults faults = new Faults(twice.cluster(), TIMING);
+        Node first = twice.cluster().find("a").orElseThrow();
+        if (twice.leader() != first) {
+            faults.request(twice.leader(), first);
+            twice.pass(60);
+        }
+        first.storeLink().cutRequests();
+        twice.cluster().nodes().forEach(n -> twice.cluster().network().cutBoth("a", n.name()));
         twice.cluster().store().endLeaseEarly();
-        twice.awaitOtherLeader(first, Duration.ofSeconds(5));
-        Node second = twice.leader();
-        twice.pass(0.3);
-        faults.cutOff(second);
+        twice.awaitOtherLeader(first, Duration.ofSeconds(10));
+        twice.await(Duration.ofSeconds(10), "its history", () -> history(twice).contains("\"b\"]"));
+        String written = history(twice);
+        twice.cluster().nodes().stream().filter(node -> node != first).forEach(Node::loseMachine);
         twice.cluster().store().endLeaseEarly();
         first.storeLink().mend();
         first.storeReconnected();
-        twice.awaitRules(700);
-        twice.pass(40);
-        assertThat(twice.cluster().store().holder()).isNotEqualTo(Optional.of(first.name()));
 
-        faults.end();
-        twice.awaitStandby(first, Duration.ofSeconds(120));
-        assertThat(twice.leader().server().timeline().descendsFrom(second.server().timeline()))
-                .isTrue();
+        twice.awaitRules(700);
+        twice.pass(1);
+
+        assertThat(first.server().takesWrites()).isFalse();
+        assertThat(history(twice)).isEqualTo(written);
     }
 
-    /** It reads that another one leads, and its renewal is long on the way. */
-    @Test
-    void aPrimaryWhoseLeaseHasEndedEarlyLeavesTheNextHistoryAlone() {
-        StoreService store = stage.cluster().store();
-        old.storeLink().delayLease(Duration.ofSeconds(8));
-        stage.cluster().nodes().stream()
-                .filter(node -> node != old)
-                .forEach(node -> stage.cluster().network().cutBoth(old.name(), node.name()));
-        store.endLeaseEarly();
-        stage.awaitOtherLeader(old, Duration.ofSeconds(5));
-        Node next = stage.leader();
-        stage.await(
-                Duration.ofSeconds(1),
-                "its history",
-                () -> store.text(EntryKind.HISTORY).orElseThrow().contains(next.name() + "\"]"));
-        Optional<Entry> written = store.snapshot().entry(EntryKind.HISTORY);
-        stage.pass(3);
+    private static String history(Stage of) {
+        return of.cluster().store().text(EntryKind.HISTORY).orElseThrow();
+    }
 
-        assertThat(store.snapshot().entry(EntryKind.HISTORY)).isEqualTo(written);
+    @Test
+    void aPrimaryThatReadsAnotherLeaderDoesNotWaitForItsRenewal() {
+        old.storeLink().delayLease(Duration.ofSeconds(8));
+
+        stage.cluster().store().replaceLeader("elsewhere");
+
+        stage.await(Duration.ofSeconds(2), "the fence", () -> !old.server().takesWrites());
     }
 
     /**

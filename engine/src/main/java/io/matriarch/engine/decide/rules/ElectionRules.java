@@ -1,5 +1,7 @@
 package io.matriarch.engine.decide.rules;
 
+import io.matriarch.engine.model.Role;
+
 import static io.matriarch.engine.decide.rules.Candidacy.LEADERLESS;
 import static io.matriarch.engine.decide.rules.Rule.maybe;
 import static io.matriarch.engine.decide.rules.Rule.rule;
@@ -281,8 +283,8 @@ final class ElectionRules {
 
     private static Optional<Move> mayStillWrite(Situation s, FormerLeader leader) {
         boolean writes = leader.daemonMayWrite().orElse(leader.server() == ServerState.PRIMARY);
-        boolean unknown =
-                leader.daemonMayWrite().isEmpty() && leader.server() == ServerState.UNKNOWN;
+        boolean stopped = leader.server() == ServerState.DOWN || leader.server() == ServerState.STANDBY && !mayBePromoting(s, leader.name());
+ boolean unknown = leader.daemonMayWrite().isEmpty() && !stopped;
         if (!writes && !unknown) {
             return Optional.empty();
         }
@@ -296,7 +298,12 @@ final class ElectionRules {
                         .lookAgainAfter(LEADERLESS));
     }
 
-    // ---- the election
+    /** In maintenance mode, the request for a candidate stays in the DCS until it is promoted. */
+ private static boolean mayBePromoting(Situation s, String member) {
+ return s.cluster().failover().flatMap(FailoverRequest::candidate).equals(Optional.of(member)) || s.member(member).role().equals(Optional.of(Role.PROMOTED));
+ }
+
+ // ---- the election
 
     static Move awaitAbsent(Situation s) {
         return Move.say(s, "waiting for other members to register in the DCS")

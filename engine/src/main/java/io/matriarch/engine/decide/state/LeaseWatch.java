@@ -48,7 +48,7 @@ public record LeaseWatch(
                     read, holder, renewedAfter, dcsBehind, OptionalLong.empty(), endedEarly);
         }
         Snapshot snapshot = s.cluster().snapshot();
-        Optional<Entry> key = keyOfOther(s, snapshot);
+        Optional<Entry> key = keyOfOther(s, snapshot).filter(any -> !s.unlocked());
         boolean behind = s.recorded().isDcsBehind();
 
         Map<String, Long> early = new HashMap<>(endedEarly);
