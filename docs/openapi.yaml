@@ -927,7 +927,64 @@ components:
             message: {type: string, description: The log message of that rule.}
             action: {type: string, description: The operation on PostgreSQL that is in progress.}
             failsafe: {type: string, description: 'Whether writes would continue during a DCS outage, and why.'}
-            election: {type: object, description: 'What the other members need for the leader election, such as the term and the end of the WAL on disk.'}
+            election: {$ref: '#/components/schemas/ElectionReport'}
+
+    ElectionReport:
+      description: What the other members need from this one in a leader election.
+      type: object
+      required: [id, has_data, may_write, abstains, diverged]
+      properties:
+        id: {type: string, description: Identifies the data directory.}
+        term: {$ref: '#/components/schemas/Term'}
+        wal_branch: {$ref: '#/components/schemas/Branch'}
+        wal_end: {type: integer, description: 'The end of the WAL on disk, in bytes. Absent if it is unknown.'}
+        has_data: {type: boolean, description: The data directory is not empty.}
+        may_write: {type: boolean, description: 'The member holds the lease, or its PostgreSQL accepts writes or is about to.'}
+        abstains: {type: boolean, description: The member stays out of the election.}
+        diverged: {type: boolean, description: The member's WAL is not on the current branch and needs a rewind.}
+
+    Term:
+      description: The newest term that the member knows. A term is one uninterrupted leadership.
+      type: object
+      required: [system_id, number, revision, leader, branch, highest_timeline, members]
+      properties:
+        system_id: {type: string, description: The system identifier of the cluster.}
+        number: {type: integer}
+        revision: {type: integer, description: Increases with each change within the term.}
+        leader: {type: string}
+        branch: {$ref: '#/components/schemas/Branch'}
+        highest_timeline: {type: integer, description: The highest timeline that any member is known to have used.}
+        history_key: {$ref: '#/components/schemas/Branch'}
+        sync:
+          description: The value that the leader last wrote to the /sync key.
+          type: object
+          required: [leader, standbys, quorum]
+          properties:
+            leader: {type: string}
+            standbys: {type: array, items: {type: string}}
+            quorum: {type: integer}
+        failsafe: {type: array, items: {type: string}, description: The names in the /failsafe key.}
+        members:
+          description: The members that the leader has seen recently, by name.
+          type: object
+          additionalProperties:
+            type: object
+            required: [api_url, conn_url]
+            properties:
+              id: {type: string, description: Absent for Patroni and for older releases.}
+              api_url: {type: string}
+              conn_url: {type: string}
+
+    Branch:
+      description: A timeline with its history.
+      type: object
+      required: [timeline, switchpoints]
+      properties:
+        timeline: {type: integer}
+        switchpoints:
+          description: The last 16 ancestors, oldest first. Each is a timeline and its end in bytes.
+          type: array
+          items: {type: array, items: {type: integer}}
 
     Cluster:
       type: object

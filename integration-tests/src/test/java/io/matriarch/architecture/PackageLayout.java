@@ -28,6 +28,15 @@ record PackageLayout(String name, List<String> layers, Set<String> entryTypes) {
                             "LocalPostgres LocalPostgresSetup DirectoryLock RunningServer"),
                     of("cli", "terminal client view generate option flow command .", "Ctl"),
                     of(
+                            "engine.decide",
+                            "election state rules explain",
+                            """
+                            Chronicle Consent Decider Decision Effect ElectionReports Failsafe
+                            Foresight LeaseBelief Memory Order PeerAnswer Rehearsals Restarts
+                            RunningAction ServerAnswer Situation SlotRestart SyncCandidates
+                            Synchrony
+                            """),
+                    of(
                             "engine.config",
                             "declared value . guc schema dynamic load",
                             """

@@ -3,6 +3,7 @@ package io.matriarch.benchmark.costs;
 import io.matriarch.engine.port.FormerMembers;
 import io.matriarch.engine.model.ServerState;
 import io.matriarch.engine.model.Term;
+import io.matriarch.engine.model.WalPosition;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.Lsn;
@@ -114,7 +115,8 @@ final class StandInPostgres implements PostgresPort {
                 SynchronousStandbys.NONE,
                 Map.of(),
                 "2026-01-01 00:00:00.000000+00:00",
-                SERVER_VERSION, Optional.empty());
+                SERVER_VERSION,
+                Optional.of(WalPosition.withoutHistory(wal.timeline(), position)));
     }
 
     /** What its daemon tells other members; empty while no server answers. */

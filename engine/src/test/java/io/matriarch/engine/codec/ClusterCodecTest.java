@@ -257,7 +257,7 @@ class ClusterCodecTest {
     void spacesBetweenVotersAreTolerated() {
         SyncState state =
                 view(EntryKind.SYNC, "{\"leader\":\"a\",\"sync_standby\":\" c, b ,\"}").sync();
-        assertThat(state.voters()).containsExactly("c", "b");
+        assertThat(state.voters()).containsExactly("b", "c");
         assertThat(state.isVoter("B")).isTrue();
     }
 

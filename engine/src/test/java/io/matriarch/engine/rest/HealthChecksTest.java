@@ -2,12 +2,14 @@ package io.matriarch.engine.rest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.engine.model.ElectionReport;
 import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.Settings.SynchronousMode;
 import io.matriarch.spi.EntryKind;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -258,5 +260,23 @@ class HealthChecksTest {
         Situation situation = Situation.replica();
         situation.standbyCluster = true;
         return situation;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/replica, 503", "/read-only, 503", "/async, 503", "/health, 200"})
+    void aDivergedReplicaGetsNoQueries(String path, int code) {
+        Situation replica = Situation.replica();
+        replica.election =
+                Optional.of(
+                        new ElectionReport(
+                                "id",
+                                Optional.empty(),
+                                Optional.empty(),
+                                true,
+                                false,
+                                false,
+                                true));
+
+        assertThat(replica.code(path)).isEqualTo(code);
     }
 }

@@ -4,6 +4,7 @@ import io.matriarch.engine.codec.ClusterCodec;
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.config.dynamic.DynamicConfig;
 import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.ElectionReport;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.model.PendingChange;
@@ -56,6 +57,7 @@ final class Situation {
     Optional<ScheduledRestart> scheduled = Optional.empty();
     long lastSeen = 1795400724;
     long nextRun;
+    Optional<ElectionReport> election = Optional.empty();
     final Map<EntryKind, String> entries = new EnumMap<>(EntryKind.class);
     final Map<String, String> members = new LinkedHashMap<>();
 
@@ -124,7 +126,7 @@ final class Situation {
                 List.of(),
                 FailsafeReport.OFF,
                 nextRun,
-                Optional.empty());
+                election);
     }
 
     private LocalState local() {

@@ -21,7 +21,7 @@ class PeersTest implements PeerPort {
             new PeerStatus(true, false, new Lsn(7), 1, Tags.NONE, false);
 
     private final HeldLane lane = new HeldLane();
-    private final Peers peers = new Peers(lane, this, () -> {});
+    private final Peers peers = new Peers(lane, this, (url, timeout, done) -> {}, () -> {});
     private final Queue<Runnable> replies = new ArrayDeque<>();
     private Duration takes = Duration.ZERO;
 

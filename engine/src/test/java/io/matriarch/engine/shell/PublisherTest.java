@@ -22,7 +22,7 @@ class PublisherTest {
 
     private final HeldStore store = new HeldStore();
     private final Publisher publisher =
-            new Publisher(new HeldLane(), store, () -> Duration.ofSeconds(10), me -> {});
+            new Publisher(new HeldLane(), store, () -> Duration.ofSeconds(10), me -> {}, me -> {});
 
     private static Member me(String state) {
         String text = "{\"role\":\"replica\",\"state\":\"" + state + "\"}";

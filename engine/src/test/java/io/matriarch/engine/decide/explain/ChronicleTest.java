@@ -2,6 +2,10 @@ package io.matriarch.engine.decide.explain;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.engine.decide.rules.Decider;
+import io.matriarch.engine.decide.rules.Situations;
+import io.matriarch.engine.decide.state.Order;
+import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.RoleChange;
 import io.matriarch.engine.model.RoleChange.Outage;

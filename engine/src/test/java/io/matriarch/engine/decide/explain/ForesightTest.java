@@ -2,6 +2,7 @@ package io.matriarch.engine.decide.explain;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.engine.decide.rules.Situations;
 import io.matriarch.engine.model.Explanation;
 import io.matriarch.engine.model.Explanation.Prospect;
 import io.matriarch.engine.model.FailoverRequest;
@@ -69,7 +70,10 @@ class ForesightTest {
                                 + " matriarchctl reload demo c"),
                 Arguments.of(
                         Kind.TIMELINE,
-                        leading().configured("check_timeline", true).clusterTimeline(2),
+                        leading()
+                                .configured("check_timeline", true)
+                                .local(Situations.running(false, 2, END))
+                                .clusterLeft(1, END),
                         "c is on timeline 1, but the cluster is on timeline 2",
                         "if it does not start streaming, reinitialize it: matriarchctl"
                                 + " reinit demo c"),

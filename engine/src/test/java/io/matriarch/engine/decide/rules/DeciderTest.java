@@ -5,10 +5,18 @@ import static io.matriarch.engine.decide.rules.Situations.member;
 import static io.matriarch.engine.decide.rules.Situations.stopped;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.engine.decide.state.Memory.Divergence;
-import io.matriarch.engine.decide.state.Memory.FailedPromotion;
-import io.matriarch.engine.decide.state.Memory.Handover;
-import io.matriarch.engine.decide.state.Memory.Initializing;
+import io.matriarch.engine.decide.state.ActionMemory;
+import io.matriarch.engine.decide.state.ActionMemory.FailedPromotion;
+import io.matriarch.engine.decide.state.BootstrapMemory;
+import io.matriarch.engine.decide.state.BootstrapMemory.Initializing;
+import io.matriarch.engine.decide.state.Consent;
+import io.matriarch.engine.decide.state.LeaderMemory.Handover;
+import io.matriarch.engine.decide.state.LeaseBelief;
+import io.matriarch.engine.decide.state.Memory;
+import io.matriarch.engine.decide.state.Order;
+import io.matriarch.engine.decide.state.RewindMemory;
+import io.matriarch.engine.decide.state.RewindMemory.Divergence;
+import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.port.ActionProgress;
@@ -38,11 +46,13 @@ class DeciderTest {
     private static final Handover HANDOVER = Handover.begun(Situations.NOW - 1);
 
     /** Took writes under the lease that the situations have. */
-    private static final Memory LED = Memory.START.withLedEpoch(7);
+    private static final Memory LED =
+            Memory.START.withLeader(it -> it.withLedEpoch(OptionalLong.of(7)));
 
-    private static final Memory HANDING_OVER = LED.withHandover(Optional.of(HANDOVER));
+    private static final Memory HANDING_OVER =
+            LED.withLeader(it -> it.withHandover(Optional.of(HANDOVER)));
     private static final Memory HANDED_OVER =
-            Memory.START.withHandover(Optional.of(HANDOVER.done()));
+            Memory.START.withLeader(it -> it.withHandover(Optional.of(HANDOVER.done())));
 
     @ParameterizedTest(name = "rule {0}: {1}")
     @MethodSource("situations")
@@ -130,7 +140,7 @@ class DeciderTest {
                 .formerlyLedBy("a")
                 .failsafe("a", "b", "c")
                 .storeDown()
-                .remembering(Memory.START.withWasPrimary(true));
+                .remembering(Memory.START.withElection(it -> it.withWasPrimary(true)));
     }
 
     private static Consent askedFor(Duration time, String objection) {
@@ -146,7 +156,8 @@ class DeciderTest {
 
     private static Stream<Arguments> failsafe() {
         Memory bound =
-                Memory.START.withAgreement(new Agreement("b", Situations.NOW + 1_000_000_000L));
+                Memory.START.withAgreement(
+                        Optional.of(new Agreement("b", Situations.NOW + 1_000_000_000L)));
         Duration lately = Duration.ofSeconds(3);
         return Stream.of(
                 row(101, "nobody has agreed", withoutStore(member().primary()), Effect.Fence.class),
@@ -288,7 +299,10 @@ class DeciderTest {
                 row(
                         713,
                         "an operator names me and no leader",
-                        member().failsafe("b", "c").requested(Optional.empty(), Optional.of("a")),
+                        member().failsafe("b", "c")
+                                .requested(Optional.empty(), Optional.of("a"))
+                                .silentPeer("b")
+                                .silentPeer("c"),
                         Effect.Acquire.class),
                 row(
                         706,
@@ -351,17 +365,21 @@ class DeciderTest {
 
     private static Stream<Arguments> sites() {
         Memory left =
-                Memory.START.withDivergence(
-                        Divergence.YES, Situations.ELSEWHERE, Situations.NOW - 1);
+                Memory.START.withRewind(
+                        new RewindMemory(Divergence.YES, Situations.ELSEWHERE, Situations.NOW - 1));
         Memory failing =
                 Memory.START
-                        .withNotBefore(OptionalLong.of(Situations.NOW + 1))
-                        .withFailing(
-                                Optional.of(
-                                        new Memory.Failing(
-                                                new PostgresAction.Follow(Optional.empty()).title(),
-                                                "no",
-                                                1)));
+                        .withActions(it -> it.withNotBefore(OptionalLong.of(Situations.NOW + 1)))
+                        .withActions(
+                                it ->
+                                        it.withFailing(
+                                                Optional.of(
+                                                        new ActionMemory.Failing(
+                                                                new PostgresAction.Follow(
+                                                                                Optional.empty())
+                                                                        .title(),
+                                                                "no",
+                                                                1))));
         Upstream site = Upstream.otherSite(Situations.ELSEWHERE);
         return Stream.of(
                 row(
@@ -386,8 +404,11 @@ class DeciderTest {
                                 .local(stopped(Role.DEMOTED, false, "shut down"))
                                 .withoutRewind()
                                 .remembering(
-                                        Memory.START.withDivergence(
-                                                Divergence.YES, "b@5", Situations.NOW - 1)),
+                                        Memory.START.withRewind(
+                                                new RewindMemory(
+                                                        Divergence.YES,
+                                                        "b@5",
+                                                        Situations.NOW - 1))),
                         Effect.Release.class),
                 row(681, "the primary stops", leading().following(), Effect.Start.class),
                 row(
@@ -511,7 +532,7 @@ class DeciderTest {
                 row(
                         106,
                         "another is named under a proven lease",
-                        member().primary().ledBy("b").leaseProvenBefore(FRESH),
+                        member().primary().ledBy("b").leaseProvenBefore(FRESH).readBefore(FRESH),
                         Effect.Renew.class),
                 row(
                         106,
@@ -521,7 +542,8 @@ class DeciderTest {
                                 .leaseProvenBefore(FRESH)
                                 .doing(
                                         new PostgresAction.Restart(Duration.ofSeconds(60)),
-                                        Optional.empty()),
+                                        Optional.empty())
+                                .readBefore(FRESH),
                         Effect.Renew.class),
                 row(
                         107,
@@ -529,22 +551,30 @@ class DeciderTest {
                         member().primary()
                                 .storeDown()
                                 .remembering(
-                                        Memory.START.withUnprovenSince(
-                                                OptionalLong.of(
-                                                        Situations.NOW
-                                                                - Duration.ofSeconds(11)
-                                                                        .toNanos()))),
+                                        Memory.START.withLeader(
+                                                it ->
+                                                        it.withUnprovenSince(
+                                                                OptionalLong.of(
+                                                                        Situations.NOW
+                                                                                - Duration
+                                                                                        .ofSeconds(
+                                                                                                11)
+                                                                                        .toNanos())))),
                         Effect.Fence.class),
                 row(
                         107,
                         "a primary that asks for a lease in vain",
                         member().primary()
                                 .remembering(
-                                        Memory.START.withUnprovenSince(
-                                                OptionalLong.of(
-                                                        Situations.NOW
-                                                                - Duration.ofSeconds(11)
-                                                                        .toNanos()))),
+                                        Memory.START.withLeader(
+                                                it ->
+                                                        it.withUnprovenSince(
+                                                                OptionalLong.of(
+                                                                        Situations.NOW
+                                                                                - Duration
+                                                                                        .ofSeconds(
+                                                                                                11)
+                                                                                        .toNanos())))),
                         Effect.Fence.class),
                 row(
                         341,
@@ -650,13 +680,17 @@ class DeciderTest {
                         Effect.Start.class));
     }
 
-    private static final Memory CLAIMED = Memory.START.withClaim(Situations.INITIALIZED);
+    private static final Memory CLAIMED =
+            Memory.START.withBootstrap(it -> it.withClaim(Situations.INITIALIZED));
 
     private static Memory seenFor(Duration time) {
-        return Memory.START.withStandingClaim(
-                Optional.of(
-                        new Memory.StandingClaim(
-                                Situations.INITIALIZED, Situations.NOW - time.toNanos())));
+        return Memory.START.withBootstrap(
+                it ->
+                        it.withStandingClaim(
+                                Optional.of(
+                                        new BootstrapMemory.StandingClaim(
+                                                Situations.INITIALIZED,
+                                                Situations.NOW - time.toNanos()))));
     }
 
     private static Stream<Arguments> data() {
@@ -673,28 +707,36 @@ class DeciderTest {
                         "a failed bootstrap is undone",
                         member().local(empty())
                                 .initialize(Optional.of(""))
-                                .remembering(CLAIMED.withInitializing(Initializing.FAILED)),
+                                .remembering(
+                                        CLAIMED.withBootstrap(
+                                                it -> it.withInitializing(Initializing.FAILED))),
                         Effect.DropInitialize.class),
                 row(
                         403,
                         "but not another's",
                         member().local(empty())
                                 .initialize(Optional.of(""), "other")
-                                .remembering(CLAIMED.withInitializing(Initializing.FAILED)),
+                                .remembering(
+                                        CLAIMED.withBootstrap(
+                                                it -> it.withInitializing(Initializing.FAILED))),
                         Effect.Exit.class),
                 row(
                         404,
                         "the claim of a slow bootstrap was removed, and another has claimed since",
                         member().primary()
                                 .initialize(Optional.of(""), "other")
-                                .remembering(CLAIMED.withInitializing(Initializing.READY)),
+                                .remembering(
+                                        CLAIMED.withBootstrap(
+                                                it -> it.withInitializing(Initializing.READY))),
                         Effect.Fence.class),
                 row(
                         404,
                         "another cluster was made meanwhile",
                         member().primary()
                                 .initialize(Optional.of("1234567890123"))
-                                .remembering(CLAIMED.withInitializing(Initializing.READY)),
+                                .remembering(
+                                        CLAIMED.withBootstrap(
+                                                it -> it.withInitializing(Initializing.READY))),
                         Effect.Fence.class),
                 row(
                         404,
@@ -706,13 +748,17 @@ class DeciderTest {
                         "a bootstrap is made known",
                         member().primary()
                                 .initialize(Optional.of(""))
-                                .remembering(CLAIMED.withInitializing(Initializing.READY)),
+                                .remembering(
+                                        CLAIMED.withBootstrap(
+                                                it -> it.withInitializing(Initializing.READY))),
                         Effect.WriteInitialize.class),
                 row(
                         406,
                         "a new cluster is led",
                         member().primary()
-                                .remembering(CLAIMED.withInitializing(Initializing.READY)),
+                                .remembering(
+                                        CLAIMED.withBootstrap(
+                                                it -> it.withInitializing(Initializing.READY))),
                         Effect.Acquire.class),
                 row(
                         407,
@@ -854,8 +900,9 @@ class DeciderTest {
     }
 
     private static Stream<Arguments> stopped0() {
-        Memory yes = Memory.START.withDivergence(Divergence.YES, "b@2", Situations.NOW);
-        Memory no = Memory.START.withDivergence(Divergence.NO, "b@2", Situations.NOW);
+        Memory yes =
+                Memory.START.withRewind(new RewindMemory(Divergence.YES, "b@2", Situations.NOW));
+        Memory no = Memory.START.withRewind(new RewindMemory(Divergence.NO, "b@2", Situations.NOW));
         Situations lead =
                 member().local(stopped(Role.PRIMARY, false, "in production"))
                         .remembering(LED)
@@ -895,7 +942,9 @@ class DeciderTest {
                         member().local(stopped(Role.DEMOTED, false, "shut down"))
                                 .ledBy("a")
                                 .leaseProvenBefore(FRESH)
-                                .remembering(HANDING_OVER.withLedEpoch(6)),
+                                .remembering(
+                                        HANDING_OVER.withLeader(
+                                                it -> it.withLedEpoch(OptionalLong.of(6)))),
                         Effect.Start.class),
                 row(
                         600,
@@ -928,9 +977,13 @@ class DeciderTest {
                                 .paused()
                                 .ledBy("b")
                                 .remembering(
-                                        Memory.START.withHandover(
-                                                Optional.of(
-                                                        Handover.afterCrash(Situations.NOW - 1)))),
+                                        Memory.START.withLeader(
+                                                it ->
+                                                        it.withHandover(
+                                                                Optional.of(
+                                                                        Handover.afterCrash(
+                                                                                Situations.NOW
+                                                                                        - 1))))),
                         Void.class),
                 row(
                         614,
@@ -965,7 +1018,9 @@ class DeciderTest {
                         621,
                         "crash, and others may have led since",
                         member().local(stopped(Role.PRIMARY, false, "in production"))
-                                .remembering(Memory.START.withLedEpoch(6))
+                                .remembering(
+                                        Memory.START.withLeader(
+                                                it -> it.withLedEpoch(OptionalLong.of(6))))
                                 .ledBy("a")
                                 .leaseProvenBefore(FRESH),
                         Effect.Start.class),
@@ -975,7 +1030,8 @@ class DeciderTest {
                         member().local(stopped(Role.PRIMARY, false, "in production"))
                                 .ledBy("a")
                                 .leaseProvenBefore(FRESH)
-                                .remembering(Memory.START.withStartFailed(true)),
+                                .remembering(
+                                        Memory.START.withActions(it -> it.withStartFailed(true))),
                         Effect.Release.class),
                 row(
                         611,
@@ -1056,7 +1112,10 @@ class DeciderTest {
                 row(
                         700,
                         "the record vanished, and the history knows a later timeline",
-                        member().primary().leaseProvenBefore(FRESH).clusterTimeline(2),
+                        member().primary()
+                                .leaseProvenBefore(FRESH)
+                                .clusterTimeline(2)
+                                .beforeItsTerm(),
                         Effect.Fence.class),
                 row(
                         701,
@@ -1077,8 +1136,13 @@ class DeciderTest {
                         707,
                         "pre_promote",
                         member().remembering(
-                                        Memory.START.withFailedPromotion(
-                                                new FailedPromotion(Situations.NOW - 1, true))),
+                                        Memory.START.withActions(
+                                                it ->
+                                                        it.withFailedPromotion(
+                                                                Optional.of(
+                                                                        new FailedPromotion(
+                                                                                Situations.NOW - 1,
+                                                                                true))))),
                         Void.class),
                 row(709, "pause", member().paused(), Void.class),
                 row(711, "nofailover", member().tagged("nofailover", true), Void.class),
@@ -1088,7 +1152,8 @@ class DeciderTest {
                         member().standby(1000)
                                 .remembering(
                                         Memory.START.withAgreement(
-                                                new Agreement("b", Situations.NOW + 1))),
+                                                Optional.of(
+                                                        new Agreement("b", Situations.NOW + 1)))),
                         Void.class),
                 row(
                         713,
@@ -1096,7 +1161,7 @@ class DeciderTest {
                         member().standby(1000)
                                 .remembering(
                                         Memory.START.withAgreement(
-                                                new Agreement("b", Situations.NOW))),
+                                                Optional.of(new Agreement("b", Situations.NOW)))),
                         Effect.Probe.class),
                 row(713, "ask first", member().standby(1000), Effect.Probe.class),
                 row(
@@ -1139,11 +1204,11 @@ class DeciderTest {
                         Void.class),
                 row(
                         713,
-                        "somebody ahead may not lead",
+                        "a nofailover member has more WAL, which is fetched first",
                         member().standby(1000)
                                 .peer("b", false, 1001, Map.of("nofailover", true))
                                 .silentPeer("c"),
-                        Effect.Acquire.class),
+                        Effect.Start.class),
                 row(
                         713,
                         "a primary lives",
@@ -1196,7 +1261,8 @@ class DeciderTest {
                         "the candidate is able",
                         member().standby(1000)
                                 .requested(Optional.of("b"), Optional.of("c"))
-                                .peer("c", false, 1000, Map.of()),
+                                .peer("c", false, 1000, Map.of())
+                                .silentPeer("b"),
                         Void.class),
                 row(
                         713,
@@ -1219,19 +1285,26 @@ class DeciderTest {
                         "I lag, and a switchover to me is still to come",
                         member().standby(1)
                                 .optime(9999999)
-                                .switchoverIn(Duration.ofHours(15), "b", "a"),
+                                .switchoverIn(Duration.ofHours(15), "b", "a")
+                                .silentPeer("b")
+                                .silentPeer("c"),
                         Void.class),
                 row(
                         713,
                         "a switchover is due by the clock of the leader, not yet by mine",
                         member().standby(1000)
                                 .switchoverIn(Duration.ofSeconds(2), "b", "c")
-                                .peer("c", false, 1000, Map.of()),
+                                .peer("c", false, 1000, Map.of())
+                                .silentPeer("b"),
                         Void.class),
                 row(
                         713,
                         "pause: the candidate may",
-                        member().standby(1).paused().requested(Optional.empty(), Optional.of("a")),
+                        member().standby(1)
+                                .paused()
+                                .requested(Optional.empty(), Optional.of("a"))
+                                .silentPeer("b")
+                                .silentPeer("c"),
                         Effect.Acquire.class));
     }
 
@@ -1247,8 +1320,13 @@ class DeciderTest {
                         member().ledBy("a")
                                 .leaseProvenBefore(FRESH)
                                 .remembering(
-                                        Memory.START.withFailedPromotion(
-                                                new FailedPromotion(Situations.NOW - 1, true))),
+                                        Memory.START.withActions(
+                                                it ->
+                                                        it.withFailedPromotion(
+                                                                Optional.of(
+                                                                        new FailedPromotion(
+                                                                                Situations.NOW - 1,
+                                                                                true))))),
                         Effect.Release.class),
                 row(
                         802,
@@ -1288,7 +1366,7 @@ class DeciderTest {
                                 .leaseFound()
                                 .peer("b", false, 1000, Map.of())
                                 .peer("c", false, 900, Map.of()),
-                        Effect.Start.class),
+                        Effect.DecideAgain.class),
                 row(
                         803,
                         "a lease that was found, and a switchover to one that has less",
@@ -1297,7 +1375,7 @@ class DeciderTest {
                                 .requested(Optional.of("a"), Optional.of("b"))
                                 .peer("b", false, 900, Map.of())
                                 .peer("c", false, 900, Map.of()),
-                        Effect.Start.class),
+                        Effect.DecideAgain.class),
                 row(
                         805,
                         "switchover: ask",
@@ -1361,15 +1439,16 @@ class DeciderTest {
     /** Whatever else is on: a request may wait for hours. */
     @Test
     void aLeaderRemembersUnderWhichLeaseItLed() {
-        assertThat(leading().decide().memory().ledEpoch()).hasValue(7);
+        assertThat(leading().decide().memory().leader().ledEpoch()).hasValue(7);
         assertThat(
                         leading()
                                 .requested(Optional.of("a"), Optional.of("b"))
                                 .decide()
                                 .memory()
+                                .leader()
                                 .ledEpoch())
                 .hasValue(7);
-        assertThat(member().ledBy("b").decide().memory().ledEpoch()).isEmpty();
+        assertThat(member().ledBy("b").decide().memory().leader().ledEpoch()).isEmpty();
     }
 
     @Test
@@ -1397,12 +1476,13 @@ class DeciderTest {
                         new PostgresAction.StartPrimary(FRESH),
                         new ActionResult.Failed("disk full"));
 
-        assertThat(after.startFailed()).isTrue();
+        assertThat(after.actions().startFailed()).isTrue();
         assertThat(
                         Decider.learn(
                                         s,
                                         new PostgresAction.StartPrimary(FRESH),
                                         new ActionResult.Succeeded())
+                                .actions()
                                 .startFailed())
                 .isFalse();
     }
@@ -1422,7 +1502,7 @@ class DeciderTest {
                 member().ledBy("a")
                         .leaseProvenBefore(FRESH)
                         .local(stopped(Role.REPLICA, false, "shut down"));
-        Memory failed = Memory.START.withStartFailed(true);
+        Memory failed = Memory.START.withActions(it -> it.withStartFailed(true));
         assertThat(crashed.remembering(failed).decide().rule()).isEqualTo(609);
 
         Memory recovered =
@@ -1443,7 +1523,7 @@ class DeciderTest {
                         new PostgresAction.CheckDivergence(s.leaderMember().orElseThrow()),
                         new ActionResult.Divergence(true));
 
-        assertThat(after.divergence()).isEqualTo(Divergence.YES);
-        assertThat(after.divergenceFrom()).isEqualTo("b@2");
+        assertThat(after.rewind().divergence()).isEqualTo(Divergence.YES);
+        assertThat(after.rewind().against()).isEqualTo("b@2");
     }
 }

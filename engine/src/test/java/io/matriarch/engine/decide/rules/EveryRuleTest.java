@@ -7,9 +7,12 @@ import static io.matriarch.engine.decide.rules.Situations.mute;
 import static io.matriarch.engine.decide.rules.Situations.stopped;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.engine.decide.state.Memory.Divergence;
-import io.matriarch.engine.decide.state.Memory.FailedPromotion;
-import io.matriarch.engine.decide.state.Memory.Failing;
+import io.matriarch.engine.decide.state.ActionMemory.FailedPromotion;
+import io.matriarch.engine.decide.state.ActionMemory.Failing;
+import io.matriarch.engine.decide.state.Memory;
+import io.matriarch.engine.decide.state.Order;
+import io.matriarch.engine.decide.state.RewindMemory;
+import io.matriarch.engine.decide.state.RewindMemory.Divergence;
 import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.StandbyNames;
@@ -31,7 +34,7 @@ class EveryRuleTest {
     private static final Duration FRESH = Duration.ofSeconds(1);
     private static final Order RESTART = new Order.Restart(Optional.empty());
     private static final Memory LATER =
-            Memory.START.withNotBefore(OptionalLong.of(Situations.NOW + 1));
+            Memory.START.withActions(it -> it.withNotBefore(OptionalLong.of(Situations.NOW + 1)));
 
     static Arguments row(int rule, String why, Situations s, Class<?> effect) {
         return Arguments.of(rule, why, s, effect);
@@ -43,6 +46,11 @@ class EveryRuleTest {
 
     static Stream<Arguments> data() {
         return Stream.of(
+                row(
+                        399,
+                        "a namesake holds the lease",
+                        member().ledBy("a").key("a", "elsewhere", "other", Optional.empty()),
+                        Void.class),
                 row(
                         400,
                         "the disk of a primary has gone",
@@ -129,15 +137,20 @@ class EveryRuleTest {
                         holding()
                                 .local(stopped(Role.REPLICA, true, "in archive recovery"))
                                 .remembering(
-                                        Memory.START.withFailedPromotion(
-                                                new FailedPromotion(Situations.NOW - 1, false))),
+                                        Memory.START.withActions(
+                                                it ->
+                                                        it.withFailedPromotion(
+                                                                Optional.of(
+                                                                        new FailedPromotion(
+                                                                                Situations.NOW - 1,
+                                                                                false))))),
                         Effect.Release.class),
                 row(
                         612,
                         "the start has just failed",
                         member().ledBy("b")
                                 .local(stopped(Role.REPLICA, true, "in archive recovery"))
-                                .remembering(LATER.withStartFailed(true)),
+                                .remembering(LATER.withActions(it -> it.withStartFailed(true))),
                         Void.class),
                 row(
                         620,
@@ -163,8 +176,19 @@ class EveryRuleTest {
 
     static Stream<Arguments> running() {
         String follow = new PostgresAction.Follow(Optional.empty()).title();
-        Memory diverged = Memory.START.withDivergence(Divergence.YES, "b@2", Situations.NOW);
+        Memory diverged =
+                Memory.START.withRewind(new RewindMemory(Divergence.YES, "b@2", Situations.NOW));
         return Stream.of(
+                row(
+                        682,
+                        "a standby leader has a new lease",
+                        holding().following().local(Situations.standbyLeader()).beforeItsTerm(),
+                        Effect.DecideAgain.class),
+                row(
+                        702,
+                        "a primary has a new lease",
+                        holding().primary().beforeItsTerm(),
+                        Effect.DecideAgain.class),
                 row(
                         804,
                         "nobody knows who has the commits",
@@ -191,8 +215,13 @@ class EveryRuleTest {
                         "its upstream cannot be changed",
                         member().ledBy("c")
                                 .remembering(
-                                        LATER.withFailing(
-                                                Optional.of(new Failing(follow, "no", 1)))),
+                                        LATER.withActions(
+                                                it ->
+                                                        it.withFailing(
+                                                                Optional.of(
+                                                                        new Failing(
+                                                                                follow, "no",
+                                                                                1))))),
                         Void.class));
     }
 

@@ -5,8 +5,14 @@ import static io.matriarch.engine.decide.rules.Situations.member;
 import static io.matriarch.engine.decide.rules.Situations.stopped;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.engine.decide.state.LeaderMemory;
+import io.matriarch.engine.decide.state.Memory;
+import io.matriarch.engine.decide.state.Order;
+import io.matriarch.engine.decide.state.RewindMemory;
+import io.matriarch.engine.decide.state.TermMemory;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Role;
+import io.matriarch.engine.model.ServerState;
 import io.matriarch.engine.model.SyncState;
 import io.matriarch.engine.port.ActionProgress;
 import io.matriarch.engine.port.PostgresAction;
@@ -26,14 +32,15 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Rules that keep rows and clusters from being lost in ordinary events. */
 class LossRulesTest {
     private static final Duration FRESH = Duration.ofSeconds(1);
-    private static final Memory LED = Memory.START.withLedOrFollowed(true);
+    private static final Memory LED = Memory.START.withActions(it -> it.withLedOrFollowed(true));
 
     private static Arguments row(int rule, String why, Situations s, Class<?> effect) {
         return Arguments.of(rule, why, s, effect);
     }
 
     private static Memory uselessFor(Duration time) {
-        return Memory.START.withUselessSince(OptionalLong.of(Situations.NOW - time.toNanos()));
+        return Memory.START.withLeader(
+                it -> it.withUselessSince(OptionalLong.of(Situations.NOW - time.toNanos())));
     }
 
     private static Situations promoting(Optional<ActionProgress> progress) {
@@ -52,7 +59,7 @@ class LossRulesTest {
                 .published("a", 0)
                 .peer("b", false, 1000, Map.of())
                 .remembering(
-                        before.map(memory.synchrony()::replacing)
+                        before.map(key -> memory.synchrony().replacing(Optional.of(key)))
                                 .map(memory::withSynchrony)
                                 .orElse(memory));
     }
@@ -94,11 +101,14 @@ class LossRulesTest {
                                 .ledBy("a")
                                 .leaseProvenBefore(Duration.ofSeconds(8))
                                 .remembering(
-                                        Memory.START.withConfirmed(
-                                                Optional.of(
-                                                        new Memory.Reached(
-                                                                new Lsn(900),
-                                                                Situations.NOW - 4_000_000_000L)))),
+                                        Memory.START.withLeader(
+                                                it ->
+                                                        it.withConfirmed(
+                                                                Optional.of(
+                                                                        new LeaderMemory.Reached(
+                                                                                new Lsn(900),
+                                                                                Situations.NOW
+                                                                                        - 4_000_000_000L))))),
                         Effect.Renew.class),
                 row(
                         352,
@@ -112,7 +122,10 @@ class LossRulesTest {
                         "a server that must be rewound first is not started",
                         member().local(stopped(Role.DEMOTED, false, "shut down"))
                                 .storeDown()
-                                .remembering(LED.withDivergence(Memory.Divergence.YES, "b@2", 1)),
+                                .remembering(
+                                        LED.withRewind(
+                                                new RewindMemory(
+                                                        RewindMemory.Divergence.YES, "b@2", 1))),
                         Void.class),
                 row(
                         353,
@@ -167,7 +180,11 @@ class LossRulesTest {
                         .publishing("c", Role.UNINITIALIZED, 0);
         return Stream.of(
                 row(412, "another member publishes that it has data", vacant, Void.class),
-                row(412, "who has none is asked", strangers, Effect.Probe.class),
+                row(
+                        413,
+                        "the member keys show that no member has data",
+                        strangers,
+                        Effect.ClaimInitialize.class),
                 row(
                         414,
                         "a setting that would protect data does nothing",
@@ -189,7 +206,7 @@ class LossRulesTest {
     }
 
     static Stream<Arguments> racing() {
-        Memory afterPause = Memory.START.withPausedLeaders(Set.of("b"));
+        Memory afterPause = Memory.START.withElection(it -> it.withPausedLeaders(Set.of("b")));
         return Stream.of(
                 row(
                         708,
@@ -210,13 +227,15 @@ class LossRulesTest {
                                 .publishingPause("b")
                                 .remembering(afterPause)
                                 .silentPeer("b")
-                                .requested(Optional.empty(), Optional.of("b")),
+                                .requested(Optional.empty(), Optional.of("b"))
+                                .server("b", ServerState.UNKNOWN),
                         Void.class),
                 row(
                         713,
                         "who led last leads on",
                         member().standby(1000)
-                                .remembering(Memory.START.withWasPrimary(true))
+                                .remembering(
+                                        Memory.START.withElection(it -> it.withWasPrimary(true)))
                                 .unkept("synchronous_mode: true"),
                         Effect.Probe.class),
                 row(
@@ -224,7 +243,9 @@ class LossRulesTest {
                         "and an operator's word is stronger",
                         member().standby(1000)
                                 .unkept("synchronous_mode: true")
-                                .requested(Optional.empty(), Optional.of("a")),
+                                .requested(Optional.empty(), Optional.of("a"))
+                                .silentPeer("b")
+                                .silentPeer("c"),
                         Effect.Acquire.class),
                 row(
                         713,
@@ -242,7 +263,10 @@ class LossRulesTest {
                 row(
                         800,
                         "which lets it go if that one is silent",
-                        finder().remembering(afterPause).publishingPause("b").silentPeer("b"),
+                        finder().remembering(afterPause)
+                                .publishingPause("b")
+                                .silentPeer("b")
+                                .server("b", ServerState.UNKNOWN),
                         Effect.Release.class),
                 row(
                         800,
@@ -260,7 +284,8 @@ class LossRulesTest {
                         member().standby(1000)
                                 .publishingPause("b")
                                 .remembering(afterPause)
-                                .silentPeer("b"),
+                                .silentPeer("b")
+                                .server("b", ServerState.UNKNOWN),
                         Void.class),
                 row(
                         710,
@@ -270,13 +295,16 @@ class LossRulesTest {
                                 .publishing("b", Role.PRIMARY, 1)
                                 .formerlyLedBy("b")
                                 .remembering(afterPause)
-                                .silentPeer("b"),
+                                .silentPeer("b")
+                                .server("b", ServerState.UNKNOWN),
                         Void.class),
                 row(
                         713,
                         "whose server followed another site led itself",
                         member().local(Situations.standbyLeader())
-                                .remembering(Memory.START.withPausedLeaders(Set.of("")))
+                                .remembering(
+                                        Memory.START.withElection(
+                                                it -> it.withPausedLeaders(Set.of(""))))
                                 .stoppedPeer("b")
                                 .stoppedPeer("c"),
                         Effect.Acquire.class),
@@ -307,57 +335,66 @@ class LossRulesTest {
                                 .publishingPause("b")
                                 .remembering(afterPause)
                                 .silentPeer("b")
-                                .requested(Optional.empty(), Optional.of("a")),
+                                .requested(Optional.empty(), Optional.of("a"))
+                                .silentPeer("c"),
                         Effect.Acquire.class),
                 row(
                         713,
-                        "the leader of a switchover died before its candidate had everything",
+                        "the candidate of a switchover has not caught up in time",
                         member().standby(1000)
                                 .requested(Optional.of("b"), Optional.of("c"))
                                 .silentPeer("b")
-                                .peer("c", false, 900, Map.of()),
+                                .peer("c", false, 900, Map.of())
+                                .remembering(SynchronousRulesTest.waitedFor("c")),
                         Effect.Acquire.class),
                 row(
                         713,
-                        "a candidate that has stood back for a cycle withdraws the request",
+                        "the candidate of a switchover fetches the WAL that it lacks",
                         member().standby(900)
                                 .requested(Optional.of("b"), Optional.of("a"))
                                 .silentPeer("b")
                                 .peer("c", false, 1000, Map.of()),
-                        Effect.ClearFailover.class),
+                        Effect.Start.class),
                 row(
                         713,
-                        "so does any member, if the request names no candidate",
+                        "a switchover without a candidate is cancelled after ttl",
                         member().standby(900)
                                 .requested(Optional.of("b"), Optional.empty())
                                 .silentPeer("b")
-                                .peer("c", false, 1000, Map.of()),
+                                .peer("c", false, 1000, Map.of())
+                                .remembering(SynchronousRulesTest.LONG_FREE),
                         Effect.ClearFailover.class),
                 row(
                         713,
-                        "or one that cannot lead: its leader may stand back for this member",
+                        "a switchover is cancelled after ttl if no member can lead",
                         member().standby(900)
                                 .requested(Optional.of("b"), Optional.of("c"))
                                 .stoppedPeer("c")
-                                .peer("b", false, 1000, Map.of()),
+                                .peer("b", false, 1000, Map.of())
+                                .configured("synchronous_mode", true)
+                                .published("c", 0)
+                                .remembering(SynchronousRulesTest.LONG_FREE),
                         Effect.ClearFailover.class),
                 row(
                         706,
                         "the same by a candidate that the failsafe key lacks",
-                        member().failsafe("b").requested(Optional.of("b"), Optional.of("a")),
+                        member().failsafe("b")
+                                .requested(Optional.of("b"), Optional.of("a"))
+                                .remembering(SynchronousRulesTest.LONG_FREE),
                         Effect.ClearFailover.class),
                 row(
                         708,
                         "and by one that cannot keep a setting",
                         member().unkept("watchdog.mode")
-                                .requested(Optional.of("b"), Optional.of("a")),
+                                .requested(Optional.of("b"), Optional.of("a"))
+                                .remembering(SynchronousRulesTest.LONG_FREE),
                         Effect.ClearFailover.class),
                 row(
                         713,
-                        "at first it only stands back",
+                        "before ttl has passed, a switchover is not cancelled",
                         member().standby(900)
                                 .formerlyLedBy("b")
-                                .requested(Optional.of("b"), Optional.of("a"))
+                                .requested(Optional.of("b"), Optional.empty())
                                 .silentPeer("b")
                                 .peer("c", false, 1000, Map.of()),
                         Void.class));
@@ -407,17 +444,22 @@ class LossRulesTest {
 
     @Test
     void whoLedInMaintenanceModeIsForgottenWhenSomebodyElseLeads() {
-        Memory before = Memory.START.withPausedLeaders(Set.of("c", ""));
+        Memory before = Memory.START.withElection(it -> it.withPausedLeaders(Set.of("c", "")));
         Situations led =
                 member().standby(1000)
                         .ledBy("b")
                         .publishing("c", Role.PRIMARY, 1)
                         .remembering(before);
 
-        assertThat(led.decide().memory().pausedLeaders())
+        assertThat(led.decide().memory().election().pausedLeaders())
                 .as("a lease alone may come of a late request")
                 .contains("c");
-        assertThat(led.publishing("b", Role.PRIMARY, 1).decide().memory().pausedLeaders())
+        assertThat(
+                        led.publishing("b", Role.PRIMARY, 1)
+                                .decide()
+                                .memory()
+                                .election()
+                                .pausedLeaders())
                 .isEmpty();
     }
 
@@ -441,9 +483,10 @@ class LossRulesTest {
         Situations back = member().standbyOn(2, 1000).paused().clusterTimeline(2, "b");
 
         assertThat(
-                        back.remembering(Memory.START.withWasPrimary(true))
+                        back.remembering(Memory.START.withElection(it -> it.withWasPrimary(true)))
                                 .decide()
                                 .memory()
+                                .election()
                                 .pausedLeaders())
                 .contains("b");
     }
@@ -453,9 +496,19 @@ class LossRulesTest {
     void aStandbyLeaderOfMaintenanceModeIsNotRememberedAsOneThatWrites() {
         Situations led = member().standby(1000).following().paused().ledBy("b");
 
-        assertThat(led.publishing("b", Role.PRIMARY, 1).decide().memory().pausedLeaders())
+        assertThat(
+                        led.publishing("b", Role.PRIMARY, 1)
+                                .decide()
+                                .memory()
+                                .election()
+                                .pausedLeaders())
                 .containsExactly("b");
-        assertThat(led.publishing("b", Role.STANDBY_LEADER, 1).decide().memory().pausedLeaders())
+        assertThat(
+                        led.publishing("b", Role.STANDBY_LEADER, 1)
+                                .decide()
+                                .memory()
+                                .election()
+                                .pausedLeaders())
                 .isEmpty();
     }
 
@@ -471,7 +524,13 @@ class LossRulesTest {
     @Test
     void aRequestThatStoodWhileALeaseWasFoundEndsWithThePromotion() {
         Situations named =
-                member().ledBy("a").leaseFound().requested(Optional.empty(), Optional.of("a"));
+                member().ledBy("a")
+                        .leaseFound()
+                        .requested(Optional.empty(), Optional.of("a"))
+                        .silentPeer("b")
+                        .silentPeer("c");
+        TermMemory begun = named.decide().memory().terms();
+        named.remembering(Memory.START.withTerms(it -> begun.withAnnounced(begun.newest())));
 
         assertThat(named.decide().effects())
                 .hasExactlyElementsOfTypes(Effect.Start.class, Effect.ClearFailover.class);
@@ -488,7 +547,7 @@ class LossRulesTest {
                         .decide();
 
         assertThat(decision.rule()).isEqualTo(654);
-        assertThat(decision.memory().uselessSince()).isEmpty();
+        assertThat(decision.memory().leader().uselessSince()).isEmpty();
     }
 
     @Test
@@ -505,7 +564,7 @@ class LossRulesTest {
         assertThat(decision.rule()).isEqualTo(305);
         assertThat(decision.message()).contains("no other member is known to have all WAL");
         assertThat(decision.effects()).isEmpty();
-        assertThat(decision.memory().handover()).isPresent();
+        assertThat(decision.memory().leader().handover()).isPresent();
     }
 
     /** It has not been removed yet, or the store has not shown that. */

@@ -6,6 +6,7 @@ import static io.matriarch.engine.decide.rules.Situations.member;
 import static io.matriarch.engine.decide.rules.Situations.stopped;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.engine.decide.state.Order;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.StandbyNames;
 import java.time.Duration;
@@ -87,7 +88,9 @@ class PauseRulesTest {
                 row(
                         713,
                         "the candidate takes the free lease",
-                        paused().requested(Optional.empty(), Optional.of("a")),
+                        paused().requested(Optional.empty(), Optional.of("a"))
+                                .silentPeer("b")
+                                .silentPeer("c"),
                         Effect.Acquire.class),
                 row(
                         803,

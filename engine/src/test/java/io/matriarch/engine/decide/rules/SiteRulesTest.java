@@ -8,7 +8,10 @@ import static io.matriarch.engine.decide.rules.Situations.stopped;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import io.matriarch.engine.decide.state.Memory.Divergence;
+import io.matriarch.engine.decide.state.Memory;
+import io.matriarch.engine.decide.state.Order;
+import io.matriarch.engine.decide.state.RewindMemory;
+import io.matriarch.engine.decide.state.RewindMemory.Divergence;
 import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Role;
@@ -64,7 +67,9 @@ class SiteRulesTest {
 
     @Test
     void oneWithRowsThatTheOtherSiteNeverGotIsRewoundFromThere() {
-        Memory left = Memory.START.withDivergence(Divergence.YES, ELSEWHERE, Situations.NOW);
+        Memory left =
+                Memory.START.withRewind(
+                        new RewindMemory(Divergence.YES, ELSEWHERE, Situations.NOW));
 
         assertThat(action(demoted().remembering(left)))
                 .isEqualTo(new PostgresAction.Rewind(SITE.asPrimary()));
@@ -79,6 +84,10 @@ class SiteRulesTest {
                         .local(stopped(Role.REPLICA, true, "shut down in recovery"))
                         .ledBy("b")
                         .publishing("b", Role.STANDBY_LEADER, 1);
+        PostgresAction check = action(replica);
+        assertThat(check).isInstanceOf(PostgresAction.CheckDivergence.class);
+        replica.remembering(
+                Decider.learn(replica.now(), check, new ActionResult.Divergence(false)));
         assertThat(action(replica))
                 .isInstanceOfSatisfying(
                         PostgresAction.StartStandby.class,
@@ -118,7 +127,9 @@ class SiteRulesTest {
                 member().following()
                         .local(empty())
                         .initialize(Optional.of(""))
-                        .remembering(Memory.START.withClaim(Situations.INITIALIZED));
+                        .remembering(
+                                Memory.START.withBootstrap(
+                                        it -> it.withClaim(Situations.INITIALIZED)));
         PostgresAction copy = action(claimed);
         assertThat(copy).isEqualTo(new PostgresAction.CloneOtherSite(SITE));
 

@@ -3,6 +3,15 @@ package io.matriarch.engine.decide.rules;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.engine.config.dynamic.DynamicConfig;
+import io.matriarch.engine.decide.state.Consent;
+import io.matriarch.engine.decide.state.LeaseBelief;
+import io.matriarch.engine.decide.state.Memory;
+import io.matriarch.engine.decide.state.Order;
+import io.matriarch.engine.decide.state.PeerAnswer;
+import io.matriarch.engine.decide.state.RunningAction;
+import io.matriarch.engine.decide.state.ServerAnswer;
+import io.matriarch.engine.decide.state.Situation;
+import io.matriarch.engine.decide.state.TermMemory;
 import io.matriarch.engine.model.ClusterStatus;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.FailoverRequest;
@@ -12,11 +21,15 @@ import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.model.PeerStatus;
 import io.matriarch.engine.model.Role;
+import io.matriarch.engine.model.ServerState;
 import io.matriarch.engine.model.StandbyNames;
 import io.matriarch.engine.model.SyncState;
 import io.matriarch.engine.model.Tags;
+import io.matriarch.engine.model.Term;
+import io.matriarch.engine.model.WalPosition;
 import io.matriarch.engine.port.ActionProgress;
 import io.matriarch.engine.port.ControlData;
+import io.matriarch.engine.port.FormerMembers;
 import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.MemberOptions;
 import io.matriarch.engine.port.PostgresAction;
@@ -41,14 +54,14 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /** Builds situations of member {@code a} in a cluster of a, b and c, in the words of the rules. */
-final class Situations {
-    static final String SYSTEM_ID = "7711187191231420287";
-    static final long NOW = Duration.ofHours(1).toNanos();
-    static final Instant WALL = Instant.parse("2026-11-23T02:00:00Z");
-    static final Version INITIALIZED = new Version("i");
+public final class Situations {
+    public static final String SYSTEM_ID = "7711187191231420287";
+    public static final long NOW = Duration.ofHours(1).toNanos();
+    public static final Instant WALL = Instant.parse("2026-11-23T02:00:00Z");
+    public static final Version INITIALIZED = new Version("i");
 
     /** Where the other site is found. */
-    static final String ELSEWHERE = "postgres://elsewhere:5432";
+    public static final String ELSEWHERE = "postgres://elsewhere:5432";
 
     private final Map<String, Object> dynamic = new HashMap<>();
     private Tags tags = Tags.NONE;
@@ -61,7 +74,6 @@ final class Situations {
     private Optional<FailoverRequest> failover = Optional.empty();
     private Optional<List<HistoryLine>> history = Optional.empty();
     private Lsn optime = Lsn.ZERO;
-    private Map<String, Lsn> slots = Map.of();
     private LeaseBelief lease = LeaseBelief.none(Duration.ofSeconds(30));
     private LocalState local = running(true, 1, 1000);
     private Optional<RunningAction> action = Optional.empty();
@@ -78,6 +90,13 @@ final class Situations {
     private List<String> unkept = List.of();
     private SyncState sync = SyncState.NONE;
     private final Map<String, String> failsafe = new TreeMap<>();
+    private final Map<String, ServerAnswer> servers = new HashMap<>();
+    private FormerMembers formerMembers = FormerMembers.NONE;
+    private Optional<Term> term = Optional.empty();
+    private String id = "id-a";
+    private boolean termBegun = true;
+    private long releasedTerm;
+    private long leaderKeyVersion;
 
     private Situations() {
         members.put("a", member("a"));
@@ -85,7 +104,7 @@ final class Situations {
         members.put("c", member("c"));
     }
 
-    static Situations member() {
+    public static Situations member() {
         return new Situations();
     }
 
@@ -111,10 +130,12 @@ final class Situations {
                 Map.of(),
                 Optional.empty(),
                 false,
+                Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
     }
 
-    static LocalState running(boolean recovery, int timeline, long position) {
+    public static LocalState running(boolean recovery, int timeline, long position) {
         PostgresStatus status =
                 new PostgresStatus(
                         recovery,
@@ -138,7 +159,7 @@ final class Situations {
                         Map.of(),
                         "2026-11-23 02:24:37+00:00",
                         150018,
-                        Optional.empty());
+                        Optional.of(WalPosition.withoutHistory(timeline, new Lsn(position))));
         return new LocalState(
                 LocalState.DataDirectory.PRESENT,
                 "",
@@ -155,7 +176,7 @@ final class Situations {
                 Optional.empty());
     }
 
-    static LocalState stopped(Role role, boolean standbyConfigured, String clusterState) {
+    public static LocalState stopped(Role role, boolean standbyConfigured, String clusterState) {
         return new LocalState(
                 LocalState.DataDirectory.PRESENT,
                 "",
@@ -173,11 +194,11 @@ final class Situations {
     }
 
     /** A primary that runs and does not answer its daemon. */
-    static LocalState mute() {
+    public static LocalState mute() {
         return mute(MemberState.RUNNING, Role.PRIMARY);
     }
 
-    static LocalState mute(MemberState state, Role role) {
+    public static LocalState mute(MemberState state, Role role) {
         LocalState s = running(false, 1, 1000);
         return new LocalState(
                 s.dataDirectory(),
@@ -195,7 +216,7 @@ final class Situations {
                 Optional.empty());
     }
 
-    static LocalState empty() {
+    public static LocalState empty() {
         return new LocalState(
                 LocalState.DataDirectory.EMPTY,
                 "",
@@ -212,18 +233,18 @@ final class Situations {
                 Optional.empty());
     }
 
-    Situations primary() {
+    public Situations primary() {
         local = running(false, 1, 1000);
         return this;
     }
 
-    Situations primaryOnTimeline(int timeline) {
+    public Situations primaryOnTimeline(int timeline) {
         local = running(false, timeline, 1000);
         return this;
     }
 
     /** A primary from which nobody streams. */
-    Situations alone() {
+    public Situations alone() {
         primary();
         PostgresStatus s = local.status().orElseThrow();
         return status(
@@ -245,7 +266,7 @@ final class Situations {
                         Map.of(),
                         s.postmasterStartTime(),
                         s.serverVersion(),
-                        Optional.empty()));
+                        s.wal()));
     }
 
     private Situations status(PostgresStatus status) {
@@ -275,12 +296,12 @@ final class Situations {
     }
 
     /** Streams from the other site. */
-    static LocalState standbyLeader() {
+    public static LocalState standbyLeader() {
         return standbyAs(Role.STANDBY_LEADER, Upstream.otherSite(ELSEWHERE));
     }
 
     /** It has heard of its promotion, and is not open yet. */
-    static LocalState promoted() {
+    public static LocalState promoted() {
         return standbyAs(Role.PROMOTED, new Upstream("b", "postgres://b:5432/postgres"));
     }
 
@@ -303,7 +324,7 @@ final class Situations {
     }
 
     /** A standby that receives nothing. */
-    Situations disconnected() {
+    public Situations disconnected() {
         PostgresStatus s = local.status().orElseThrow();
         return status(
                 new PostgresStatus(
@@ -324,17 +345,17 @@ final class Situations {
                         Map.of(),
                         s.postmasterStartTime(),
                         s.serverVersion(),
-                        Optional.empty()));
+                        s.wal()));
     }
 
     /** A standby that was told of nobody to stream from. */
-    Situations archiving() {
+    public Situations archiving() {
         disconnected();
         return changed(local.status(), Optional.empty(), local.stateSince());
     }
 
     /** A data directory that says so little. */
-    static LocalState directory(
+    public static LocalState directory(
             LocalState.DataDirectory kind, Optional<String> systemId, boolean alive) {
         return new LocalState(
                 kind,
@@ -353,37 +374,37 @@ final class Situations {
     }
 
     /** The cluster follows another one. */
-    Situations following() {
+    public Situations following() {
         return configured("standby_cluster", Map.of("host", "elsewhere"));
     }
 
     /** The server has ended a moment ago. */
-    Situations lately() {
+    public Situations lately() {
         return changed(local.status(), local.upstream(), NOW);
     }
 
-    Situations standby(long position) {
+    public Situations standby(long position) {
         local = running(true, 1, position);
         return this;
     }
 
-    Situations local(LocalState state) {
+    public Situations local(LocalState state) {
         local = state;
         return this;
     }
 
-    Situations paused() {
+    public Situations paused() {
         return pausedUnpublished().publishingPause("a");
     }
 
     /** It has heard of maintenance mode, and nobody knows that. */
-    Situations pausedUnpublished() {
+    public Situations pausedUnpublished() {
         dynamic.put("pause", true);
         return this;
     }
 
     /** Dynamic settings, a name and a value in turn. */
-    Situations configured(Object... settings) {
+    public Situations configured(Object... settings) {
         for (int i = 0; i < settings.length; i += 2) {
             dynamic.put(settings[i].toString(), settings[i + 1]);
         }
@@ -391,13 +412,13 @@ final class Situations {
     }
 
     /** What the sync key says. */
-    Situations published(String by, int quorum, String... voters) {
+    public Situations published(String by, int quorum, String... voters) {
         sync = new SyncState(Optional.of(by), List.of(voters), quorum);
         return this;
     }
 
     /** What commits wait for, and standbys with their positions, a name and a number in turn. */
-    Situations awaiting(StandbyNames names, Object... streaming) {
+    public Situations awaiting(StandbyNames names, Object... streaming) {
         List<Standby> standbys = new ArrayList<>();
         for (int i = 0; i < streaming.length; i += 2) {
             standbys.add(
@@ -424,16 +445,16 @@ final class Situations {
                         s.slots(),
                         s.postmasterStartTime(),
                         s.serverVersion(),
-                        Optional.empty()));
+                        s.wal()));
     }
 
-    Situations startTimeout(Duration timeout) {
+    public Situations startTimeout(Duration timeout) {
         dynamic.put("primary_start_timeout", timeout.toSeconds());
         return this;
     }
 
     /** The lease was proven this long ago (ttl 30 s). */
-    Situations leaseProvenBefore(Duration age) {
+    public Situations leaseProvenBefore(Duration age) {
         long until = NOW - age.toNanos() + Duration.ofSeconds(30).toNanos();
         lease =
                 new LeaseBelief(
@@ -445,14 +466,14 @@ final class Situations {
     }
 
     /** The record was found to carry the member's name. */
-    Situations leaseFound() {
+    public Situations leaseFound() {
         leaseProvenBefore(Duration.ZERO);
         lease = new LeaseBelief(lease.state(), lease.lease(), lease.effectiveTtl(), true);
-        return this;
+        return beforeItsTerm();
     }
 
     /** An earlier process proved the lease this long ago. */
-    Situations leaseInherited(Duration age) {
+    public Situations leaseInherited(Duration age) {
         leaseProvenBefore(age);
         lease =
                 new LeaseBelief(
@@ -461,7 +482,7 @@ final class Situations {
     }
 
     /** It was given up, and the store has not said so. */
-    Situations leaseReleasing() {
+    public Situations leaseReleasing() {
         lease =
                 new LeaseBelief(
                         LeaseBelief.State.RELEASING,
@@ -471,7 +492,7 @@ final class Situations {
         return this;
     }
 
-    Situations leaseRefused() {
+    public Situations leaseRefused() {
         lease =
                 new LeaseBelief(
                         LeaseBelief.State.REFUSED, Optional.empty(), Duration.ofSeconds(30), false);
@@ -479,7 +500,7 @@ final class Situations {
     }
 
     /** Failsafe mode is on, and its key names these. */
-    Situations failsafe(String... names) {
+    public Situations failsafe(String... names) {
         for (String name : names) {
             failsafe.put(name, "http://" + name + ":8008/patroni");
         }
@@ -487,51 +508,51 @@ final class Situations {
     }
 
     /** All members have agreed to a question of that time. */
-    Situations agreedBefore(Duration age) {
+    public Situations agreedBefore(Duration age) {
         return told(new Consent(OptionalLong.empty(), OptionalLong.of(NOW - age.toNanos()), ""));
     }
 
     /** What the members say to this leader. */
-    Situations told(Consent word) {
+    public Situations told(Consent word) {
         lease = lease.with(word);
         return this;
     }
 
-    Situations ledBy(String name) {
+    public Situations ledBy(String name) {
         leader = Optional.of(name);
         return this;
     }
 
-    Situations formerlyLedBy(String name) {
+    public Situations formerlyLedBy(String name) {
         formerLeader = Optional.of(name);
         return this;
     }
 
-    Situations publishing(String name, Role role, int timeline) {
+    public Situations publishing(String name, Role role, int timeline) {
         members.put(name, publishing(name, members.get(name).state(), role, timeline));
         return this;
     }
 
     /** It has a lease, and nothing else in the store. */
-    Situations withoutRecord(String name) {
+    public Situations withoutRecord(String name) {
         members.put(name, Member.named(name));
         return this;
     }
 
     /** What another member wishes, by its record. */
-    Situations publishing(String name, Map<String, Object> wishes) {
+    public Situations publishing(String name, Map<String, Object> wishes) {
         Member m = members.get(name);
         return publishing(m, new Tags(wishes), m.position(), m.timeline(), m.pause());
     }
 
     /** The record of a standby that has so much WAL. */
-    Situations publishing(String name, int timeline, long position) {
+    public Situations publishing(String name, int timeline, long position) {
         Member m = members.get(name);
         return publishing(m, m.tags(), Optional.of(new Lsn(position)), timeline, m.pause());
     }
 
     /** The record of a member that has not heard of the end of maintenance mode. */
-    Situations publishingPause(String name) {
+    public Situations publishingPause(String name) {
         Member m = members.get(name);
         return publishing(m, m.tags(), m.position(), m.timeline(), true);
     }
@@ -557,43 +578,45 @@ final class Situations {
                         m.pendingRestart(),
                         m.scheduledRestart(),
                         pause,
-                        Optional.empty()));
+                        Optional.empty(),
+                        m.id(),
+                        m.term()));
         return this;
     }
 
-    Situations standbyOn(int timeline, long position) {
+    public Situations standbyOn(int timeline, long position) {
         local = running(true, timeline, position);
         return this;
     }
 
-    Situations readBefore(Duration age) {
+    public Situations readBefore(Duration age) {
         readAt = NOW - age.toNanos();
         return this;
     }
 
-    Situations storeDown() {
+    public Situations storeDown() {
         return storeSilentFor(Duration.ofMillis(1));
     }
 
     /** Nothing was answered for this long. */
-    Situations storeSilentFor(Duration time) {
+    public Situations storeSilentFor(Duration time) {
         storeAnswers = false;
         silentSince = OptionalLong.of(NOW - time.toNanos());
         return this;
     }
 
-    Situations initialize(Optional<String> text) {
+    public Situations initialize(Optional<String> text) {
         initialize = text;
         return this;
     }
 
-    Situations initialize(Optional<String> text, String version) {
+    public Situations initialize(Optional<String> text, String version) {
         initializeVersion = new Version(version);
         return initialize(text);
     }
 
     /** What the other members publish about themselves. */
-    Situations others(String state) {
+    public Situations others(String state) {
         for (String name : List.of("b", "c")) {
             Member m = members.get(name);
             members.put(name, publishing(name, state, m.role().orElseThrow(), m.timeline()));
@@ -601,12 +624,12 @@ final class Situations {
         return this;
     }
 
-    Situations requested(Optional<String> from, Optional<String> to) {
+    public Situations requested(Optional<String> from, Optional<String> to) {
         failover = Optional.of(FailoverRequest.of(from, to));
         return this;
     }
 
-    Situations switchoverIn(Duration left, String from, String to) {
+    public Situations switchoverIn(Duration left, String from, String to) {
         failover =
                 Optional.of(
                         new FailoverRequest(
@@ -617,12 +640,12 @@ final class Situations {
         return this;
     }
 
-    Situations clusterTimeline(int timeline) {
+    public Situations clusterTimeline(int timeline) {
         return clusterLeft(timeline - 1, 1);
     }
 
     /** The next timeline began there. */
-    Situations clusterLeft(int timeline, long position) {
+    public Situations clusterLeft(int timeline, long position) {
         history =
                 Optional.of(
                         List.of(
@@ -635,13 +658,13 @@ final class Situations {
         return this;
     }
 
-    Situations history(List<HistoryLine> lines) {
+    public Situations history(List<HistoryLine> lines) {
         history = Optional.of(lines);
         return this;
     }
 
     /** The history knows who began it. */
-    Situations clusterTimeline(int timeline, String leader) {
+    public Situations clusterTimeline(int timeline, String leader) {
         HistoryLine line =
                 new HistoryLine(
                         timeline - 1, new Lsn(500), "", Optional.empty(), Optional.of(leader));
@@ -649,18 +672,13 @@ final class Situations {
         return this;
     }
 
-    Situations optime(long bytes) {
+    public Situations optime(long bytes) {
         optime = new Lsn(bytes);
         return this;
     }
 
-    /** The last leader has published that it keeps WAL for that member. */
-    Situations slotOf(String name) {
-        slots = Map.of(name, optime);
-        return this;
-    }
-
-    Situations peer(String name, boolean primary, long position, Map<String, Object> peerTags) {
+    public Situations peer(
+            String name, boolean primary, long position, Map<String, Object> peerTags) {
         peers.put(
                 name,
                 new PeerAnswer(
@@ -680,21 +698,12 @@ final class Situations {
     /**
      * @param timeline 0 of a standby that cannot tell it
      */
-    Situations peerOn(int timeline, String name, long position) {
+    public Situations peerOn(int timeline, String name, long position) {
         return peerReplaying(timeline, name, position, position);
     }
 
     /** It has received more than it has replayed. */
-    Situations peerReplaying(int timeline, String name, long position, long replayed) {
-        return standbyPeer(timeline, name, position, replayed, false);
-    }
-
-    Situations patroniOn(int timeline, String name, long position) {
-        return standbyPeer(timeline, name, position, position, true);
-    }
-
-    private Situations standbyPeer(
-            int timeline, String name, long position, long replayed, boolean patroni) {
+    public Situations peerReplaying(int timeline, String name, long position, long replayed) {
         PeerStatus status =
                 new PeerStatus(
                         true,
@@ -704,92 +713,181 @@ final class Situations {
                         timeline,
                         Tags.NONE,
                         false,
-                        patroni);
+                        false,
+                        Optional.empty());
         peers.put(name, new PeerAnswer(NOW, false, Optional.of(status)));
         return this;
     }
 
     /** Its daemon answers, its server does not run. */
-    Situations stoppedPeer(String name) {
+    public Situations stoppedPeer(String name) {
         PeerStatus status = new PeerStatus(false, false, Lsn.ZERO, 0, Tags.NONE, false);
         peers.put(name, new PeerAnswer(NOW, false, Optional.of(status)));
         return this;
     }
 
     /** It was asked, and may answer yet. */
-    Situations slowPeer(String name) {
+    public Situations slowPeer(String name) {
         peers.put(name, new PeerAnswer(NOW, true, Optional.empty()));
         return this;
     }
 
     /** The peers so far were asked this long ago. */
-    Situations askedBefore(Duration age) {
+    public Situations askedBefore(Duration age) {
         peers.replaceAll(
                 (name, answer) ->
                         new PeerAnswer(NOW - age.toNanos(), answer.pending(), answer.status()));
         return this;
     }
 
-    Situations silentPeer(String name) {
+    public Situations silentPeer(String name) {
         peers.put(name, new PeerAnswer(NOW, false, Optional.empty()));
         return this;
     }
 
-    Situations doing(PostgresAction what, Optional<ActionProgress> progress) {
+    public Situations doing(PostgresAction what, Optional<ActionProgress> progress) {
         action = Optional.of(new RunningAction(what, NOW - 1, 7, progress, false));
         return this;
     }
 
-    Situations fencing() {
+    public Situations fencing() {
         fencing = true;
         return this;
     }
 
-    Situations ordered(Order what) {
+    public Situations ordered(Order what) {
         order = Optional.of(what);
         return this;
     }
 
-    Situations remembering(Memory what) {
+    public Situations remembering(Memory what) {
         memory = what;
         return this;
     }
 
-    Situations withoutConfig() {
+    public Situations withoutConfig() {
         configured = false;
         return this;
     }
 
     /** These settings protect data, are on and do nothing. */
-    Situations unkept(String... settings) {
+    public Situations unkept(String... settings) {
         unkept = List.of(settings);
         return this;
     }
 
-    Situations tagged(String tag, Object value) {
+    public Situations tagged(String tag, Object value) {
         tags = new Tags(Map.of(tag, value));
         return this;
     }
 
-    Situations withoutRewind() {
+    public Situations withoutRewind() {
         rewind = false;
         return this;
     }
 
     /** A method of making replicas needs no leader. */
-    Situations hasBackup() {
+    public Situations hasBackup() {
         backup = true;
         return this;
     }
 
-    Situations mayWipe() {
+    public Situations mayWipe() {
         wipe = true;
         return this;
     }
 
-    Situation now() {
+    /** The newest term that this member knows. */
+    public Situations knowing(Term newest) {
+        term = Optional.of(newest);
+        return beforeItsTerm();
+    }
+
+    /** It has not begun a term under its present lease. */
+    public Situations beforeItsTerm() {
+        termBegun = false;
+        return this;
+    }
+
+    /** Its data directory is not the one that the sample terms know. */
+    public Situations withOtherData() {
+        id = "other";
+        return this;
+    }
+
+    /** The leader of this term has handed over cleanly. */
+    public Situations released(long number) {
+        releasedTerm = number;
+        return this;
+    }
+
+    /** The leader key has been written this many times. */
+    public Situations renewals(long count) {
+        leaderKeyVersion = count;
+        return this;
+    }
+
+    public Situations formerMembers(FormerMembers known) {
+        formerMembers = known;
+        return this;
+    }
+
+    public Situations withoutKey(String name) {
+        members.remove(name);
+        return this;
+    }
+
+    /** The member key of a Matriarch member whose PostgreSQL is on this host. */
+    public Situations key(String name, String host, String memberId, Optional<Term> published) {
+        Member m = members.get(name);
+        members.put(
+                name,
+                new Member(
+                        name,
+                        Optional.of("postgres://" + host + ":5432/postgres"),
+                        m.apiUrl(),
+                        m.state(),
+                        m.role(),
+                        m.version(),
+                        m.tags(),
+                        m.position(),
+                        m.received(),
+                        m.replayed(),
+                        m.replicationState(),
+                        m.timeline(),
+                        m.checkpointAfterPromote(),
+                        m.pendingRestart(),
+                        m.scheduledRestart(),
+                        m.pause(),
+                        m.copy(),
+                        Optional.of(memberId),
+                        published));
+        return this;
+    }
+
+    /** The result of a direct connection to the member's PostgreSQL. */
+    public Situations server(String name, ServerState state) {
+        servers.put(name, new ServerAnswer(NOW, Optional.of(state)));
+        return this;
+    }
+
+    /**
+     * A member that holds the lease has begun and announced a term, unless the test says otherwise.
+     */
+    public Situation now() {
+        Situation s = build(storeAnswers);
+        if (!termBegun || !s.leading() || local.systemId().isEmpty() || s.term().isPresent()) {
+            return s;
+        }
+        Situation seen = build(true);
+        Situation begun = seen.withMemory(Terms.begin(seen));
+        TermMemory terms = Terms.update(begun);
+        return s.withMemory(s.memory().withTerms(it -> terms.withAnnounced(terms.newest())));
+    }
+
+    private Situation build(boolean dcsResponds) {
         ClusterView view = view(leader);
-        Optional<ClusterView> seen = storeAnswers ? Optional.of(view) : Optional.empty();
+        Optional<ClusterView> seen = dcsResponds ? Optional.of(view) : Optional.empty();
         return new Situation(
                 new MemberOptions(
                         "a",
@@ -818,8 +916,12 @@ final class Situations {
                 action,
                 fencing,
                 peers,
+                servers,
+                formerMembers,
                 order,
-                memory);
+                term.isEmpty()
+                        ? memory
+                        : memory.withTerms(it -> it.withMemberId(id).withNewest(term)));
     }
 
     private ClusterView view(Optional<String> leadBy) {
@@ -834,7 +936,7 @@ final class Situations {
                 sync,
                 sync.isEmpty() ? Optional.empty() : Optional.of(new Version("s")),
                 history,
-                new ClusterStatus(optime, slots, List.of()),
+                new ClusterStatus(optime, Map.of(), List.of()).releasedIn(releasedTerm),
                 failsafe,
                 snapshot());
     }
@@ -850,10 +952,20 @@ final class Situations {
                                         text,
                                         initializeVersion,
                                         Optional.empty())));
+        leader.filter(name -> leaderKeyVersion > 0)
+                .ifPresent(
+                        name ->
+                                entries.put(
+                                        EntryKind.LEADER,
+                                        new Entry(
+                                                EntryKind.LEADER,
+                                                name,
+                                                new Version("l" + leaderKeyVersion),
+                                                Optional.empty())));
         return new Snapshot(entries, new TreeMap<>(), readAt);
     }
 
-    Decision decide() {
+    public Decision decide() {
         Decision decision = Decider.decide(now());
         // Every test of a rule also checks the wording of its message.
         assertThat(decision.message())

@@ -5,8 +5,10 @@ import static io.matriarch.engine.decide.rules.Situations.running;
 import static io.matriarch.engine.decide.rules.Situations.stopped;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.engine.decide.state.Memory.Divergence;
-import io.matriarch.engine.decide.state.Memory.FailedPromotion;
+import io.matriarch.engine.decide.state.ActionMemory.FailedPromotion;
+import io.matriarch.engine.decide.state.Memory;
+import io.matriarch.engine.decide.state.RewindMemory;
+import io.matriarch.engine.decide.state.RewindMemory.Divergence;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.LocalState;
@@ -23,7 +25,7 @@ import org.junit.jupiter.api.Test;
 /** How a member comes to follow the leader, and what it does while it cannot. */
 class StandbyRulesTest {
     private static final Memory DIVERGED =
-            Memory.START.withDivergence(Divergence.YES, "b@2", Situations.NOW);
+            Memory.START.withRewind(new RewindMemory(Divergence.YES, "b@2", Situations.NOW));
 
     private static Situations crashed() {
         return member().local(stopped(Role.DEMOTED, false, "in production"))
@@ -41,7 +43,7 @@ class StandbyRulesTest {
 
     @Test
     void aCrashedPrimaryWithoutRowsOfItsOwnStartsAsAStandby() {
-        Memory no = Memory.START.withDivergence(Divergence.NO, "b@2", Situations.NOW);
+        Memory no = Memory.START.withRewind(new RewindMemory(Divergence.NO, "b@2", Situations.NOW));
 
         assertThat(action(crashed().remembering(no)))
                 .isInstanceOf(PostgresAction.StartStandby.class);
@@ -53,7 +55,12 @@ class StandbyRulesTest {
     void aDivergedOneIsRecoveredAndRewoundOrCopiedOrLeftAlone() {
         assertThat(action(crashed().remembering(DIVERGED)))
                 .isInstanceOf(PostgresAction.CrashRecovery.class);
-        assertThat(action(crashed().remembering(DIVERGED.withCrashRecoveryTried(true))))
+        assertThat(
+                        action(
+                                crashed()
+                                        .remembering(
+                                                DIVERGED.withActions(
+                                                        it -> it.withCrashRecoveryTried(true)))))
                 .isInstanceOf(PostgresAction.Rewind.class);
         assertThat(action(crashed().withoutRewind().mayWipe().remembering(DIVERGED)))
                 .isInstanceOf(PostgresAction.Reinitialize.class);
@@ -97,8 +104,13 @@ class StandbyRulesTest {
                         .ledBy("a")
                         .leaseProvenBefore(Duration.ofSeconds(2))
                         .remembering(
-                                Memory.START.withFailedPromotion(
-                                        new FailedPromotion(Situations.NOW - 1, false)))
+                                Memory.START.withActions(
+                                        it ->
+                                                it.withFailedPromotion(
+                                                        Optional.of(
+                                                                new FailedPromotion(
+                                                                        Situations.NOW - 1,
+                                                                        false)))))
                         .decide();
 
         assertThat(decision.effects()).containsExactly(new Effect.Release(Optional.empty()));
@@ -128,7 +140,7 @@ class StandbyRulesTest {
         assertThat(s.decide().message()).contains("b is still in recovery");
         Memory after =
                 Decider.learn(s.now(), action(crashed()), new ActionResult.Divergence(false));
-        assertThat(after.failing()).isEmpty();
+        assertThat(after.actions().failing()).isEmpty();
     }
 
     /** It runs as a standby of the leader and receives nothing. */
@@ -177,7 +189,7 @@ class StandbyRulesTest {
         for (int i = 0; i < times; i++) {
             Memory after = Decider.learn(s.now(), action, result);
             s.remembering(after);
-            long nanos = after.notBefore().orElseThrow() - Situations.NOW;
+            long nanos = after.actions().notBefore().orElseThrow() - Situations.NOW;
             pauses.add(Duration.ofNanos(nanos).toSeconds());
         }
         return pauses;

@@ -3,6 +3,12 @@ package io.matriarch.engine.decide.rules;
 import static io.matriarch.engine.decide.rules.Situations.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.engine.decide.state.ActionMemory;
+import io.matriarch.engine.decide.state.LeaderMemory;
+import io.matriarch.engine.decide.state.Memory;
+import io.matriarch.engine.decide.state.Order;
+import io.matriarch.engine.decide.state.Synchrony;
+import io.matriarch.engine.decide.state.Vacancy;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.StandbyNames;
@@ -23,11 +29,24 @@ class SynchronousRulesTest {
     private static final Optional<Version> KEY = Optional.of(new Version("s"));
 
     static final Memory LONG_FREE =
-            Memory.START.withVacancy(
-                    new Vacancy(
-                            OptionalLong.of(Situations.NOW - Duration.ofMinutes(2).toNanos()),
-                            OptionalLong.empty(),
-                            OptionalLong.empty()));
+            Memory.START.withElection(
+                    it ->
+                            it.withVacancy(
+                                    new Vacancy(
+                                            OptionalLong.of(
+                                                    Situations.NOW
+                                                            - Duration.ofMinutes(2).toNanos()),
+                                            OptionalLong.empty(),
+                                            OptionalLong.empty(),
+                                            Map.of(),
+                                            Map.of())));
+
+    /** The wait for this preferred member has run out. */
+    static Memory waitedFor(String member) {
+        long since = Situations.NOW - Duration.ofSeconds(30).toNanos();
+        return Memory.START.withElection(
+                it -> it.withVacancy(Vacancy.NONE.deferringTo(List.of(member), since)));
+    }
 
     private static Situations leader(Object mode) {
         return member().primary()
@@ -104,7 +123,7 @@ class SynchronousRulesTest {
                                     Situations.NOW - millis * 1_000_000);
                     Synchrony memory =
                             new Synchrony(
-                                    Synchrony.START.key(),
+                                    Memory.START.synchrony().key(),
                                     Optional.empty(),
                                     OptionalLong.empty(),
                                     Optional.of(asked),
@@ -146,14 +165,14 @@ class SynchronousRulesTest {
     void aStandbyThatConfirmsNothingIsNotWaitedFor() {
         Synchrony waiting =
                 new Synchrony(
-                        Synchrony.START.key(),
+                        Memory.START.synchrony().key(),
                         Optional.empty(),
                         OptionalLong.empty(),
                         Optional.empty(),
                         Optional.empty(),
                         Map.of(
                                 "b",
-                                new Memory.Reached(
+                                new LeaderMemory.Reached(
                                         new Lsn(900),
                                         Situations.NOW - Duration.ofSeconds(6).toNanos())));
         Decision decision =
@@ -185,7 +204,7 @@ class SynchronousRulesTest {
 
     @Test
     void aWriteWithoutAnAnswerIsOvertakenByAnother() {
-        Memory doubtful = Memory.START.withSynchrony(Synchrony.START.unanswered(true));
+        Memory doubtful = Memory.START.withSynchrony(Memory.START.synchrony().unanswered(true));
         Situations unsure =
                 leader(true).published("a", 0).awaiting(StandbyNames.OFF).remembering(doubtful);
 
@@ -212,19 +231,6 @@ class SynchronousRulesTest {
     }
 
     @Test
-    void nobodyWaitsForACandidateThatMayNotLead() {
-        Situations asked =
-                heir(true)
-                        .published("c", 0, "a")
-                        .requested(Optional.of("c"), Optional.of("b"))
-                        .peer("b", false, 1000, Map.of());
-
-        assertThat(asked.decide().effects()).containsExactly(new Effect.Acquire());
-        assertThat(asked.published("c", 0, "a", "b").decide().message())
-                .contains("the requested candidate is b");
-    }
-
-    @Test
     void inQuorumModeOthersHaveToHaveNoMore() {
         Situations one = heir("quorum").published("c", 1, "a", "b");
 
@@ -237,68 +243,32 @@ class SynchronousRulesTest {
         assertThat(one.peer("b", false, 1001, Map.of()).decide().effects()).isEmpty();
     }
 
-    /** Else its position on a twin of that timeline would pass for having all commits. */
+    /** The candidate can catch up from the synchronous standby, and then has every commit. */
     @Test
-    void aFormerPrimaryHasNoVoteOfALaterLeaderOnATimelineOfTheSameNumber() {
-        Situations behind = heir("quorum").published("b", 0).peer("b", false, 900, Map.of());
-        behind.remembering(LONG_FREE.withWasPrimary(true));
-        assertThat(behind.decide().effects()).isEmpty();
-        assertThat(behind.decide().message()).contains("on another timeline");
-        assertThat(behind.peer("b", false, 1000, Map.of()).decide().effects())
+    void aSynchronousStandbyWaitsForAnAsynchronousCandidateForALimitedTime() {
+        Situations asked =
+                heir(true)
+                        .readBefore(Duration.ofSeconds(2))
+                        .published("c", 0, "a")
+                        .requested(Optional.of("c"), Optional.of("b"))
+                        .peer("b", false, 1000, Map.of());
+
+        assertThat(asked.decide().message()).contains("the requested candidate is b");
+        assertThat(asked.remembering(waitedFor("b")).decide().effects())
                 .containsExactly(new Effect.Acquire());
     }
 
-    /** It may have led long ago, or followed one who did. */
     @Test
-    void whomTheKeyLacksLeavesTheLeaseToAVoterForAWhile() {
+    void anAsynchronousStandbyWaitsForASynchronousOneForALimitedTime() {
         Situations ahead = heir("quorum").published("c", 0, "b").peer("b", false, 900, Map.of());
         assertThat(ahead.decide().effects()).isEmpty();
         assertThat(ahead.standby(900).decide().effects()).isEmpty();
-        assertThat(ahead.standbyOn(2, 1000).decide().effects()).isEmpty();
 
         assertThat(ahead.peer("b", false, 900, Map.of("nofailover", true)).decide().effects())
-                .as("that one never leads")
+                .as("b never leads")
                 .containsExactly(new Effect.Acquire());
-        ahead.standby(1000).peer("b", false, 900, Map.of()).formerlyLedBy("b");
-        assertThat(ahead.decide().effects())
-                .as("it has tried")
-                .containsExactly(new Effect.Acquire());
-        ahead.formerlyLedBy("c").readBefore(Duration.ofMinutes(2));
-        assertThat(ahead.decide().effects()).as("the store was away").isEmpty();
-        ahead.remembering(LONG_FREE);
-        assertThat(ahead.decide().effects())
-                .as("it has had its time")
-                .containsExactly(new Effect.Acquire());
-        ahead.standbyOn(2, 1000).peerOn(2, "b", 900);
-        assertThat(ahead.decide().effects())
-                .as("what this one has more may be on a twin")
-                .isEmpty();
-        assertThat(ahead.standbyOn(3, 1000).decide().effects())
-                .as("or on a timeline that the last leader never heard of")
-                .isEmpty();
-    }
-
-    /** The voter may be unable to lead: its script refuses, or another voter has more. */
-    @Test
-    void butNotForEverIfItIsOnTheLastLeadersTimeline() {
-        Situations streaming =
-                member().standbyOn(2, 900)
-                        .ledBy("c")
-                        .publishing("c", Role.PRIMARY, 2)
-                        .remembering(LONG_FREE);
-        Memory followed = Notices.look(streaming.now()).withVacancy(LONG_FREE.vacancy());
-        Situations ahead = heir("quorum").published("c", 0, "b").peer("b", false, 900, Map.of());
-
-        assertThat(ahead.remembering(LONG_FREE).decide().effects())
-                .as("the first has no twin")
-                .containsExactly(new Effect.Acquire());
-        assertThat(
-                        ahead.standbyOn(2, 1000)
-                                .peerOn(2, "b", 900)
-                                .remembering(followed)
-                                .decide()
-                                .effects())
-                .containsExactly(new Effect.Acquire());
+        ahead.peer("b", false, 900, Map.of()).remembering(waitedFor("b"));
+        assertThat(ahead.decide().effects()).containsExactly(new Effect.Acquire());
     }
 
     @Test
@@ -337,7 +307,7 @@ class SynchronousRulesTest {
         EveryRuleTest.assertLeads(700, unaware.ledBy("a").leaseFound(), Effect.Fence.class);
         assertThat(unaware.primaryOnTimeline(2).decide().rule())
                 .as("the key is a backup's, from before it led")
-                .isEqualTo(804);
+                .isEqualTo(702);
     }
 
     @Test
@@ -351,35 +321,33 @@ class SynchronousRulesTest {
 
         Decision first = chosen.decide();
         assertThat(first.effects()).containsExactly(new Effect.PublishSync(sync(0), KEY));
-        Memory written = first.memory().withSynchrony(first.memory().synchrony().written());
+        Memory written =
+                first.memory()
+                        .withSynchrony(first.memory().synchrony().written())
+                        .withTerms(it -> it.afterWriting(sync(0)))
+                        .withTerms(it -> it.withAnnounced(it.newest()));
         Situations named = chosen.published("a", 0).remembering(written);
         assertThat(named.decide().effects())
-                .containsExactly(new Effect.Start(new PostgresAction.Promote(0)));
+                .containsExactly(new Effect.Start(new PostgresAction.Promote(1)));
         assertThat(named.configured("synchronous_mode_strict", true).decide().effects())
                 .as("no commit is acknowledged before a standby is there")
                 .containsExactly(new Effect.AwaitStandbys(StandbyNames.nobody(false)));
         Memory failed =
-                written.withFailedPromotion(new Memory.FailedPromotion(Situations.NOW, false));
-        assertThat(chosen.remembering(failed).decide().effects())
+                written.withActions(
+                        it ->
+                                it.withFailedPromotion(
+                                        Optional.of(
+                                                new ActionMemory.FailedPromotion(
+                                                        Situations.NOW, false))));
+        assertThat(
+                        chosen.configured("synchronous_mode_strict", false)
+                                .remembering(failed)
+                                .decide()
+                                .effects())
                 .as("it writes back who else may lead")
                 .containsExactly(
                         new Effect.PublishSync(
                                 new SyncState(Optional.of("c"), List.of("a"), 0), KEY));
-    }
-
-    /** It had named itself alone, and lost the lease before it could take that back. */
-    @Test
-    void whoeverAloneMayLeadDoesNotWaitForTheCandidateThatItWasToFollow() {
-        SyncState former = new SyncState(Optional.of("a"), List.of("b"), 0);
-        Situations back =
-                member().requested(Optional.of("a"), Optional.of("b"))
-                        .configured("synchronous_mode", true)
-                        .published("a", 0)
-                        .remembering(Memory.START.withSynchrony(Synchrony.START.replacing(former)))
-                        .peer("b", false, 1000, Map.of())
-                        .peer("c", false, 900, Map.of());
-
-        assertThat(new Race(back.now()).healthiest()).isInstanceOf(Race.Verdict.Yes.class);
     }
 
     /** Else a voter that lacks what was acknowledged meanwhile could lead. */
@@ -387,7 +355,11 @@ class SynchronousRulesTest {
     void whoeverMayHaveTakenWritesWritesNothingBack() {
         SyncState former = new SyncState(Optional.of("c"), List.of("b"), 0);
         SyncState later = new SyncState(Optional.of("b"), List.of("c"), 0);
-        Synchrony replaced = Synchrony.START.replacing(former).replacing(later);
+        Synchrony replaced =
+                Memory.START
+                        .synchrony()
+                        .replacing(Optional.of(former))
+                        .replacing(Optional.of(later));
         Situations down =
                 member().ledBy("a")
                         .leaseProvenBefore(FRESH)

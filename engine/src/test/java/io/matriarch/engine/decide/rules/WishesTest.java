@@ -6,6 +6,8 @@ import static io.matriarch.engine.decide.rules.Situations.member;
 import static io.matriarch.engine.decide.rules.Situations.stopped;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.engine.decide.state.Arrivals;
+import io.matriarch.engine.decide.state.Memory;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.ScheduledRestart;
@@ -154,7 +156,7 @@ class WishesTest {
                         OptionalLong.of(Situations.NOW - lastMoved.toNanos()));
         return member().standby(1000)
                 .configured("primary_race_backoff", 20)
-                .remembering(Memory.START.withArrivals(arrivals));
+                .remembering(Memory.START.withElection(it -> it.withArrivals(arrivals)));
     }
 
     static Stream<Arguments> races() {
@@ -177,7 +179,10 @@ class WishesTest {
                 row(
                         713,
                         "an operator has named this one",
-                        received(900, FRESH, FRESH).requested(Optional.empty(), Optional.of("a")),
+                        received(900, FRESH, FRESH)
+                                .requested(Optional.empty(), Optional.of("a"))
+                                .silentPeer("b")
+                                .silentPeer("c"),
                         Effect.Acquire.class),
                 row(713, "an older timeline may lead", old, Effect.Acquire.class),
                 row(
@@ -193,7 +198,9 @@ class WishesTest {
                         713,
                         "nor one that is not known",
                         member().local(Situations.running(true, 0, 1000))
-                                .configured("check_timeline", true),
+                                .configured("check_timeline", true)
+                                .silentPeer("b")
+                                .silentPeer("c"),
                         Void.class),
                 row(
                         805,

@@ -1,0 +1,167 @@
+package io.matriarch.engine.codec;
+
+import static io.matriarch.engine.model.SampleTerms.branch;
+import static io.matriarch.engine.model.SampleTerms.sync;
+import static io.matriarch.engine.model.SampleTerms.term;
+import static io.matriarch.engine.model.SampleTerms.wal;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.engine.model.Branch;
+import io.matriarch.engine.model.ClusterStatus;
+import io.matriarch.engine.model.ElectionReport;
+import io.matriarch.engine.model.Lsn;
+import io.matriarch.engine.model.Member;
+import io.matriarch.engine.model.PeerStatus;
+import io.matriarch.engine.model.Term;
+import io.matriarch.spi.Entry;
+import io.matriarch.spi.EntryKind;
+import io.matriarch.spi.Snapshot;
+import io.matriarch.spi.Version;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class TermCodecTest {
+    /** The stored format. Later releases must go on reading it. */
+    private static final String STORED =
+            """
+            {"system_id":"77","number":5,"revision":2,"leader":"b",\
+            "branch":{"timeline":3,"switchpoints":[[1,100],[2,5000000000]]},"highest_timeline":4,\
+            "history_key":{"timeline":2,"switchpoints":[[1,100]]},\
+            "sync":{"leader":"b","standbys":["a","c"],"quorum":1},"failsafe":["a","b"],\
+            "members":{"a":{"id":"id-a","api_url":"http://a","conn_url":"postgres://a"},\
+            "b":{"api_url":"http://b","conn_url":"postgres://b"}}}""";
+
+    private static final Branch THIRD =
+            new Branch(
+                    3,
+                    List.of(
+                            new Branch.Switchpoint(1, new Lsn(100)),
+                            new Branch.Switchpoint(2, new Lsn(5_000_000_000L))));
+    private static final Term TERM =
+            new Term(
+                    "77",
+                    5,
+                    2,
+                    "b",
+                    new Term.Timelines(THIRD, 4, Optional.of(branch(2, 1, 100))),
+                    sync("b", 1, "a", "c"),
+                    new TreeSet<>(Set.of("a", "b")),
+                    new TreeMap<>(
+                            Map.of(
+                                    "a",
+                                    new Term.Identity(
+                                            Optional.of("id-a"), "http://a", "postgres://a"),
+                                    "b",
+                                    new Term.Identity(
+                                            Optional.empty(), "http://b", "postgres://b"))));
+
+    @Test
+    void readsAndWritesTheStoredFormat() {
+        assertThat(TermCodec.parse(STORED)).contains(TERM);
+        assertThat(TermCodec.text(TERM)).isEqualTo(STORED);
+    }
+
+    @Test
+    void aTermWithoutOptionalFieldsSurvivesARoundTrip() {
+        assertThat(TermCodec.parse(TermCodec.text(term(1, "a")))).contains(term(1, "a"));
+    }
+
+    @Test
+    void unknownFieldsAreIgnored() {
+        assertThat(TermCodec.parse(STORED.replace("\"number\"", "\"new\":[1],\"number\"")))
+                .contains(TERM);
+    }
+
+    static Stream<String> malformed() {
+        return Stream.concat(
+                Stream.of(
+                        "",
+                        "null",
+                        "[]",
+                        "{}",
+                        STORED.substring(0, 90),
+                        STORED.replace("[2,5000000000]", "[2]"),
+                        STORED.replace("\"timeline\":3", "\"timeline\":0"),
+                        STORED.replace("\"number\":5", "\"number\":\"x\"")),
+                Stream.of("system_id", "number", "revision", "leader", "branch")
+                        .map(field -> STORED.replace('"' + field + '"', "\"other\"")));
+    }
+
+    @ParameterizedTest
+    @MethodSource("malformed")
+    void malformedTextIsNoTerm(String text) {
+        assertThat(TermCodec.parse(text)).isEmpty();
+    }
+
+    @Test
+    void theElectionReportOfAStartingServerIsRead() {
+        ElectionReport report =
+                new ElectionReport(
+                        "id-a",
+                        Optional.of(TERM),
+                        Optional.of(wal(THIRD, 6_000_000_000L)),
+                        true,
+                        false,
+                        true,
+                        false);
+        String response =
+                Json.compact(
+                        Map.of(
+                                "state",
+                                "starting",
+                                "matriarch",
+                                Map.of("election", TermCodec.values(report))));
+
+        assertThat(ClusterCodec.peerStatus(response).flatMap(PeerStatus::election))
+                .contains(report);
+    }
+
+    @Test
+    void theMemberKeyHasTheIdAndTheTerm() {
+        Member read =
+                MemberCodec.read(
+                        "a",
+                        "{\"state\":\"running\",\"matriarch_id\":\"id-a\",\"matriarch_term\":"
+                                + STORED
+                                + "}");
+        Member again = MemberCodec.read("a", ClusterCodec.member(read).value().text());
+
+        assertThat(again.id()).contains("id-a");
+        assertThat(again.term()).contains(TERM);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", ",\"matriarch_term\":7", ",\"matriarch_term\":{\"number\":1}"})
+    void aMemberKeyWithoutAValidTermIsStillRead(String field) {
+        Member read = MemberCodec.read("a", "{\"state\":\"running\",\"timeline\":2" + field + "}");
+
+        assertThat(read.timeline()).isEqualTo(2);
+        assertThat(read.id()).isEmpty();
+        assertThat(read.term()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {0, 5})
+    void theStatusKeyHasTheReleasedTermOnlyAfterAHandover(long released) {
+        ClusterStatus status = ClusterStatus.NONE.withOptime(new Lsn(100)).releasedIn(released);
+        String text = ClusterCodec.status(status).text();
+        Entry key = new Entry(EntryKind.STATUS, text, new Version("1"), Optional.empty());
+
+        assertThat(text.contains("\"matriarch_released_term\"")).isEqualTo(released > 0);
+        assertThat(
+                        ClusterCodec.view(
+                                        new Snapshot(
+                                                Map.of(EntryKind.STATUS, key), new TreeMap<>(), 0))
+                                .status())
+                .isEqualTo(status);
+    }
+}

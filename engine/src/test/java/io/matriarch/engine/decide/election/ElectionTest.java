@@ -1,0 +1,328 @@
+package io.matriarch.engine.decide.election;
+
+import static io.matriarch.engine.decide.election.Contenders.patroni;
+import static io.matriarch.engine.decide.election.Contenders.primary;
+import static io.matriarch.engine.decide.election.Contenders.standby;
+import static io.matriarch.engine.decide.election.Contenders.stopped;
+import static io.matriarch.engine.decide.election.Contenders.unreachable;
+import static io.matriarch.engine.decide.election.Contenders.withOtherData;
+import static io.matriarch.engine.decide.election.Contenders.withPriority;
+import static io.matriarch.engine.model.SampleTerms.branch;
+import static io.matriarch.engine.model.SampleTerms.sync;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
+
+import io.matriarch.engine.decide.election.Verdict.Preference;
+import io.matriarch.engine.model.Branch;
+import io.matriarch.engine.model.FailoverRequest;
+import io.matriarch.engine.model.Lsn;
+import io.matriarch.engine.model.SampleTerms;
+import io.matriarch.engine.model.SyncState;
+import io.matriarch.engine.model.Term;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** One table for each stage of the election. Member a runs the election. */
+class ElectionTest {
+    private static final long MAXIMUM_LAG = 500;
+    private static final Branch SECOND = branch(2, 1, 1000);
+    private static final Contender A = standby("a", 1000);
+    private static final Contender EQUAL = standby("b", 1000);
+    private static final Contender BEHIND = standby("b", 900);
+    private static final Contender AHEAD = standby("b", 1100);
+    private static final Contender NOFAILOVER_AHEAD = withPriority(AHEAD, 0);
+    private static final Verdict LEAD = new Verdict.Lead(Optional.empty());
+
+    static Stream<Arguments> otherPrimary() {
+        Verdict blocked = new Verdict.Blocked(new Obstacle.OtherPrimary("b"));
+        return Stream.of(
+                arguments("b runs a primary", of(A, primary("b")), blocked),
+                arguments(
+                        "even in a manual failover",
+                        of(A, primary("b")).request(null, "a"),
+                        blocked),
+                arguments("b is stopped", of(A, stopped("b")), LEAD));
+    }
+
+    static Stream<Arguments> eligibility() {
+        Contender abandoned = standby("a", branch(2, 1, 900), 5000);
+        return Stream.of(
+                arguments(
+                        "the position is unknown",
+                        of(stopped("a")),
+                        new Verdict.Blocked(new Obstacle.UnknownPosition())),
+                arguments(
+                        "an abandoned branch",
+                        of(abandoned).history(SECOND),
+                        new Verdict.Blocked(new Obstacle.AbandonedBranch(2, 2))),
+                arguments(
+                        "a manual failover overrides the branch",
+                        of(abandoned).history(SECOND).request(null, "a"),
+                        LEAD),
+                arguments("an ancestor", of(A).history(SECOND), LEAD),
+                arguments(
+                        "an ancestor with check_timeline",
+                        of(A).history(SECOND).checkTimeline(),
+                        new Verdict.Blocked(new Obstacle.OlderTimeline(1, 2))));
+    }
+
+    static Stream<Arguments> ranking() {
+        Contender preferred = withPriority(EQUAL, 2);
+        Contender onSecond = standby("b", SECOND, 1050);
+        Contender replaying = patroni("b", 1, 1100, 990);
+        return Stream.of(
+                arguments("a tie", of(A, EQUAL), LEAD),
+                arguments("b has more WAL", of(A, AHEAD), defer(AHEAD, Preference.POSITION)),
+                arguments(
+                        "b has a higher priority",
+                        of(A, preferred),
+                        defer(preferred, Preference.PRIORITY)),
+                arguments("WAL ranks above priority", of(A, withPriority(BEHIND, 2)), LEAD),
+                arguments(
+                        "b is the candidate",
+                        of(A, BEHIND).request("c", "b"),
+                        defer(BEHIND, Preference.REQUESTED)),
+                arguments(
+                        "a is stepping down",
+                        of(A, BEHIND).request("a", null),
+                        defer(BEHIND, Preference.STEPPING_DOWN)),
+                arguments(
+                        "b is synchronous",
+                        of(A, BEHIND).key(sync("c", 0, "b")),
+                        defer(BEHIND, Preference.SYNCHRONOUS)),
+                arguments("the wait for b is over", of(A, preferred).deferralOver(), LEAD),
+                arguments(
+                        "b is unreachable and has more WAL",
+                        of(A, unreachable("b", 1100)),
+                        defer(unreachable("b", 1100), Preference.POSITION)),
+                arguments(
+                        "b is unreachable and has a higher priority",
+                        of(A, withPriority(unreachable("b", 1000), 2)),
+                        LEAD),
+                arguments(
+                        "b wrote past the switchpoint",
+                        of(standby("a", SECOND, 1050), AHEAD).history(SECOND),
+                        LEAD),
+                arguments(
+                        "a wrote past the switchpoint",
+                        of(standby("a", 1100), onSecond).history(SECOND),
+                        defer(onSecond, Preference.POSITION)),
+                arguments(
+                        "both are on the old timeline",
+                        of(A, AHEAD).history(SECOND),
+                        defer(AHEAD, Preference.POSITION)),
+                arguments(
+                        "b is on an abandoned branch",
+                        of(A, standby("b", branch(2, 1, 900), 5000)).history(SECOND),
+                        LEAD),
+                arguments(
+                        "Patroni has not replayed its WAL",
+                        of(standby("a", SECOND, 1050), replaying).history(SECOND),
+                        defer(replaying, Preference.POSITION)));
+    }
+
+    static Stream<Arguments> catchUp() {
+        Contender furthest = withPriority(standby("c", 1200), 0);
+        return Stream.of(
+                arguments(
+                        "from a nofailover member",
+                        of(A, NOFAILOVER_AHEAD),
+                        new Verdict.CatchUp(NOFAILOVER_AHEAD)),
+                arguments(
+                        "from the member with the most WAL",
+                        of(A, NOFAILOVER_AHEAD, furthest),
+                        new Verdict.CatchUp(furthest)),
+                arguments(
+                        "after the wait for b",
+                        of(A, AHEAD).deferralOver(),
+                        new Verdict.CatchUp(AHEAD)),
+                arguments(
+                        "before a switchover",
+                        of(A, AHEAD).request("b", "a"),
+                        new Verdict.CatchUp(AHEAD)),
+                arguments("not before a manual failover", of(A, AHEAD).request(null, "a"), LEAD),
+                arguments(
+                        "not from an unreachable member",
+                        of(A, unreachable("b", 1100)).deferralOver(),
+                        LEAD),
+                arguments(
+                        "not in a standby cluster", of(A, NOFAILOVER_AHEAD).standbyCluster(), LEAD),
+                arguments(
+                        "it times out",
+                        of(A, NOFAILOVER_AHEAD).catchUpOver(),
+                        new Verdict.Lead(Optional.of(NOFAILOVER_AHEAD))));
+    }
+
+    static Stream<Arguments> asynchronousDataLoss() {
+        Contender far = withPriority(standby("b", 1501), 0);
+        return Stream.of(
+                arguments("the lag is at the limit", of(A).leaderPosition(1500), LEAD),
+                arguments(
+                        "the lag is above the limit",
+                        of(A).leaderPosition(1501),
+                        new Verdict.Blocked(new Obstacle.Lag(new Lsn(1501), new Lsn(1000)))),
+                arguments(
+                        "catch-up would remove the lag",
+                        of(A, far).leaderPosition(1501),
+                        new Verdict.CatchUp(far)),
+                arguments(
+                        "catch-up goes on while the lag is too high",
+                        of(A, far).catchUpOver(),
+                        new Verdict.CatchUp(far)));
+    }
+
+    static Stream<Arguments> synchronousDataLoss() {
+        SyncState onlyA = sync("c", 0, "a");
+        SyncState onlyB = sync("c", 0, "b");
+        SyncState either = sync("c", 1, "a", "b");
+        return Stream.of(
+                arguments("the synchronous standby", of(A).key(onlyA).leaderPosition(9000), LEAD),
+                arguments("the former leader", of(A).key(sync("a", 0, "b")), LEAD),
+                arguments("an asynchronous standby", of(A).key(onlyB), noQuorum(onlyB, 0)),
+                arguments("a manual failover", of(A).key(onlyB).request(null, "a"), LEAD),
+                arguments(
+                        "as much WAL as the synchronous standby",
+                        of(A, EQUAL).key(onlyB).deferralOver(),
+                        LEAD),
+                arguments(
+                        "catch-up from the synchronous standby never times out",
+                        of(A, NOFAILOVER_AHEAD).key(onlyB).catchUpOver(),
+                        new Verdict.CatchUp(NOFAILOVER_AHEAD)),
+                arguments("a quorum responds", of(A, BEHIND).key(either), LEAD),
+                arguments(
+                        "a member key is no vote",
+                        of(A, unreachable("b", 900)).key(either),
+                        noQuorum(either, 1)),
+                arguments(
+                        "a stopped server has no vote",
+                        of(A, stopped("b")).key(either),
+                        noQuorum(either, 1)),
+                arguments(
+                        "an unknown timeline has no vote",
+                        of(A, patroni("b", 0, 900, 900)).key(either),
+                        noQuorum(either, 1)),
+                arguments(
+                        "a new data directory has no vote",
+                        of(A, withOtherData(BEHIND)).termSet(either),
+                        noQuorum(either, 1)),
+                arguments("only the term has a set", of(A).termSet(onlyB), noQuorum(onlyB, 0)),
+                arguments(
+                        "the term and the DCS disagree",
+                        of(A).key(onlyA).termSet(onlyB),
+                        noQuorum(onlyB, 0)));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource({
+        "otherPrimary",
+        "eligibility",
+        "ranking",
+        "catchUp",
+        "asynchronousDataLoss",
+        "synchronousDataLoss"
+    })
+    void decides(String description, BallotBuilder ballot, Verdict expected) {
+        assertThat(Election.decide(ballot.build())).isEqualTo(expected);
+    }
+
+    private static Verdict defer(Contender to, Preference preference) {
+        return new Verdict.Defer(to, preference, Optional.empty());
+    }
+
+    private static Verdict noQuorum(SyncState set, int confirmed) {
+        return new Verdict.Blocked(new Obstacle.NoQuorum(set, confirmed));
+    }
+
+    private static BallotBuilder of(Contender me, Contender... others) {
+        return new BallotBuilder(me, List.of(others));
+    }
+
+    private static final class BallotBuilder {
+        private final Contender me;
+        private final List<Contender> others;
+        private Optional<Term> term = Optional.empty();
+        private Optional<Branch> history = Optional.empty();
+        private SyncState key = SyncState.NONE;
+        private Optional<FailoverRequest> request = Optional.empty();
+        private Set<String> deferralOver = Set.of();
+        private Set<String> catchUpOver = Set.of();
+        private boolean standbyCluster;
+        private boolean checkTimeline;
+        private long leaderPosition;
+
+        BallotBuilder(Contender me, List<Contender> others) {
+            this.me = me;
+            this.others = others;
+        }
+
+        BallotBuilder termSet(SyncState set) {
+            term = Optional.of(SampleTerms.term(1, "c", Branch.FIRST, set));
+            return this;
+        }
+
+        BallotBuilder history(Branch branch) {
+            history = Optional.of(branch);
+            return this;
+        }
+
+        BallotBuilder key(SyncState set) {
+            key = set;
+            return this;
+        }
+
+        BallotBuilder request(String leader, String candidate) {
+            request =
+                    Optional.of(
+                            FailoverRequest.of(
+                                    Optional.ofNullable(leader), Optional.ofNullable(candidate)));
+            return this;
+        }
+
+        BallotBuilder deferralOver() {
+            deferralOver = Set.of("b");
+            return this;
+        }
+
+        BallotBuilder catchUpOver() {
+            catchUpOver = Set.of("b");
+            return this;
+        }
+
+        BallotBuilder standbyCluster() {
+            standbyCluster = true;
+            return this;
+        }
+
+        BallotBuilder checkTimeline() {
+            checkTimeline = true;
+            return this;
+        }
+
+        BallotBuilder leaderPosition(long position) {
+            leaderPosition = position;
+            return this;
+        }
+
+        Ballot build() {
+            boolean synchronous = !key.isEmpty() || term.isPresent();
+            return new Ballot(
+                    me,
+                    others,
+                    new RecordedState(term, history, key, Set.of()),
+                    new Ballot.Policy(
+                            synchronous,
+                            standbyCluster,
+                            checkTimeline,
+                            MAXIMUM_LAG,
+                            new Lsn(leaderPosition)),
+                    request,
+                    deferralOver,
+                    catchUpOver);
+        }
+    }
+}

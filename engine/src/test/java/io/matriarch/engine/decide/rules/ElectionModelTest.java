@@ -1,0 +1,61 @@
+package io.matriarch.engine.decide.rules;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.matriarch.engine.decide.rules.ElectionModel.Bounds;
+import io.matriarch.engine.decide.rules.ElectionModel.Bug;
+import io.matriarch.engine.model.Settings.SynchronousMode;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Checks the election exhaustively. {@code -Delection.extra=1} allows one more election. */
+@Tag("slow")
+class ElectionModelTest {
+    private static final int EXTRA = Integer.getInteger("election.extra", 0);
+
+    @ParameterizedTest(
+            name = "{0}, strict {1}: {2} elections, {3} commits, {4} set changes, {5} restores")
+    @CsvSource({
+        "ON, false, 0, 1, 2, 1",
+        "QUORUM, false, 0, 2, 2, 1",
+        "ON, true, 1, 1, 0, 1",
+        "QUORUM, false, 1, 1, 0, 1",
+        "QUORUM, true, 1, 0, 1, 0",
+        "OFF, false, 1, 1, 0, 1"
+    })
+    void everyReachableStateIsSafeAndLive(
+            SynchronousMode mode,
+            boolean strict,
+            int elections,
+            int commits,
+            int setChanges,
+            int restores) {
+        Bounds bounds =
+                new Bounds(
+                        mode, strict, elections + EXTRA, commits, setChanges, restores, Bug.NONE);
+
+        int states = new ElectionModel(bounds).explore();
+
+        System.out.println(states + " states within " + bounds);
+        assertThat(states).isGreaterThan(500);
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({
+        "UNDERSTATED_WAL, QUORUM, 0, 0, an acknowledged commit is lost",
+        "UNDERSTATED_WAL, OFF, 0, 0, the winner lacks WAL that a responding member has",
+        "TERMS_NOT_KEPT, ON, 0, 1, an acknowledged commit is lost",
+        "NO_HISTORY, OFF, 2, 0, a member on an abandoned branch wins"
+    })
+    void findsAPlantedBug(
+            Bug bug, SynchronousMode mode, int elections, int restores, String violation) {
+        ElectionModel model =
+                new ElectionModel(new Bounds(mode, false, elections, 1, 0, restores, bug));
+
+        assertThatThrownBy(model::explore)
+                .isInstanceOf(ElectionModel.Violation.class)
+                .hasMessageStartingWith(violation);
+    }
+}

@@ -1,0 +1,69 @@
+package io.matriarch.engine.model;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** Terms, branches and synchronous sets for tests of a cluster with the members a, b and c. */
+public final class SampleTerms {
+    /** The system identifier of the sample cluster. */
+    public static final String SYSTEM_ID = "7711187191231420287";
+
+    private SampleTerms() {}
+
+    /** A branch; each switchpoint is a timeline followed by its end. */
+    public static Branch branch(int timeline, int... switchpoints) {
+        List<Branch.Switchpoint> points = new ArrayList<>();
+        for (int i = 0; i < switchpoints.length; i += 2) {
+            points.add(new Branch.Switchpoint(switchpoints[i], new Lsn(switchpoints[i + 1])));
+        }
+        return new Branch(timeline, points);
+    }
+
+    /** WAL that ends on this branch. */
+    public static WalPosition wal(Branch branch, long end) {
+        return new WalPosition(branch, new Lsn(end));
+    }
+
+    /** A value of the {@code /sync} key. */
+    public static SyncState sync(String leader, int quorum, String... standbys) {
+        return new SyncState(Optional.of(leader), List.of(standbys), quorum);
+    }
+
+    /** A term on the first timeline, with asynchronous replication. */
+    public static Term term(long number, String leader) {
+        return term(number, leader, Branch.FIRST, SyncState.NONE);
+    }
+
+    /** A term whose leader has read its own branch in the {@code /history} key. */
+    public static Term term(long number, String leader, Branch branch, SyncState sync) {
+        SortedMap<String, Term.Identity> members = new TreeMap<>();
+        for (String name : List.of("a", "b", "c")) {
+            members.put(
+                    name,
+                    new Term.Identity(
+                            Optional.of("id-" + name),
+                            "http://" + name + ":8008/patroni",
+                            "postgres://" + name + ":5432/postgres"));
+        }
+        Optional<Branch> inDcs = Optional.of(branch.tip()).filter(tip -> tip.timeline() > 1);
+        Term.Timelines timelines = new Term.Timelines(branch, branch.timeline(), inDcs);
+        return new Term(SYSTEM_ID, number, 0, leader, timelines, sync, new TreeSet<>(), members);
+    }
+
+    /** The same term in a cluster with another system identifier. */
+    public static Term ofOtherCluster(Term term) {
+        return new Term(
+                "1",
+                term.number(),
+                term.revision(),
+                term.leader(),
+                term.timelines(),
+                term.sync(),
+                term.failsafe(),
+                term.members());
+    }
+}
