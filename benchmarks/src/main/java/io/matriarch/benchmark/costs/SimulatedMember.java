@@ -84,7 +84,8 @@ final class SimulatedMember implements AutoCloseable, ObservedDcs.Observer {
                         false,
                         false,
                         false,
-                        List.of(), Map.of());
+                        List.of(),
+                        Map.of());
         return document -> options;
     }
 

@@ -1,21 +1,21 @@
 package io.matriarch.benchmark.costs;
 
-import io.matriarch.engine.port.FormerMembers;
-import io.matriarch.engine.model.ServerState;
-import io.matriarch.engine.model.Term;
-import io.matriarch.engine.model.WalPosition;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.model.PeerStatus;
 import io.matriarch.engine.model.Role;
+import io.matriarch.engine.model.ServerState;
 import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.model.StandbyNames;
 import io.matriarch.engine.model.Tags;
+import io.matriarch.engine.model.Term;
+import io.matriarch.engine.model.WalPosition;
 import io.matriarch.engine.port.ActionProgress;
 import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.ControlData;
+import io.matriarch.engine.port.FormerMembers;
 import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.PostgresPort;

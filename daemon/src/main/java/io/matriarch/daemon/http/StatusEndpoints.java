@@ -1,8 +1,8 @@
 package io.matriarch.daemon.http;
 
-import io.matriarch.engine.codec.TermCodec;
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.codec.Product;
+import io.matriarch.engine.codec.TermCodec;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.port.MemberControl;
@@ -126,7 +126,7 @@ final class StatusEndpoints {
             own.put("failsafe", report.failsafe().sentence());
         }
         report.currentElection().ifPresent(it -> own.put("election", TermCodec.values(it)));
-own.putAll(facts);
+        own.putAll(facts);
         document.put("matriarch", own);
         return document;
     }

@@ -67,7 +67,8 @@ final class FakeMember implements MemberControl {
                 Optional.empty(),
                 List.of(),
                 failsafeReport,
-                System.nanoTime(), Optional.empty());
+                System.nanoTime(),
+                Optional.empty());
     }
 
     private static LocalState local() {

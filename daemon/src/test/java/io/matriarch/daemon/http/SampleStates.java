@@ -97,7 +97,8 @@ final class SampleStates {
                                 OffsetDateTime.parse("2100-01-01T00:00Z"), conditions, "")),
                 List.of("watchdog"),
                 new FailsafeReport(true, true, "reason"),
-                System.nanoTime(), Optional.empty());
+                System.nanoTime(),
+                Optional.empty());
     }
 
     private static LocalState running(Role role) {

@@ -55,7 +55,8 @@ class FreshReportsTest {
                 Optional.empty(),
                 List.of(),
                 FailsafeReport.OFF,
-                0, Optional.empty());
+                0,
+                Optional.empty());
     }
 
     private static LocalState state(MemberState state) {

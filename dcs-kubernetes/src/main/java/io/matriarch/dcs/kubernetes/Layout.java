@@ -31,7 +31,13 @@ enum Layout {
     CONFIG(EntryKind.CONFIG),
     HISTORY(EntryKind.HISTORY),
     FAILSAFE(EntryKind.FAILSAFE),
-    STATUS(EntryKind.STATUS, "optime", "slots", "retain_slots", "matriarch_followed_site", "matriarch_released_term"),
+    STATUS(
+            EntryKind.STATUS,
+            "optime",
+            "slots",
+            "retain_slots",
+            "matriarch_followed_site",
+            "matriarch_released_term"),
     FAILOVER(EntryKind.FAILOVER, "leader", "member", "scheduled_at"),
     SYNC(EntryKind.SYNC, "leader", "quorum", "sync_standby");
 

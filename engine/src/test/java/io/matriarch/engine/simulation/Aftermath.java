@@ -61,7 +61,10 @@ final class Aftermath {
                 verdicts.assumed(Assumption.INTERRUPTED_REWIND);
             } else if (leader.server().timeline().isMistakenFor(node.server().timeline())) {
                 verdicts.assumed(Assumption.IDENTICAL_TIMELINES);
-            } else if (node.isPeer() || leader.isPeer() && leader.server().timeline().number() == node.server().timeline().number()) {
+            } else if (node.isPeer()
+                    || leader.isPeer()
+                            && leader.server().timeline().number()
+                                    == node.server().timeline().number()) {
                 verdicts.assumed(Assumption.PATRONI_MEMBER);
             } else {
                 world.violated(

@@ -171,7 +171,8 @@ class BrokenMachinesTest {
         for (Node node : stage.cluster().nodes()) {
             node.killDaemon();
             node.server().crash();
-            node.server().wipe(); node.server().orderBootstrap();
+            node.server().wipe();
+            node.server().orderBootstrap();
         }
         stage.cluster().store().wipe();
         stage.pass(60);

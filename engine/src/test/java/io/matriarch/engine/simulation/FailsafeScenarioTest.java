@@ -157,7 +157,9 @@ class FailsafeScenarioTest {
         store.delete(EntryKind.FAILSAFE);
         stage.pass(15);
         store.put(EntryKind.CONFIG, TIMING.json(false));
-        stage.await(Duration.ofSeconds(15), "the key", () -> !store.failsafe().isEmpty()); stage.pass(1.5); store(StoreService.State.FROZEN);
+        stage.await(Duration.ofSeconds(15), "the key", () -> !store.failsafe().isEmpty());
+        stage.pass(1.5);
+        store(StoreService.State.FROZEN);
 
         assertWritesFor(60);
     }

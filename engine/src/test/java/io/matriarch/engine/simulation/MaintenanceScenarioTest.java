@@ -218,6 +218,11 @@ class MaintenanceScenarioTest {
         candidate.storeLink().mend();
         stage.pass(15);
         assertThat(candidate.server().isBeingPromoted()).isTrue();
+        // Otherwise one lost response could let another member take the lease first.
+        stage.cluster().nodes().stream()
+                .filter(node -> node != candidate)
+                .forEach(node -> node.storeLink().cutRequests());
+
         stage.pause(false);
 
         stage.awaitRules(107);

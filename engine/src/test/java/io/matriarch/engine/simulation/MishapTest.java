@@ -123,7 +123,12 @@ class MishapTest {
         stage.pass(0.05);
         old.killDaemon();
         old.server().crash();
-        long most = stage.cluster().nodes().stream().filter(node -> node != old).mapToLong(node -> node.server().position()).max().orElseThrow();
+        long most =
+                stage.cluster().nodes().stream()
+                        .filter(node -> node != old)
+                        .mapToLong(node -> node.server().position())
+                        .max()
+                        .orElseThrow();
         assertThat(behind.server().position()).isLessThan(most);
 
         stage.awaitOtherLeader(old, Duration.ofSeconds(60));

@@ -1,9 +1,8 @@
 package io.matriarch.engine.simulation;
 
-import io.matriarch.engine.decide.state.Vacancy;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.engine.decide.state.Vacancy;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
@@ -74,7 +73,8 @@ class MixedClusterTest {
         theirs.killDaemon();
         theirs.server().crash();
         new Faults(stage.cluster(), TIMING).request(theirs, ours);
-        stage.awaitOtherLeader(theirs, PATIENCE.plus(Vacancy.CATCH_UP)); assertThat(stage.leader().isPeer()).isTrue();
+        stage.awaitOtherLeader(theirs, PATIENCE.plus(Vacancy.CATCH_UP));
+        assertThat(stage.leader().isPeer()).isTrue();
     }
 
     private void handOver(Node from, Node to) {

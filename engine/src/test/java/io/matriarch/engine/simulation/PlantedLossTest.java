@@ -63,10 +63,11 @@ class PlantedLossTest {
         script.postgres("a").awaitStandbys(StandbyNames.all(List.of("b")));
         keepLease(10);
         publish("a");
-publish("c");
-// c is promoted on a lease that has ended early, after a has taken the key back.
+        publish("c");
+        // c is promoted on a lease that has ended early, after a has taken the key back.
         dcs.deleteLeaderKey();
-        script.acquire("c"); dcs.deleteLeaderKey();
+        script.acquire("c");
+        dcs.deleteLeaderKey();
         script.renew("a");
         script.act("c", new PostgresAction.Promote(0));
         script.pass(2);

@@ -1,20 +1,18 @@
 package io.matriarch.engine.simulation;
 
-import java.util.Set;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.engine.model.ScheduledRestart;
 import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.MemberControl;
 import io.matriarch.engine.port.MemberControl.Reply;
-import io.matriarch.spi.Entry;
 import io.matriarch.spi.EntryKind;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,7 +31,8 @@ class RareRulesTest {
     @Test
     void whoStillWritesWithoutALeaseIsWaitedForAsLongAsTheOperatorWants() {
         Stage patient = new Stage(7, TIMING.with(Map.of("primary_race_backoff", 45)));
- Node leader = patient.leader(); leader.guardian().remove();
+        Node leader = patient.leader();
+        leader.guardian().remove();
         leader.killDaemon();
         patient.await(
                 Duration.ofSeconds(40),
@@ -41,7 +40,8 @@ class RareRulesTest {
                 () -> patient.cluster().store().text(EntryKind.LEADER).isEmpty());
         Duration waited = patient.awaitOtherLeader(leader, Duration.ofSeconds(60));
 
-patient.assertDecided(704); assertThat(waited).isBetween(Duration.ofSeconds(44), Duration.ofSeconds(51));
+        patient.assertDecided(704);
+        assertThat(waited).isBetween(Duration.ofSeconds(44), Duration.ofSeconds(51));
     }
 
     @Test
@@ -183,7 +183,9 @@ patient.assertDecided(704); assertThat(waited).isBetween(Duration.ofSeconds(44),
         assertThat(store.text(EntryKind.HISTORY).orElseThrow()).contains("[[1," + begins + ",");
     }
 
-    /** Patroni does not wait after a lease that ended early, and the DCS ends its lease early too. */
+    /**
+     * Patroni does not wait after a lease that ended early, and the DCS ends its lease early too.
+     */
     @Test
     void aPrimaryThatRecreatesItsKeyAfterAnotherLeaderIsStopped() {
         Stage twice = new Stage(9, TIMING, StoreKind.CONSUL, Set.of("b"));
@@ -194,7 +196,7 @@ patient.assertDecided(704); assertThat(waited).isBetween(Duration.ofSeconds(44),
             twice.pass(60);
         }
         first.storeLink().cutRequests();
-        twice.cluster().nodes().forEach(n -> twice.cluster().network().cutBoth("a", n.name()));
+        twice.cluster().network().cutBoth("a", "b");
         twice.cluster().store().endLeaseEarly();
         twice.awaitOtherLeader(first, Duration.ofSeconds(10));
         twice.await(Duration.ofSeconds(10), "its history", () -> history(twice).contains("\"b\"]"));

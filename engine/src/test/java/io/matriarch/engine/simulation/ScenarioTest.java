@@ -167,10 +167,11 @@ class ScenarioTest {
 
     @Test
     void withoutAGuardianItIsFencedWhenItThaws() {
-        old.guardian().remove(); old.freezeDaemon();
+        old.guardian().remove();
+        old.freezeDaemon();
 
-// The others see that its PostgreSQL still writes, and wait for one more lease.
-stage.awaitOtherLeader(old, Duration.ofSeconds(80));
+        // The others see that its PostgreSQL still writes, and wait for one more lease.
+        stage.awaitOtherLeader(old, Duration.ofSeconds(80));
         stage.pass(5);
         old.thawDaemon();
         stage.await(Duration.ofSeconds(1), "the fence", () -> !old.server().takesWrites());

@@ -1,10 +1,10 @@
 package io.matriarch.postgres.server;
 
-import java.util.stream.Stream;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,10 +36,11 @@ public final class TimelinePlaceholders {
      * prevent the promotion: members also tell timelines apart by their switchpoints.
      */
     public void skipThrough(int highest) {
- if (readsArchive()) {
- // PostgreSQL itself skips the numbers in the archive. Any other gap would end a recovery from that archive early.
- return;
- }
+        if (readsArchive()) {
+            // PostgreSQL itself skips the numbers in the archive. Any other gap would end a
+            // recovery from that archive early.
+            return;
+        }
         int current =
                 ControlFile.head(instance.dataPath())
                         .map(ControlFile.Head::timeline)
@@ -94,6 +95,7 @@ public final class TimelinePlaceholders {
     }
 
     private boolean readsArchive() {
-        return Stream.of(instance.config().recoveryConf(), instance.config().parameters()).anyMatch(settings -> !settings.getOrDefault("restore_command", "").isBlank());
+        return Stream.of(instance.config().recoveryConf(), instance.config().parameters())
+                .anyMatch(settings -> !settings.getOrDefault("restore_command", "").isBlank());
     }
 }

@@ -33,20 +33,20 @@ import org.junit.jupiter.api.io.TempDir;
 class TimelineSkipTest {
     @TempDir Path base;
 
- @Test
- void aMemberThatReadsAnArchiveLeavesNoGapInIt() throws Exception {
- try (Node a = new Node(base, "a")) {
- a.parameters.put("restore_command", "false");
- a.reopen();
- a.mustRun(new PostgresAction.Bootstrap());
- stop(a, StopMode.FAST);
- start(a, Optional.empty());
+    @Test
+    void aMemberThatReadsAnArchiveLeavesNoGapInIt() throws Exception {
+        try (Node a = new Node(base, "a")) {
+            a.parameters.put("restore_command", "false");
+            a.reopen();
+            a.mustRun(new PostgresAction.Bootstrap());
+            stop(a, StopMode.FAST);
+            start(a, Optional.empty());
 
- a.mustRun(new PostgresAction.Promote(3));
+            a.mustRun(new PostgresAction.Promote(3));
 
- assertThat(wal(a).branch().timeline()).isEqualTo(2);
- }
- }
+            assertThat(wal(a).branch().timeline()).isEqualTo(2);
+        }
+    }
 
     @Test
     @Tag("long")

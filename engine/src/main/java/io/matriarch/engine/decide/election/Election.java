@@ -101,10 +101,10 @@ public final class Election {
 
     /** The first criterion in which the two members differ, if it favors the other one. */
     private Optional<Preference> preference(Contender other) {
- if (ballot.catchUpOver().contains(other.name()) && share(other).after(share(me))) {
- // Its WAL could not be fetched, so only its own promotion keeps that WAL.
- return Optional.of(Preference.POSITION);
- }
+        if (ballot.catchUpOver().contains(other.name()) && share(other).after(share(me))) {
+            // Its WAL could not be fetched, so only its own promotion keeps that WAL.
+            return Optional.of(Preference.POSITION);
+        }
         for (Preference criterion : Preference.values()) {
             int order = compare(criterion, other, me);
             if (order != 0) {

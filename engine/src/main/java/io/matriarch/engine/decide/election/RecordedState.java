@@ -69,6 +69,18 @@ public record RecordedState(
         return inEffect(syncKey, Term::sync).filter(set -> !set.isEmpty()).toList();
     }
 
+    /**
+     * The synchronous set with which the winner of an election begins its term. If two sets
+     * disagree, either may be the wrong one, and only the winner is known to have all commits.
+     */
+    public SyncState firstSyncSetOf(String winner) {
+        List<SyncState> sets = syncSets();
+        if (sets.size() > 1) {
+            return new SyncState(Optional.of(winner), List.of(), 0);
+        }
+        return sets.isEmpty() ? SyncState.NONE : sets.get(0);
+    }
+
     /** Whether every leader that may still run in failsafe mode would ask this member. */
     public boolean isInFailsafeSet(String member) {
         return inEffect(failsafeKey, Term::failsafe)

@@ -1,7 +1,5 @@
 package io.matriarch.engine.decide.rules;
 
-import io.matriarch.engine.model.Role;
-
 import static io.matriarch.engine.decide.rules.Candidacy.LEADERLESS;
 import static io.matriarch.engine.decide.rules.Rule.maybe;
 import static io.matriarch.engine.decide.rules.Rule.rule;
@@ -16,6 +14,7 @@ import io.matriarch.engine.decide.state.Vacancy;
 import io.matriarch.engine.model.Branch;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.FailoverRequest;
+import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.ServerState;
 import io.matriarch.engine.model.Settings.SynchronousMode;
 import io.matriarch.engine.model.SyncState;
@@ -283,8 +282,11 @@ final class ElectionRules {
 
     private static Optional<Move> mayStillWrite(Situation s, FormerLeader leader) {
         boolean writes = leader.daemonMayWrite().orElse(leader.server() == ServerState.PRIMARY);
-        boolean stopped = leader.server() == ServerState.DOWN || leader.server() == ServerState.STANDBY && !mayBePromoting(s, leader.name());
- boolean unknown = leader.daemonMayWrite().isEmpty() && !stopped;
+        boolean stopped =
+                leader.server() == ServerState.DOWN
+                        || leader.server() == ServerState.STANDBY
+                                && !mayBePromoting(s, leader.name());
+        boolean unknown = leader.daemonMayWrite().isEmpty() && !stopped;
         if (!writes && !unknown) {
             return Optional.empty();
         }
@@ -299,11 +301,15 @@ final class ElectionRules {
     }
 
     /** In maintenance mode, the request for a candidate stays in the DCS until it is promoted. */
- private static boolean mayBePromoting(Situation s, String member) {
- return s.cluster().failover().flatMap(FailoverRequest::candidate).equals(Optional.of(member)) || s.member(member).role().equals(Optional.of(Role.PROMOTED));
- }
+    private static boolean mayBePromoting(Situation s, String member) {
+        return s.cluster()
+                        .failover()
+                        .flatMap(FailoverRequest::candidate)
+                        .equals(Optional.of(member))
+                || s.member(member).role().equals(Optional.of(Role.PROMOTED));
+    }
 
- // ---- the election
+    // ---- the election
 
     static Move awaitAbsent(Situation s) {
         return Move.say(s, "waiting for other members to register in the DCS")

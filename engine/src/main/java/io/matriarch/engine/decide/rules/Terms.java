@@ -15,7 +15,6 @@ import io.matriarch.engine.model.Term;
 import io.matriarch.engine.model.WalPosition;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -56,8 +55,7 @@ final class Terms {
 
     /** Begins a term for this member, which holds the lease and may lead. */
     static Memory begin(Situation s) {
-        List<SyncState> sets = s.recorded().syncSets();
-        SyncState sync = sets.isEmpty() ? SyncState.NONE : sets.get(sets.size() - 1);
+        SyncState sync = s.recorded().firstSyncSetOf(s.me().name());
         return s.memory().withTerms(it -> new Terms(s).begin(sync));
     }
 

@@ -22,6 +22,7 @@ class ElectionModelTest {
         "QUORUM, false, 0, 2, 2, 1",
         "ON, true, 1, 1, 0, 1",
         "QUORUM, false, 1, 1, 0, 1",
+        "ON, false, 1, 1, 1, 1",
         "QUORUM, true, 1, 0, 1, 0",
         "OFF, false, 1, 1, 0, 1"
     })

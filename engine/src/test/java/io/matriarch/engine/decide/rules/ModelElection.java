@@ -181,8 +181,7 @@ final class ModelElection {
                 responding.stream()
                         .map(i -> s.wals[i].branch().timeline())
                         .reduce(Math.max(recorded.highestTimeline(), branch.timeline()), Math::max);
-        List<SyncState> sets = recorded.syncSets();
-        SyncState sync = sets.isEmpty() ? SyncState.NONE : sets.get(sets.size() - 1);
+        SyncState sync = recorded.firstSyncSetOf(name(me));
         Term term =
                 new Term(
                         SampleTerms.SYSTEM_ID,
