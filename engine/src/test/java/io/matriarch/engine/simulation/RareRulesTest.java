@@ -188,17 +188,19 @@ class RareRulesTest {
      */
     @Test
     void aPrimaryThatRecreatesItsKeyAfterAnotherLeaderIsStopped() {
-        Stage twice = new Stage(9, TIMING, StoreKind.CONSUL, Set.of("b"));
-        Faults faults = new Faults(twice.cluster(), TIMING);
+        // A long retry_timeout keeps the isolated primary running until the DCS is back.
+        Timing timing = new Timing(60, 5, 25, 300);
+        Stage twice = new Stage(9, timing, StoreKind.CONSUL, Set.of("b"));
+        Faults faults = new Faults(twice.cluster(), timing);
         Node first = twice.cluster().find("a").orElseThrow();
         if (twice.leader() != first) {
             faults.request(twice.leader(), first);
             twice.pass(60);
         }
-        first.storeLink().cutRequests();
-        twice.cluster().network().cutBoth("a", "b");
+        first.storeLink().refuse();
+        twice.cluster().nodes().forEach(n -> twice.cluster().network().cutBoth("a", n.name()));
         twice.cluster().store().endLeaseEarly();
-        twice.awaitOtherLeader(first, Duration.ofSeconds(10));
+        twice.awaitOtherLeader(first, Duration.ofSeconds(15));
         twice.await(Duration.ofSeconds(10), "its history", () -> history(twice).contains("\"b\"]"));
         String written = history(twice);
         twice.cluster().nodes().stream().filter(node -> node != first).forEach(Node::loseMachine);

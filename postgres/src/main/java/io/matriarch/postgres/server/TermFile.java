@@ -15,11 +15,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The file {@code matriarch.term} in the data directory. Its lines are the member's name, the
- * member's ID, and the newest term if there is one.
+ * The file {@code matriarch.term} in the data directory. Its lines are the scope and member name,
+ * the member's ID, and the newest term if there is one.
  *
- * <p>A base backup or a rewind brings the source's file. Its term is valid here too, but its ID is
- * not. This process keeps both in memory, and writes them again afterwards.
+ * <p>A base backup or a rewind brings the source's file. That file is ignored, because it may be
+ * from another cluster. This process keeps its own ID and term in memory, and writes them again
+ * afterwards.
  *
  * <p>The synchronized methods wait for the disk.
  */
@@ -42,11 +43,12 @@ public final class TermFile {
         this.instance = instance;
         List<String> lines = read();
         boolean hasId = lines.size() >= 2 && ID.matcher(lines.get(1)).matches();
-        boolean own = hasId && lines.get(0).equals(instance.setup().memberName());
+        boolean own = hasId && lines.get(0).equals(owner());
         this.memberId = own ? lines.get(1) : UUID.randomUUID().toString();
-        this.inherited = lines.size() >= 3 ? TermCodec.parse(lines.get(2)) : Optional.empty();
+        Optional<Term> saved = lines.size() >= 3 ? TermCodec.parse(lines.get(2)) : Optional.empty();
+        this.inherited = saved.filter(any -> own);
         this.term = inherited;
-        if (!lines.isEmpty() && (!hasId || lines.size() >= 3 && inherited.isEmpty())) {
+        if (!lines.isEmpty() && (!hasId || lines.size() >= 3 && saved.isEmpty())) {
             warnUnusable("the file is damaged");
         }
     }
@@ -71,6 +73,10 @@ public final class TermFile {
                         + " current term from the DCS and the other members",
                 file(),
                 reason);
+    }
+
+    private String owner() {
+        return instance.setup().scope() + "/" + instance.setup().memberName();
     }
 
     private Path file() {
@@ -109,7 +115,7 @@ public final class TermFile {
             return;
         }
         String text =
-                instance.setup().memberName()
+                owner()
                         + "\n"
                         + memberId
                         + "\n"

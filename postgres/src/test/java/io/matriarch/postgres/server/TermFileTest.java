@@ -78,12 +78,14 @@ class TermFileTest {
             a.mustRun(new PostgresAction.Bootstrap());
             String id = a.postgres.memberId();
             assertRemembered(a, id, term);
+            String owner = Files.readAllLines(file).get(0);
+            assertThat(owner).endsWith("/a");
 
             a.postgres.close();
-            Files.writeString(file, "other\n" + id + "\n" + TermCodec.text(term) + "\n");
+            Files.writeString(file, "other/a\n" + id + "\n" + TermCodec.text(term) + "\n");
             a.open();
             assertThat(a.postgres.memberId()).isNotEqualTo(id);
-            assertRemembered(a, a.postgres.memberId(), term);
+            assertThat(a.postgres.inheritedTerm()).isEmpty();
             assertThat(log.lines()).isEmpty();
 
             a.postgres.close();
@@ -91,7 +93,7 @@ class TermFileTest {
             a.open();
             assertThat(a.postgres.inheritedTerm()).isEmpty();
             assertThat(log.lines()).singleElement().asString().contains("WARN", "is damaged");
-            byte[] replaced = ("a\n" + a.postgres.memberId() + "\n").getBytes("UTF-8");
+            byte[] replaced = (owner + "\n" + a.postgres.memberId() + "\n").getBytes("UTF-8");
             eventually().untilAsserted(() -> assertThat(file).hasBinaryContent(replaced));
         }
     }

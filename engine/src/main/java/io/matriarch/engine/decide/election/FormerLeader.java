@@ -32,9 +32,8 @@ public record FormerLeader(
         if (daemonMayWrite.orElse(server == ServerState.PRIMARY)) {
             return Optional.of(Evidence.STILL_WRITING);
         }
-        // Only the daemon can say that there will be no more writes. A server in recovery may be in
-        // the
-        // middle of its promotion, and a refused connection may come from a firewall.
+        // Only the daemon can rule out more writes. A server in recovery may be in the middle of
+        // its promotion, and a refused connection may come from a firewall.
         if (daemonMayWrite.isPresent()) {
             return Optional.empty();
         }

@@ -57,6 +57,11 @@ public record RecordedState(
                 : term.map(known -> known.timelines().current());
     }
 
+    /** The leader of the newest term, unless the DCS shows a later promotion. */
+    public Optional<String> lastLeader() {
+        return term.filter(known -> !isTermOlder()).map(Term::leader);
+    }
+
     /** The highest timeline number on record; zero if there is none. */
     public int highestTimeline() {
         return Math.max(

@@ -29,9 +29,7 @@ public final class Ballots {
 
     /** The other members that this one knows and has an address for. */
     public static Set<Member> electorate(Situation s) {
-        Set<String> names = new TreeSet<>(s.cluster().members().keySet());
-        s.oldView().ifPresent(old -> names.addAll(old.members().keySet()));
-        names.addAll(s.failsafeMembers().keySet());
+        Set<String> names = knownFromDcs(s);
         // After a clean handover, members that left long ago must not delay the promotion.
         s.term()
                 .filter(term -> !s.hasReleased(term.leader()))
@@ -41,6 +39,26 @@ public final class Ballots {
                 .map(s::member)
                 .filter(member -> member.apiUrl().isPresent())
                 .collect(Collectors.toCollection(LinkedHashSet::new));
+    }
+
+    private static Set<String> knownFromDcs(Situation s) {
+        Set<String> names = new TreeSet<>(s.cluster().members().keySet());
+        s.oldView().ifPresent(old -> names.addAll(old.members().keySet()));
+        names.addAll(s.failsafeMembers().keySet());
+        return names;
+    }
+
+    /**
+     * An address that only the term knows may belong to another cluster by now, and the term itself
+     * may be a copy from another cluster. A primary there is left to {@link FormerLeaders}, whose
+     * wait has a limit.
+     */
+    private static boolean isTrusted(Situation s, String name, PeerStatus status) {
+        Optional<String> id = status.election().map(ElectionReport::id);
+        return knownFromDcs(s).contains(name)
+                || !status.runningAsPrimary()
+                        && id.isPresent()
+                        && id.equals(s.term().flatMap(term -> term.idOf(name)));
     }
 
     static Ballot of(Situation s, Optional<FailoverRequest> request) {
@@ -97,6 +115,7 @@ public final class Ballots {
         return new Answers(s, Answers.FRESH)
                 .fresh(member)
                 .flatMap(PeerAnswer::status)
+                .filter(status -> isTrusted(s, member.name(), status))
                 .map(status -> responding(s, member.name(), status, allowed))
                 .or(() -> byMemberKey(s, member.name(), allowed));
     }

@@ -145,6 +145,7 @@ final class DataRules {
                 && (s.me().copiesWithoutLeader() || s.followsOtherSite())
                 && s.unlocked()
                 && s.cluster().systemId().isPresent()
+                && (s.followsOtherSite() || !SyncKey.listsThisMember(s))
                 && s.due();
     }
 
@@ -154,6 +155,13 @@ final class DataRules {
     }
 
     private static Move awaitLeader(Situation s) {
+        if (s.unlocked() && s.me().copiesWithoutLeader() && SyncKey.listsThisMember(s)) {
+            return Move.say(
+                    s,
+                    "waiting for leader to bootstrap: the /sync key lists this member, and a backup may lack acknowledged commits. To accept their loss, run: matriarchctl edit-config "
+                            + s.me().scope()
+                            + " -s synchronous_mode=off");
+        }
         if (s.leaderMember()
                 .filter(leader -> !SyncKey.allowsBaseBackupFrom(s, leader))
                 .isPresent()) {

@@ -18,7 +18,6 @@ import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.ServerState;
 import io.matriarch.engine.model.Settings.SynchronousMode;
 import io.matriarch.engine.model.SyncState;
-import io.matriarch.engine.model.Term;
 import io.matriarch.engine.model.WalPosition;
 import io.matriarch.engine.port.Agreement;
 import io.matriarch.engine.port.StopMode;
@@ -85,7 +84,7 @@ final class ElectionRules {
         boolean otherBranch = recorded.branch().filter(b -> !own.get().includes(b)).isPresent();
         Stream<String> leaders =
                 Stream.concat(
-                        s.term().map(Term::leader).stream(),
+                        recorded.lastLeader().stream(),
                         recorded.syncSets().stream()
                                 .filter(set -> SynchronousRules.isOn(s))
                                 .flatMap(set -> set.leader().stream()));

@@ -43,7 +43,7 @@ final class FormerLeaders {
             watch.holder().ifPresent(key -> names.add(key.text()));
             s.term().ifPresent(term -> names.add(term.leader()));
             s.cluster().members().values().stream()
-                    .filter(Notices::isPrimary)
+                    .filter(member -> Notices.isPrimary(member) && member.isRunning())
                     .forEach(member -> names.add(member.name()));
         }
         names.removeAll(s.memory().election().pausedLeaders());

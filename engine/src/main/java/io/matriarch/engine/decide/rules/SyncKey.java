@@ -34,7 +34,7 @@ final class SyncKey {
         return !SynchronousRules.isGuarded(s) || !listsThisMember(s) && Notices.isPrimary(leader);
     }
 
-    private static boolean listsThisMember(Situation s) {
+    static boolean listsThisMember(Situation s) {
         return SynchronousRules.isGuarded(s) && lists(s.cluster().sync(), s.me().name());
     }
 

@@ -14,7 +14,7 @@ import java.util.OptionalLong;
  * monotonic nanoseconds.
  *
  * @param read the last read of the DCS
- * @param holder the last leader key of another member
+ * @param holder the last leader key of another member, unless that member released it
  * @param renewedAfter a time before the last renewal that was seen
  * @param dcsBehind the last read showed a DCS that has lost its newest state
  * @param freeSince since when every read has shown that no other member holds the lease
@@ -65,7 +65,7 @@ public record LeaseWatch(
         boolean renewed = key.isPresent() && read.filter(b -> differs(b, snapshot)).isPresent();
         return new LeaseWatch(
                 Optional.of(snapshot),
-                key.or(() -> holder),
+                key.or(() -> holder.filter(last -> !s.hasReleased(last.text()))),
                 renewed ? OptionalLong.of(read.get().sentAt()) : renewedAfter,
                 behind,
                 key.isPresent() ? OptionalLong.empty() : OptionalLong.of(freeSince.orElse(s.now())),

@@ -7,6 +7,7 @@ import io.matriarch.engine.decide.rules.ElectionModel.Bounds;
 import io.matriarch.engine.decide.rules.ElectionModel.Bug;
 import io.matriarch.engine.model.Settings.SynchronousMode;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -22,7 +23,6 @@ class ElectionModelTest {
         "QUORUM, false, 0, 2, 2, 1",
         "ON, true, 1, 1, 0, 1",
         "QUORUM, false, 1, 1, 0, 1",
-        "ON, false, 1, 1, 1, 1",
         "QUORUM, true, 1, 0, 1, 0",
         "OFF, false, 1, 1, 0, 1"
     })
@@ -41,6 +41,13 @@ class ElectionModelTest {
 
         System.out.println(states + " states within " + bounds);
         assertThat(states).isGreaterThan(500);
+    }
+
+    /** A change of the synchronous set, two elections and a restore: over a million states. */
+    @Test
+    @Tag("long")
+    void soIsEveryStateWithAllKindsOfFaults() {
+        everyReachableStateIsSafeAndLive(SynchronousMode.ON, false, 1, 1, 1, 1);
     }
 
     @ParameterizedTest(name = "{0}")

@@ -333,4 +333,45 @@ class ElectionRulesTest {
         assertThat(winner.published("a", 0, "c").remembering(written).decide().effects())
                 .containsExactly(new Effect.AwaitStandbys(StandbyNames.parse(names)));
     }
+
+    @Test
+    void aListedMemberDoesNotRestoreABackupWithoutALeader() {
+        Decision decision =
+                member().local(Situations.empty())
+                        .hasBackup()
+                        .configured("synchronous_mode", true)
+                        .published("a", 0, "b")
+                        .decide();
+
+        assertThat(decision.rule()).isEqualTo(417);
+        assertThat(decision.message()).contains("-s synchronous_mode=off");
+    }
+
+    @Test
+    void aTermFromBeforeThisMembersPromotionDoesNotStopIt() {
+        Decision decision =
+                member().primaryOnTimeline(3)
+                        .ledBy("a")
+                        .leaseFound()
+                        .clusterTimeline(3)
+                        .knowing(term(3, "b"))
+                        .beforeItsTerm()
+                        .decide();
+
+        assertThat(decision.rule()).isEqualTo(702);
+    }
+
+    @Test
+    void aPrimaryAtAnAddressThatOnlyTheTermKnowsDoesNotBlockTheElection() {
+        Decision decision =
+                member().knowing(term(3, "b"))
+                        .withoutKey("c")
+                        .formerlyLedBy("b")
+                        .silentPeer("b")
+                        .server("b", ServerState.DOWN)
+                        .peer("c", true, 0, Map.of())
+                        .decide();
+
+        assertThat(decision.effects()).as(decision.message()).containsExactly(ACQUIRE);
+    }
 }

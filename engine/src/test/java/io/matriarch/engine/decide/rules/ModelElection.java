@@ -197,7 +197,8 @@ final class ModelElection {
                 new ModelState.Saved(term, (bounds.elections() - next.elections) * STAMPS_PER_TERM);
         next.leader = me;
         next.replacedKey =
-                Optional.of(sync).filter(any -> bounds.synchronous() && sets.size() <= 1);
+                Optional.of(sync)
+                        .filter(any -> bounds.synchronous() && recorded.syncSets().size() <= 1);
         return next;
     }
 
