@@ -321,6 +321,8 @@ public final class Node implements AutoCloseable {
                 Map.of(),
                 Optional.empty(),
                 false,
+                Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
     }
 

@@ -57,7 +57,7 @@ final class LedgerChecks implements World.Watcher {
         elections.update();
         unfenced.update();
         Optional<Node> before = serving;
-        serving = cluster.servingPrimary().filter(node -> !node.server().isBootstrapping());
+        serving = cluster.servingPrimary().filter(LedgerChecks::isOpenToClients);
         for (Node node : cluster.nodes()) {
             boolean tookLease = !serving.equals(before) && serving.equals(Optional.of(node));
             // Beside the lease holder, a second primary replaces nothing. It violates S6.
@@ -67,6 +67,14 @@ final class LedgerChecks implements World.Watcher {
                 elections.concluded(node);
             }
         }
+    }
+
+    /** A restored key can name a primary that is frozen, and that its guardian stops at once. */
+    private static boolean isOpenToClients(Node node) {
+        Machine machine = node.server().machine();
+        return !node.server().isBootstrapping()
+                && !machine.isFrozen()
+                && !machine.thawedWithin(Checks.GUARDIAN_REACTION);
     }
 
     /** Judges the last primary, which may lack what another primary acknowledged beside it. */

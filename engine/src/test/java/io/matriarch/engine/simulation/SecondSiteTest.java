@@ -302,7 +302,8 @@ class SecondSiteTest {
                 world.runUntil(
                         () ->
                                 cluster.nodes().stream().allMatch(n -> n.server().isStreaming())
-                                        && cluster.store().holder().isPresent(),
+                                        && cluster.nodes().stream()
+                                                .anyMatch(n -> !n.server().standbys().isEmpty()),
                         PATIENCE);
 
         assertThat(world.violation()).as(() -> String.join("\n", world.traceLines())).isEmpty();
