@@ -61,7 +61,7 @@ final class Checks {
     /** The checks whose only exemptions are named assumptions. */
     private static LedgerChecks installOracle(Cluster cluster, Leases leases, Verdicts verdicts) {
         Elections elections = new Elections(cluster);
-        UnfencedPrimaries unfenced = new UnfencedPrimaries(cluster, leases);
+        UnfencedPrimaries unfenced = new UnfencedPrimaries(cluster, leases, elections);
         cluster.observe(elections);
         cluster.observe(unfenced);
         LedgerChecks ledger = new LedgerChecks(cluster, verdicts, elections, unfenced);

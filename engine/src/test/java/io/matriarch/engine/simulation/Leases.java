@@ -58,7 +58,7 @@ final class Leases implements Observer {
         return Math.max(deceived.getOrDefault(node.name(), NEVER), byFormerKey(node));
     }
 
-    private long byFormerKey(Node node) {
+    long byFormerKey(Node node) {
         return agreedUntil(node, formerKey.getOrDefault(node.name(), Set.of()));
     }
 

@@ -96,7 +96,6 @@ class StoreKindsTest {
                 .isTrue();
     }
 
-    /** As the manual tells operators to. */
     @Test
     void withoutItsLeaderAndSyncKeysABackupCostsNoAcknowledgedCommit() {
         Timing timing = TIMING.with(Map.of("synchronous_mode", "quorum"));
@@ -109,9 +108,7 @@ class StoreKindsTest {
         stage.pass(30);
         former.server().tempo().mute = true;
         Server last = stage.leader().server();
-        store.set(StoreService.State.STOPPED);
-        stage.pass(60);
-        long acknowledged = last.commits().acknowledged();
+        stage.pass(2); long acknowledged = last.acknowledged(); store.set(StoreService.State.STOPPED); stage.pass(60);
         assertThat(acknowledged).isGreaterThan(former.server().position());
         store.restore(backup);
         store.loseLeader();
