@@ -77,7 +77,11 @@ final class Operator {
         }
         // A promotion that could not know of an earlier one has left commits on two branches.
         return Optional.of(Assumption.UNDETECTABLE_DCS_ROLLBACK)
-                .filter(used -> verdicts.assumptions().containsKey(used) || cluster.store().rolledBackAt() > 0 && hasRivalBranches());
+                .filter(
+                        used ->
+                                verdicts.assumptions().containsKey(used)
+                                        || cluster.store().rolledBackAt() > 0
+                                                && hasRivalBranches());
     }
 
     private boolean hasRivalBranches() {

@@ -108,7 +108,10 @@ class StoreKindsTest {
         stage.pass(30);
         former.server().tempo().mute = true;
         Server last = stage.leader().server();
-        stage.pass(2); long acknowledged = last.acknowledged(); store.set(StoreService.State.STOPPED); stage.pass(60);
+        stage.pass(2);
+        long acknowledged = last.acknowledged();
+        store.set(StoreService.State.STOPPED);
+        stage.pass(60);
         assertThat(acknowledged).isGreaterThan(former.server().position());
         store.restore(backup);
         store.loseLeader();

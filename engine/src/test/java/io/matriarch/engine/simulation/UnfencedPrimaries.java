@@ -11,13 +11,15 @@ final class UnfencedPrimaries implements Observer {
 
     private final Cluster cluster;
     private final Leases leases;
-private final Elections elections;
+    private final Elections elections;
     private final SeenRenewals renewals;
 
     /** An entry lasts until the member renews its lease or stops accepting writes. */
     private final Map<Node, Assumption> reasons = new HashMap<>();
 
-    UnfencedPrimaries(Cluster cluster, Leases leases, Elections elections) { this.leases = leases; this.elections = elections;
+    UnfencedPrimaries(Cluster cluster, Leases leases, Elections elections) {
+        this.leases = leases;
+        this.elections = elections;
         this.renewals = new SeenRenewals(cluster);
         cluster.observe(renewals);
         this.cluster = cluster;
@@ -48,11 +50,16 @@ private final Elections elections;
         }
         for (Node former : cluster.nodes()) {
             long now = cluster.world().nanos();
- if (former == winner || leases.deceivedUntil(former) <= now) { continue; }
- if (leases.byFormerKey(former) > now && elections.isRollbackUndetectable(winner, former.server().enteredAt())) {
- // It goes on in failsafe mode, with a set of members that the DCS has lost.
- reasons.putIfAbsent(former, Assumption.UNDETECTABLE_DCS_ROLLBACK);
- } else if (!isDetectable(winner, former)) { reasons.putIfAbsent(former, Assumption.UNDETECTABLE_LEASE_END); }
+            if (former == winner || leases.deceivedUntil(former) <= now) {
+                continue;
+            }
+            if (leases.byFormerKey(former) > now
+                    && elections.isRollbackUndetectable(winner, former.server().enteredAt())) {
+                // It goes on in failsafe mode, with a set of members that the DCS has lost.
+                reasons.putIfAbsent(former, Assumption.UNDETECTABLE_DCS_ROLLBACK);
+            } else if (!isDetectable(winner, former)) {
+                reasons.putIfAbsent(former, Assumption.UNDETECTABLE_LEASE_END);
+            }
         }
     }
 

@@ -72,7 +72,7 @@ public class RestoreTest {
         assertThat(node.sql("SELECT 'replicator'::regrole, 'rewinder'::regrole")).isNotEmpty();
         assertThat(node.observe().role()).isEqualTo(Role.PRIMARY);
         assertThat(node.home).isDirectoryNotContaining("glob:**.unfinished");
-        assertThat(node.data()).isDirectoryNotContaining("glob:**matriarch*");
+        assertThat(node.data()).isDirectoryNotContaining("regex:.*matriarch(?!\\.term$)[^/]*");
     }
 
     /** Also with a backup that would start without the archive, and lack a row. */

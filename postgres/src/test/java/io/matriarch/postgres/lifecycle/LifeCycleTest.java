@@ -11,7 +11,6 @@ import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.StopMode;
 import io.matriarch.postgres.Node;
-import io.matriarch.postgres.server.DataDirectory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -89,10 +88,9 @@ class LifeCycleTest {
         assertThat(a.observe().control().orElseThrow().clusterState()).isEqualTo("in production");
         Path label = Files.createFile(a.data().resolve("backup_label"));
         // Before version 15 a primary may have crashed with one.
-        boolean copy = new DataDirectory(a.data()).restoredCopy();
         assertThat(a.run(new PostgresAction.CheckDivergence(b.member(Role.PRIMARY))))
-                .as("of what looks like a copy that was never started")
-                .isEqualTo(new ActionResult.Divergence(!copy));
+                .as("also with a backup_label")
+                .isEqualTo(new ActionResult.Divergence(true));
         Files.delete(label);
         assertThat(a.run(new PostgresAction.CheckDivergence(b.member(Role.PRIMARY))))
                 .as("of a crashed primary")
