@@ -1,7 +1,9 @@
 package io.matriarch.daemon.http;
 
 import io.matriarch.engine.config.dynamic.DynamicConfig;
+import io.matriarch.engine.model.Branch;
 import io.matriarch.engine.model.CopyProgress;
+import io.matriarch.engine.model.ElectionReport;
 import io.matriarch.engine.model.Explanation;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.MemberState;
@@ -11,7 +13,10 @@ import io.matriarch.engine.model.Rehearsal;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.RoleChange;
 import io.matriarch.engine.model.ScheduledRestart;
+import io.matriarch.engine.model.SyncState;
 import io.matriarch.engine.model.Tags;
+import io.matriarch.engine.model.Term;
+import io.matriarch.engine.model.WalPosition;
 import io.matriarch.engine.port.FailsafeReport;
 import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.MemberReport;
@@ -24,9 +29,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** States of a member and a cluster in which responses have their optional fields. */
 final class SampleStates {
+    private static final Branch BRANCH =
+            new Branch(2, List.of(new Branch.Switchpoint(1, new Lsn(100))));
+
     private static final Instant TIME = Instant.parse("2026-11-23T02:26:52Z");
     private static final long GIGABYTE = 1L << 30;
     private static final long LEADER_POSITION = 4 * GIGABYTE;
@@ -98,7 +108,7 @@ final class SampleStates {
                 List.of("watchdog"),
                 new FailsafeReport(true, true, "reason"),
                 System.nanoTime(),
-                Optional.empty());
+                Optional.of(election()));
     }
 
     private static LocalState running(Role role) {
@@ -129,7 +139,7 @@ final class SampleStates {
                         Map.of("old", new Lsn(1)),
                         "2026-11-23 02:24:37.768886+00:00",
                         150018,
-                        Optional.empty());
+                        Optional.of(new WalPosition(BRANCH, new Lsn(200))));
         return local(MemberState.RUNNING, role, Optional.of(status));
     }
 
@@ -198,5 +208,22 @@ final class SampleStates {
                 Optional.of("pg2"),
                 Optional.of(new RoleChange.Outage(Duration.ofSeconds(1), Duration.ofSeconds(2))),
                 OptionalLong.of(0));
+    }
+
+    private static ElectionReport election() {
+        Term.Identity identity =
+                new Term.Identity(Optional.of("id"), "http://a/patroni", "postgres://a");
+        Term term =
+                new Term(
+                        "7300000000000000001",
+                        2,
+                        0,
+                        "a",
+                        new Term.Timelines(BRANCH, 2, Optional.of(BRANCH)),
+                        new SyncState(Optional.of("a"), List.of("b"), 0),
+                        new TreeSet<>(List.of("a", "b")),
+                        new TreeMap<>(Map.of("a", identity)));
+        return new ElectionReport(
+                "id", Optional.of(term), Optional.empty(), true, false, false, false);
     }
 }
