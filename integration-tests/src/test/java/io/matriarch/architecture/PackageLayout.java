@@ -34,7 +34,7 @@ record PackageLayout(String name, List<String> layers, Set<String> entryTypes) {
                             Chronicle Consent Decider Decision Effect ElectionReports Failsafe
                             Foresight LeaseBelief Memory Order PeerAnswer Rehearsals Restarts
                             RunningAction ServerAnswer Situation SlotRestart SyncCandidates
-                            Synchrony
+                            Synchrony BootstrapMemory ElectionMemory LeaderMemory TermMemory
                             """),
                     of(
                             "engine.config",
