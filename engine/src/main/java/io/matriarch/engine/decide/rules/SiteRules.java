@@ -307,8 +307,8 @@ final class SiteRules {
     }
 
     /**
-     * A stopped server is compared once. While nobody over there takes writes, or can be asked, it
-     * comes up all the same: it may have what the other site still lacks.
+     * A stopped server is checked for divergence once. If the primary cluster has no reachable
+     * primary, the server starts anyway, because it may have WAL that the primary cluster lacks.
      */
     private static boolean mayHaveDiverged(Situation s) {
         return canBeCompared(s)

@@ -78,7 +78,7 @@ final class SynchronousRules {
                     publish(s, publish.state(), "updating the /sync key")
                             .onSuccess(announced(published, publish.state())));
         }
-        // Whoever reads the DCS after a commit under the new names must find them in the term, too.
+        // Publish the term first, so that members know the new set before a commit relies on it.
         return step instanceof SyncStep.Await await && s.memory().terms().isAnnounced()
                 ? await(s, await.names(), candidates.unfit())
                 : Optional.empty();

@@ -65,7 +65,7 @@ class CandidacyTest {
         assertThat(Candidacy.forFreeLease(handedOver.formerlyLedBy("b").now()).effects()).isEmpty();
     }
 
-    /** Its daemon began while the store was away; others agreed meanwhile that somebody leads. */
+    /** Its daemon started during a DCS outage, while the others acknowledged a leader. */
     @Test
     void aFormerPrimaryWaitsForThoseWhoMayHaveLedWithoutTheStore() {
         Memory led = Memory.START.withElection(it -> it.withWasPrimary(true));
