@@ -1,5 +1,7 @@
 package io.matriarch.postgres;
 
+import io.matriarch.postgres.monitor.HealthProbes;
+import io.matriarch.engine.model.HealthProbe;
 import io.matriarch.engine.config.PostgresConfig;
 import io.matriarch.engine.config.dynamic.DynamicConfig;
 import io.matriarch.engine.config.value.ConfigException;
@@ -100,6 +102,7 @@ public final class LocalPostgres implements PostgresPort {
     private final Actions actions;
     private final Observations observations;
     private final Heartbeat heartbeat;
+    private final HealthProbes probes;
     private final Applier applier;
     private final SlotCopies slotCopies;
     private final Callbacks callbacks;
@@ -169,6 +172,7 @@ public final class LocalPostgres implements PostgresPort {
                         lanes.readers());
         this.heartbeat = new Heartbeat(instance);
         this.observations = observations(outside);
+        this.probes = new HealthProbes(instance, observations::answeredQueries);
         this.applier =
                 new Applier(
                         instance,
@@ -229,8 +233,21 @@ public final class LocalPostgres implements PostgresPort {
         observations.ask(state -> scheduler.execute(() -> to.accept(state)));
     }
 
+    @Override
+    public void probe(HealthProbe probe, Runnable responded) {
+        lanes.readers()
+                .execute(
+                        () -> {
+                            try {
+                                probes.run(probe);
+                            } finally {
+                                scheduler.execute(responded);
+                            }
+                        });
+    }
+
     /**
-     * The same for everybody else: from any thread, and the answer does not come by the decision
+     * The same as {@link #observe} for everybody else: from any thread, and the answer does not come by the decision
      * lane. What follows on it runs on the thread that observes, and must not wait for anything.
      */
     public CompletableFuture<LocalState> look() {

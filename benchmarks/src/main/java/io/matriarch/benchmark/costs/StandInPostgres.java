@@ -1,5 +1,6 @@
 package io.matriarch.benchmark.costs;
 
+import io.matriarch.engine.model.HealthProbe;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.Lsn;
@@ -58,6 +59,11 @@ final class StandInPostgres implements PostgresPort {
         this.wal = wal;
         this.since = lane.nanos();
     }
+
+@Override
+public void probe(HealthProbe probe, Runnable responded) {
+lane.execute(responded);
+}
 
     @Override
     public void observe(Consumer<LocalState> to) {

@@ -1,5 +1,6 @@
 package io.matriarch.daemon.http;
 
+import io.matriarch.engine.model.Health;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.MemberState;
@@ -55,6 +56,7 @@ final class FakeMember implements MemberControl {
                 "pg1",
                 "demo",
                 Optional.of(local()),
+ Health.GOOD,
                 leader,
                 view,
                 view,

@@ -1,5 +1,6 @@
 package io.matriarch.daemon.http;
 
+import io.matriarch.engine.model.Health;
 import io.matriarch.engine.config.dynamic.DynamicConfig;
 import io.matriarch.engine.model.Branch;
 import io.matriarch.engine.model.CopyProgress;
@@ -93,6 +94,7 @@ final class SampleStates {
                 "pg2",
                 "demo",
                 Optional.of(local),
+ Health.GOOD,
                 leader,
                 api.member.view,
                 api.member.view,

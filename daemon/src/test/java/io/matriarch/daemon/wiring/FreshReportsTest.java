@@ -1,5 +1,6 @@
 package io.matriarch.daemon.wiring;
 
+import io.matriarch.engine.model.Health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.engine.model.MemberState;
@@ -43,6 +44,7 @@ class FreshReportsTest {
                 "pg1",
                 "demo",
                 Optional.of(state(MemberState.STARTING)),
+ Health.GOOD,
                 false,
                 Optional.empty(),
                 Optional.empty(),

@@ -1,5 +1,6 @@
 package io.matriarch.engine.metrics;
 
+import io.matriarch.engine.model.HealthProbe;
 import io.matriarch.engine.codec.Product;
 import io.matriarch.engine.port.FailsafeReport;
 import io.matriarch.engine.port.LocalState;
@@ -53,6 +54,7 @@ public final class MemberMetrics {
         writeTakeover(text);
         writeLease(report, text);
         writeFailsafe(report.failsafe(), text);
+        writeHealth(report, text);
         calls.write(text);
         writeLag(report, text);
     }
@@ -97,6 +99,17 @@ public final class MemberMetrics {
                                 + " by the leader only.");
         if (report.holdsLease()) {
             calls.margin().ifPresent(margin::sample);
+        }
+    }
+
+    private static void writeHealth(MemberReport report, MetricsText text) {
+        MetricsText.Family family =
+                text.gauge(
+                        "matriarch_health_probe_failed",
+                        "Value is 1 if the probe has had no response for primary_health.timeout, 0"
+                                + " otherwise.");
+        for (HealthProbe probe : HealthProbe.values()) {
+            family.sample(report.health().failed().contains(probe) ? 1 : 0, "probe", probe.key());
         }
     }
 

@@ -29,7 +29,7 @@ public record Reason(Kind kind, String words, String sentence, String remedy) {
         UNREACHABLE,
         /** Its PostgreSQL does not run. */
         STOPPED,
-        /** A promotion of it came to nothing a moment ago. */
+        /** Its last promotion failed, or its health probes are slow. */
         BACKOFF,
         /** Another member may still take writes. */
         PRIMARY,

@@ -21,6 +21,7 @@ import java.util.Optional;
  * @param pause maintenance mode
  * @param failsafeMode go on without the store if all members agree
  * @param synchronous whether and how commits wait for standbys
+ * @param primaryHealth what to do about a PostgreSQL that hangs
  * @param maxTimelinesHistory zero = keep all
  * @param memberSlotsTtl how long the slot of an absent member is kept
  * @param document the whole dynamic document, for what the engine does not interpret
@@ -37,6 +38,7 @@ public record Settings(
         boolean pause,
         boolean failsafeMode,
         Synchronous synchronous,
+        PrimaryHealth primaryHealth,
         int maxTimelinesHistory,
         Duration memberSlotsTtl,
         Map<String, Object> document) {
@@ -88,6 +90,7 @@ public record Settings(
                 false,
                 failsafeMode,
                 synchronous,
+                primaryHealth,
                 maxTimelinesHistory,
                 memberSlotsTtl,
                 document);
@@ -107,6 +110,7 @@ public record Settings(
                 false,
                 false,
                 Synchronous.OFF,
+                new PrimaryHealth(PrimaryHealth.Mode.FAILOVER, Duration.ofSeconds(30)),
                 0,
                 Duration.ofSeconds(1800),
                 Map.of());

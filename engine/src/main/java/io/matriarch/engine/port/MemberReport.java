@@ -1,5 +1,6 @@
 package io.matriarch.engine.port;
 
+import io.matriarch.engine.model.Health;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.ElectionReport;
 import io.matriarch.engine.model.Role;
@@ -16,6 +17,7 @@ import java.util.Optional;
  * @param name the member
  * @param scope the cluster
  * @param local the latest observation; empty before the first
+ * @param health the result of the health probes
  * @param holdsLease the local, conservative belief at the time of the call; false from the moment a
  *     stop was decided
  * @param view the latest good view; empty while the last read failed
@@ -36,6 +38,7 @@ public record MemberReport(
         String name,
         String scope,
         Optional<LocalState> local,
+        Health health,
         boolean holdsLease,
         Optional<ClusterView> view,
         Optional<ClusterView> lastView,
@@ -71,6 +74,13 @@ public record MemberReport(
                 && local.filter(l -> l.role() == Role.PROMOTED).isPresent();
     }
 
+    /** It stays out of an election for a reason that Patroni does not know. */
+    public boolean cannotLead() {
+        boolean diverged = election.filter(ElectionReport::diverged).isPresent();
+        boolean slow = health.slow() && settings.primaryHealth().failsOver();
+        return (diverged || slow || !unkept.isEmpty()) && !holdsLease;
+    }
+
     /** The same with another observation. */
     public MemberReport withLocal(LocalState state) {
         return with(Optional.of(state), holdsLease);
@@ -86,6 +96,7 @@ public record MemberReport(
                 name,
                 scope,
                 state,
+ health,
                 holds,
                 view,
                 lastView,

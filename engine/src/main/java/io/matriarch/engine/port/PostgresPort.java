@@ -1,5 +1,6 @@
 package io.matriarch.engine.port;
 
+import io.matriarch.engine.model.HealthProbe;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.ServerState;
@@ -21,6 +22,13 @@ import java.util.function.Consumer;
 public interface PostgresPort {
     /** Looks at the instance; answers within a few seconds even when the server hangs. */
     void observe(Consumer<LocalState> to);
+
+    /**
+     * Runs a health probe other than {@link HealthProbe#WAL_FLUSH}, without a timeout.
+     *
+     * @param responded runs after any response, also an error, and if PostgreSQL is not running
+     */
+    void probe(HealthProbe probe, Runnable responded);
 
     /** Starts a long action. The caller sees to it that none is running. */
     Running start(PostgresAction action, ActionListener listener);

@@ -89,6 +89,9 @@ public final class HealthChecks {
 
     /** Whether traffic may be sent to this member: {@code lag} and {@code mode} are read. */
     public static int readiness(RequestTarget target, MemberReport report) {
+        if (report.health().isHung()) {
+            return UNAVAILABLE;
+        }
         if (report.holdsLease()) {
             return OK;
         }
@@ -110,11 +113,15 @@ public final class HealthChecks {
 
     private int code() {
         String path = target.path().equals("/") ? "/primary" : target.path();
+        boolean hung = report.health().isHung();
         if (path.contains("standby_leader") || path.contains("standby-leader")) {
-            return code(standbyLeader);
+            return code(standbyLeader && !hung);
         }
         if (path.contains("leader")) {
             return code(leader);
+        }
+        if (hung) {
+            return UNAVAILABLE;
         }
         if (path.contains("master") || path.contains("primary") || path.contains("read-write")) {
             return code(primary);

@@ -1,10 +1,10 @@
 package io.matriarch.engine.rest;
 
+import io.matriarch.engine.model.HealthProbe;
 import io.matriarch.engine.codec.IsoTime;
 import io.matriarch.engine.codec.Product;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.CopyProgress;
-import io.matriarch.engine.model.ElectionReport;
 import io.matriarch.engine.model.HeldWal;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.PendingChange;
@@ -106,8 +106,10 @@ public final class StatusDocument {
                 .ifPresent(id -> document.put("database_system_identifier", id));
         putPendingRestart(
                 document, report.local().map(LocalState::pendingRestart).orElse(Map.of()));
-        boolean diverged = report.election().filter(ElectionReport::diverged).isPresent();
-        if ((diverged || !report.unkept().isEmpty()) && !report.holdsLease()) {
+        if (report.health().isHung()) {
+            document.put("failed_probes", report.health().failed().stream().map(HealthProbe::key).toList());
+        }
+        if (report.cannotLead()) {
             // The one word for "cannot lead" that the peer's members heed as well.
             document.put("watchdog_failed", true);
         }

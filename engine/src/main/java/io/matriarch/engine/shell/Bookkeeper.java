@@ -50,6 +50,7 @@ final class Bookkeeper {
     record Entry(
             Situation situation,
             boolean leading,
+            boolean leaseLeftToExpire,
             Optional<RunningAction> action,
             Optional<ScheduledRestart> scheduledRestart,
             boolean leaving,
@@ -148,7 +149,8 @@ final class Bookkeeper {
             Optional<ClusterView> shown = view.map(seen -> retained.shownTo(s.me().name(), seen));
             postgres.apply(configuration.settings(), shown.map(this::withTold));
         }
-        if (s.view().isEmpty() || s.isLeaseOfNamesake()) {
+        // In most backends, a write of the member key also renews the leader lease.
+        if (s.view().isEmpty() || s.isLeaseOfNamesake() || entry.leaseLeftToExpire() && s.named()) {
             return;
         }
         if (entry.leading() && idle && s.local().takesWrites()) {

@@ -127,6 +127,7 @@ final class DecisionLoop implements Parts.Loop {
                 .ifPresent(word -> memory = memory.withAgreement(Optional.of(word)));
         postgres.inheritedLease()
                 .ifPresent(end -> parts.leases.inherit(parts.configuration.options().name(), end));
+ parts.health.start();
         look();
     }
 
@@ -260,6 +261,7 @@ final class DecisionLoop implements Parts.Loop {
         return new Bookkeeper.Entry(
                 s.withMemory(memory),
                 parts.leases.belief().proven(scheduler.nanos()),
+                parts.leases.isLeftToExpire(),
                 parts.actions.running(),
                 parts.requests.scheduled(),
                 memory.synchrony().leavingSince().isPresent(),
@@ -269,6 +271,12 @@ final class DecisionLoop implements Parts.Loop {
     /** Before the first look at PostgreSQL the configuration that was kept with it decides. */
     private boolean paused() {
         return parts.locals.current().isEmpty() ? settings().pause() : situation().paused();
+    }
+
+    @Override
+    public void healthChanged() {
+        parts.portrait.renew(fencing, last);
+        decideSoon();
     }
 
     @Override
@@ -291,6 +299,7 @@ final class DecisionLoop implements Parts.Loop {
                 parts.leases.belief(),
                 parts.locals.current().orElseThrow(),
                 parts.locals.currentAt(),
+ parts.health.health(),
                 parts.actions.running(),
                 fencing,
                 parts.peers.answers(),

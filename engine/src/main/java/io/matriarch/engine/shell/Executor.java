@@ -129,6 +129,8 @@ final class Executor {
             acquire(s, onSuccess);
         } else if (effect instanceof Effect.Renew) {
             leases.renewPaced();
+        } else if (effect instanceof Effect.StopRenewing) {
+            leases.stopRenewing();
         } else if (effect instanceof Effect.AskMembers ask) {
             member.askMembers(ask.again());
         } else if (effect instanceof Effect.Release release) {

@@ -80,6 +80,8 @@ final class LeaseKeeper {
     private boolean busy;
     private boolean renewAgain;
     private boolean wanted;
+    private boolean abandoned;
+    private Optional<String> loggedObstacle = Optional.empty();
     private OptionalLong underWayAtMost = OptionalLong.empty();
     private long generation;
     private long triedAt;
@@ -119,6 +121,7 @@ final class LeaseKeeper {
     void forget() {
         generation++;
         renewAgain = false;
+        abandoned = false;
         renewal.cancel();
         deadman.cancel();
         around.disarmed();
@@ -158,6 +161,7 @@ final class LeaseKeeper {
                     renewAgain = false;
                     Optional<Lease> proof = proof(answer);
                     if (mine == generation && proof.isPresent()) {
+                        abandoned = false;
                         hold(proof.get(), scheduler.nanos() - askedAt > STILL_JUDGED.toNanos());
                     }
                     to.accept(answer);
@@ -201,9 +205,19 @@ final class LeaseKeeper {
         return part.compareTo(RETRY) < 0 ? part : RETRY;
     }
 
+    /** The present lease is never renewed again. */
+    void stopRenewing() {
+        abandoned = true;
+    }
+
+    /** The lease is held, and is being left to expire. */
+    boolean isLeftToExpire() {
+        return belief.held() && (abandoned || around.obstacle().isPresent());
+    }
+
     /** Proves the lease now, unless that is being done. */
     void renew() {
-        if (belief.state() == LeaseBelief.State.RELEASING) {
+        if (belief.state() == LeaseBelief.State.RELEASING || abandoned) {
             return;
         }
         if (busy) {
@@ -428,11 +442,14 @@ final class LeaseKeeper {
         if (obstacle.isEmpty()) {
             renew();
         } else {
+            if (!obstacle.equals(loggedObstacle)) {
             LOG.error(
                     "not renewing the leader lease because {}; leaving it to expire",
                     obstacle.get());
+            }
             schedule(retry());
         }
+        loggedObstacle = obstacle;
     }
 
     private void believe(LeaseBelief.State state, Optional<Lease> lease, boolean found) {

@@ -24,6 +24,7 @@ final class Parts {
     final Configuration configuration;
     final Views views;
     final Locals locals;
+    final HealthMonitor health;
     final LeaseKeeper leases;
     final StoreTerms terms;
     final ActionSlot actions;
@@ -50,6 +51,9 @@ final class Parts {
 
         /** A fact has changed. */
         void decideSoon();
+
+        /** The result of the health probes has changed. */
+        void healthChanged();
 
         /** The term has been saved and published. */
         void announced(Term term);
@@ -87,7 +91,8 @@ final class Parts {
                         store,
                         () -> configuration.settings().retryTimeout(),
                         loop::viewed);
-        locals = new Locals(scheduler, postgres, loop::decideSoon);
+        health = new HealthMonitor(scheduler, postgres::probe, configuration::settings, loop::healthChanged);
+        locals = new Locals(scheduler, postgres, () -> observed(loop));
         naps = new Naps(scheduler, configuration::settings, loop::look, locals::refresh);
         leases = new LeaseKeeper(scheduler, store, loop.aroundLease());
         terms =
@@ -140,6 +145,11 @@ final class Parts {
                         naps,
                         situation);
         explainer = new Explainer(scheduler, peerPort, postgres, situation, journal);
+    }
+
+    private void observed(Loop loop) {
+        health.observed(locals.current().orElseThrow());
+        loop.decideSoon();
     }
 
     private FailsafeAnswers answers(

@@ -1,5 +1,6 @@
 package io.matriarch.engine.shell;
 
+import io.matriarch.engine.model.Health;
 import io.matriarch.engine.decide.rules.Decision;
 import io.matriarch.engine.decide.rules.ElectionReports;
 import io.matriarch.engine.decide.rules.Failsafe;
@@ -68,12 +69,14 @@ final class Portrait {
                         || actions.running()
                                 .filter(a -> a.action() instanceof PostgresAction.Stop)
                                 .isPresent();
+        Optional<Situation> now = situation.get();
         believedUntil = belief.writesEndAt();
         report =
                 new MemberReport(
                         configuration.options().name(),
                         configuration.options().scope(),
                         locals.current(),
+ now.map(Situation::health).orElse(Health.GOOD),
                         belief.held() && belief.lease().isPresent() && !stopping,
                         views.current(),
                         views.last(),
@@ -85,8 +88,8 @@ final class Portrait {
                         views.lastSeen(),
                         requests.scheduled(),
                         configuration.options().unkept(),
-                        situation.get().map(Failsafe::report).orElse(FailsafeReport.OFF),
+                        now.map(Failsafe::report).orElse(FailsafeReport.OFF),
                         naps.nextRun(),
-                        situation.get().map(ElectionReports::of));
+                        now.map(ElectionReports::of));
     }
 }

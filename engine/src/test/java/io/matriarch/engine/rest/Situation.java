@@ -1,5 +1,6 @@
 package io.matriarch.engine.rest;
 
+import io.matriarch.engine.model.Health;
 import io.matriarch.engine.codec.ClusterCodec;
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.config.dynamic.DynamicConfig;
@@ -35,6 +36,7 @@ import java.util.TreeMap;
 final class Situation {
     String name = "pg2";
     boolean holdsLease;
+    Health health = Health.GOOD;
     boolean view = true;
     boolean pause;
     SynchronousMode mode = SynchronousMode.OFF;
@@ -113,6 +115,7 @@ final class Situation {
                 name,
                 "demo",
                 Optional.of(local()),
+ health,
                 holdsLease,
                 view ? seen : Optional.empty(),
                 seen,

@@ -1,5 +1,6 @@
 package io.matriarch.engine.shell;
 
+import io.matriarch.engine.model.HealthProbe;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.engine.codec.ClusterCodec;
@@ -150,6 +151,11 @@ class FailsafeQuestionsTest {
         public void probeServer(String connUrl, Duration budget, Consumer<ServerState> to) {
             throw new UnsupportedOperationException();
         }
+
+@Override
+public void probe(HealthProbe probe, Runnable responded) {
+throw new UnsupportedOperationException();
+}
 
         @Override
         public void observe(Consumer<LocalState> to) {

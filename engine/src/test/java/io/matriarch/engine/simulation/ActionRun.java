@@ -226,7 +226,7 @@ final class ActionRun {
     private Optional<Server> reachable(String name) {
         return node.fleet()
                 .find(name)
-                .filter(source -> source.isUp() && !source.machine().isFrozen())
+                .filter(source -> source.isUp() && !source.isStalled())
                 .filter(source -> node.fleet().network().talks(node.name(), name));
     }
 

@@ -172,6 +172,12 @@ final class LossChecks implements Observer, World.Watcher {
         }
         long configured = holder.get().setting("primary_start_timeout");
         long allowed = configured == 0 ? Duration.ofSeconds(300).toNanos() : configured;
+        // A hang is found after one ttl, and a lease that cannot be released takes another.
+        if (holder.get().server().hang().isOn() && holder.get().server().phase() == Server.Phase.PRIMARY) {
+            allowed = holder.get().setting("ttl");
+        } else if (holder.get().server().hang().isOn()) {
+            allowed = Math.max(allowed, holder.get().setting("ttl")) + holder.get().setting("ttl");
+        }
         if (time - useless.get().since() > allowed + USELESS) {
             world.violated(
                     "P3",

@@ -1,5 +1,6 @@
 package io.matriarch.engine.simulation;
 
+import io.matriarch.engine.model.HealthProbe;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.Member;
@@ -93,6 +94,11 @@ final class Meddling implements PostgresPort {
     public Running start(PostgresAction wanted, ActionListener listener) {
         return port.start(action.apply(wanted), listener);
     }
+
+@Override
+public void probe(HealthProbe probe, Runnable responded) {
+port.probe(probe, responded);
+}
 
     @Override
     public void observe(Consumer<LocalState> to) {

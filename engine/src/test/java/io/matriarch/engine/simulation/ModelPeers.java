@@ -139,10 +139,13 @@ final class ModelPeers implements PeerPort {
                         primary ? Lsn.ZERO : new Lsn(server.replayed()),
                         server.shownTimeline().number(),
                         peer.options().tags(),
-                        node.isPeer()
-                                && election(peer).filter(ElectionReport::diverged).isPresent(),
+node.isPeer() && tellsPatroniThatItCannotLead(peer),
                         peer.isPeer(),
                         election));
+    }
+
+    private static boolean tellsPatroniThatItCannotLead(Node peer) {
+        return peer.control().filter(c -> c.report().cannotLead()).isPresent();
     }
 
     /** As the REST API makes it, from the last decision and a new observation. */

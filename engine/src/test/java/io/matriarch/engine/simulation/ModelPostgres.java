@@ -1,5 +1,6 @@
 package io.matriarch.engine.simulation;
 
+import io.matriarch.engine.model.HealthProbe;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.Lsn;
@@ -175,13 +176,23 @@ final class ModelPostgres implements PostgresPort {
 
     @Override
     public void observe(Consumer<LocalState> to) {
-        long takes = world.chance(0.02) ? world.millis(100, 2_900) : world.millis(1, 25);
+        boolean slow = world.chance(0.02) || server.hang().stopsProcesses();
+        long takes = slow ? world.millis(100, 2_900) : world.millis(1, 25);
         world.after(
                 takes / 2,
                 () -> {
                     LocalState state = look();
                     lane.timer(takes - takes / 2, () -> to.accept(state));
                 });
+    }
+
+    @Override
+    public void probe(HealthProbe probe, Runnable responded) {
+        if (server.isAlive() && server.hang().blocks(probe)) {
+            server.hang().afterwards(() -> lane.execute(responded));
+        } else {
+            lane.timer(probe == HealthProbe.CONNECTION ? 0 : server.tempo().diskLatency, responded);
+        }
     }
 
     private LocalState look() {
@@ -223,7 +234,7 @@ final class ModelPostgres implements PostgresPort {
                         standby,
                         server.shownTimeline().number(),
                         standby ? Lsn.ZERO : position,
-                        false,
+                        !standby && server.hang().isOn(),
                         standby ? Optional.empty() : server.confirmed().map(Lsn::new),
                         received,
                         standby ? new Lsn(server.replayed()) : Lsn.ZERO,
@@ -468,13 +479,21 @@ final class ModelPostgres implements PostgresPort {
     @Override
     public void saveTerm(Term term, Runnable done) {
         savedAt = Math.max(savedAt + 1, world.nanos() + world.millis(1, 20));
-        lane.timer(
-                savedAt - world.nanos(),
+        Runnable write =
                 () -> {
                     saved = Optional.of(term);
                     restoreTermFile();
                     done.run();
-                });
+                };
+        lane.timer(savedAt - world.nanos(), () -> onDisk(write));
+    }
+
+    private void onDisk(Runnable write) {
+        if (server.hang().blocks(HealthProbe.DATA_DISK)) {
+            server.hang().afterwards(() -> lane.execute(write));
+        } else {
+            write.run();
+        }
     }
 
     /** Writes the last term into the data directory, which may be a new one. */
@@ -492,7 +511,7 @@ final class ModelPostgres implements PostgresPort {
         ServerState state =
                 node.fleet()
                         .find(URI.create(connUrl).getHost())
-                        .filter(other -> !other.machine().isFrozen())
+                        .filter(other -> !other.machine().isFrozen() && !other.hang().stopsProcesses())
                         .filter(other -> node.fleet().network().talks(node.name(), other.name()))
                         .map(ModelPostgres::stateOf)
                         .orElse(ServerState.UNKNOWN);

@@ -79,6 +79,7 @@ final class Server {
     private OptionalLong slotAddedAt = OptionalLong.empty();
     private Optional<Replayed> heldUp = Optional.empty();
     private Backlog backlog = Backlog.NONE;
+    private final Hang hang;
 
     Server(World world, String name, Fleet fleet) {
         this.world = world;
@@ -86,6 +87,7 @@ final class Server {
         this.fleet = fleet;
         this.commits = new Commits(world);
         this.machine = new Machine(world);
+        this.hang = new Hang(machine);
     }
 
     /** The file in the data directory. */
@@ -150,6 +152,9 @@ final class Server {
 
         /** Whom it follows cannot be written into its configuration. */
         boolean fixedUpstream;
+
+        /** Nanoseconds that a health probe of its disks takes. */
+        long diskLatency;
     }
 
     // ---- observation
@@ -164,6 +169,34 @@ final class Server {
 
     Machine machine() {
         return machine;
+    }
+
+    Hang hang() {
+        return hang;
+    }
+
+    void beginHang(Hang.Kind kind) {
+        fleet.settle();
+        world.trace(name, "PostgreSQL hangs: " + kind);
+        hang.begin(kind);
+    }
+
+    void endHang() {
+        if (hang.isOn()) {
+            fleet.settle();
+            world.trace(name, "the hang ends");
+            hang.end();
+        }
+    }
+
+    /** It makes no progress, because it hangs or its machine is frozen. */
+    boolean isStalled() {
+        return machine.isFrozen() || hang.isOn();
+    }
+
+    /** Runs a step of PostgreSQL after this delay, or later if it is stalled then. */
+    private void after(long nanos, Runnable step) {
+        machine.after(nanos, () -> hang.afterwards(step));
     }
 
     Phase phase() {
@@ -191,12 +224,12 @@ final class Server {
 
     /** Accepts connections. */
     boolean isUp() {
-        return phase == Phase.PRIMARY || phase == Phase.STANDBY;
+        return (phase == Phase.PRIMARY || phase == Phase.STANDBY) && !hang.stopsProcesses();
     }
 
     /** A commit could succeed now. */
     boolean takesWrites() {
-        return !machine.isFrozen()
+        return !isStalled()
                 && (phase == Phase.PRIMARY || (phase == Phase.DRAINING && sessions));
     }
 
@@ -576,7 +609,7 @@ final class Server {
             takes += world.millis(5_000, 20_000);
         }
         boolean fails = tempo.failsToStart;
-        machine.after(
+        after(
                 takes,
                 () -> {
                     if (life != me || phase != Phase.STARTING) {
@@ -618,7 +651,7 @@ final class Server {
                     });
             return;
         }
-        machine.after(
+        after(
                 world.millis(30, 1500),
                 () -> {
                     if (life == me && phase == Phase.PRIMARY) {
@@ -656,7 +689,7 @@ final class Server {
     }
 
     private void whenUnstuck(long me, Runnable step) {
-        machine.after(
+        after(
                 world.millis(300, 600),
                 () -> {
                     if (life == me && tempo.stuck) {
@@ -669,7 +702,7 @@ final class Server {
 
     /** The checkpoint that a promotion asks for is spread over minutes. */
     private void checkpointByItself(long me) {
-        machine.after(
+        after(
                 world.millis(20_000, 200_000),
                 () -> {
                     if (life == me && phase == Phase.PRIMARY) {
@@ -703,6 +736,11 @@ final class Server {
             phase = Phase.DRAINING;
             toldToStopAt = world.nanos();
         }
+        if (mode == StopMode.KILL && hang.isOn()) {
+            // A process that waits for a disk outlives SIGKILL, but never runs again.
+            sessions = false;
+            hang.killProcesses();
+        }
         switch (mode) {
             case FAST -> drain(me);
             case IMMEDIATE ->
@@ -722,7 +760,7 @@ final class Server {
             whenUnstuck(me, () -> drain(me));
             return;
         }
-        machine.after(
+        after(
                 takes,
                 () -> {
                     if (life != me) {
@@ -740,7 +778,7 @@ final class Server {
 
     private void shutDown(long me) {
         long takes = tempo.slowCheckpoint ? world.millis(2_000, 20_000) : world.millis(5, 400);
-        machine.after(
+        after(
                 takes,
                 () -> {
                     if (life != me) {
@@ -757,7 +795,7 @@ final class Server {
     }
 
     private void downAfter(long me, long nanos) {
-        machine.after(
+        after(
                 nanos,
                 () -> {
                     if (life == me) {
@@ -776,6 +814,7 @@ final class Server {
     private void down(String why) {
         fleet.settle();
         life++;
+        hang.killProcesses();
         connectedAt = Optional.empty();
         whenShutDown.clear();
         enter(Phase.DOWN, why);
@@ -815,7 +854,7 @@ final class Server {
         }
         long elapsed = now - settledAt;
         settledAt = now;
-        if (machine.isFrozen()) {
+        if (isStalled()) {
             connectedAt = Optional.empty();
         } else if (phase == Phase.PRIMARY) {
             position += (long) (fleet.bytesPerSecond() * (elapsed / 1e9));
@@ -847,7 +886,7 @@ final class Server {
     private boolean canStreamFrom(Server source) {
         return source != this
                 && reportsReceived()
-                && !source.machine.isFrozen()
+                && !source.isStalled()
                 && source.phase != Phase.DOWN
                 && source.phase != Phase.STARTING
                 && source.systemId.equals(systemId)

@@ -19,7 +19,7 @@ final class SevereFaults {
 
     /** Injects one random fault. */
     void strike() {
-        switch (world.pick(13)) {
+        switch (world.pick(16)) {
             case 0, 1 -> loseMember();
             case 2, 3 -> restartStandbyWithBacklog();
             case 4, 5 -> freezeMachine();
@@ -27,6 +27,7 @@ final class SevereFaults {
             case 8, 9 -> createTwinTimelines();
             case 10 -> deleteLeaderKey();
             case 11 -> emptyDcs();
+            case 12, 13, 14 -> hangServer();
             default -> startEmptyMemberFirst();
         }
     }
@@ -34,6 +35,7 @@ final class SevereFaults {
     /** Ends what {@link Faults#end} does not know about. A lost member stays lost. */
     void end() {
         cluster.nodes().forEach(node -> node.server().resumeReplay());
+        cluster.nodes().forEach(node -> node.server().endHang());
     }
 
     private Node anyMember() {
@@ -96,6 +98,15 @@ final class SevereFaults {
         Node node = likelyPrimary();
         node.freezeMachine();
         faults.lasting(100, world.chance(0.3) ? 5_000 : 90_000, node::thawMachine);
+    }
+
+    /** The model of Patroni has no hung server. */
+    private void hangServer() {
+        Node node = likelyPrimary();
+        if (!node.isPeer() && node.server().isUp()) {
+            node.server().beginHang(world.chance(0.5) ? Hang.Kind.PROCESSES : Hang.Kind.DISK);
+            faults.lasting(1_000, 150_000, node.server()::endHang);
+        }
     }
 
     private void restoreDcs() {

@@ -20,6 +20,7 @@ public final class Observations {
     private final Scheduler scheduler;
     private final Supplier<LocalState> camera;
     private List<Consumer<LocalState>> waiting = new ArrayList<>();
+    private volatile boolean answeredQueries = true;
 
     public Observations(Executor lane, Scheduler scheduler, Supplier<LocalState> camera) {
         this.lane = lane;
@@ -35,6 +36,11 @@ public final class Observations {
         if (waiting.size() == 1) {
             lane.execute(this::round);
         }
+    }
+
+    /** Whether the status query got a result in the last observation. */
+    public boolean answeredQueries() {
+        return answeredQueries;
     }
 
     private synchronized List<Consumer<LocalState>> take() {
@@ -54,6 +60,7 @@ public final class Observations {
             asked.forEach(to -> scheduler.after(PAUSE, () -> ask(to)));
             return;
         }
+        answeredQueries = state.status().isPresent();
         asked.forEach(to -> to.accept(state));
     }
 }

@@ -362,6 +362,7 @@ class SettingsTest {
                 d.pause(),
                 d.failsafeMode(),
                 d.synchronous(),
+ d.primaryHealth(),
                 d.maxTimelinesHistory(),
                 d.memberSlotsTtl(),
                 document);

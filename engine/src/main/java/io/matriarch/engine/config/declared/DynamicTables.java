@@ -19,6 +19,7 @@ final class DynamicTables {
             master_start_timeout | integer 0.. s | | once | Old name of `primary_start_timeout`.
             primary_stop_timeout | integer s | 0 | once | How long the leader may take to stop PostgreSQL before another member may take over. 0 or less sets no separate limit.
             master_stop_timeout | integer s | | once | Old name of `primary_stop_timeout`.
+            primary_health | section | | each | [Failover from a primary that hangs](primary-health.md).
             primary_race_backoff | integer 0.. s | 0 | once | How long replicas delay the leader election while they still receive WAL from the former leader.
             synchronous_mode | boolean quorum | off | once | Use [synchronous replication](synchronous.md): commits wait for standbys.
             synchronous_mode_strict | boolean | off | once | Block commits while no synchronous standby is available.
@@ -33,6 +34,12 @@ final class DynamicTables {
             ignore_slots | list | | once | Replication slots that Matriarch does not manage.
             standby_cluster | section | | each | Makes this a [standby cluster](standby-cluster.md), which replicates from another cluster and accepts no writes.
             postgresql | section | | each | PostgreSQL settings for all members. The `postgresql` section of a member's file overrides them.
+            """;
+
+    private static final String PRIMARY_HEALTH =
+            """
+            mode | word failover observe off | failover | once | `observe` reports a hung PostgreSQL without failing over. `off` runs no probes.
+            timeout | integer 3.. s | | once | How long a probe may get no response before PostgreSQL counts as hung. The default is `ttl`.
             """;
 
     private static final String STANDBY_CLUSTER =
@@ -68,6 +75,7 @@ final class DynamicTables {
     static void addTo(Map<String, String> tables, String path) {
         tables.put(path, SHARED);
         tables.put(path + ".postgresql.parameters", CONTROLLED);
+        tables.put(path + ".primary_health", PRIMARY_HEALTH);
         tables.put(path + ".standby_cluster", STANDBY_CLUSTER);
     }
 }

@@ -1,5 +1,6 @@
 package io.matriarch.engine.config.dynamic;
 
+import io.matriarch.engine.model.PrimaryHealth;
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.config.declared.Declarations;
 import io.matriarch.engine.config.declared.Setting;
@@ -96,6 +97,7 @@ public final class DynamicConfig {
                 flag("pause"),
                 flag("failsafe_mode"),
                 OtherSite.of(document).isPresent() ? Synchronous.OFF : synchronous(),
+ primaryHealth(ttl),
                 (int) Math.min(Integer.MAX_VALUE, number("max_timelines_history")),
                 memberSlotsTtl(),
                 Collections.unmodifiableMap(new LinkedHashMap<>(document)));
@@ -212,6 +214,40 @@ public final class DynamicConfig {
                         ? off.maximumLag()
                         : number("maximum_lag_on_syncnode", off.maximumLag()),
                 Duration.ofSeconds(Math.max(1, number("maximum_silence_on_syncnode"))));
+    }
+
+    /** The default timeout is {@code ttl}, also with a short lease. */
+    private PrimaryHealth primaryHealth(long ttl) {
+        Object section = document.get("primary_health");
+        Map<?, ?> values = section instanceof Map<?, ?> map ? map : Map.of();
+        if (section != null && !(section instanceof Map)) {
+            unusable("primary_health", section, "a section with mode and timeout", "the default");
+        }
+        long least = (long) declared("primary_health.timeout").type().least();
+        Object given = values.get("timeout");
+        Optional<Long> timeout =
+                Words.integer(given).filter(n -> n >= least && n <= Integer.MAX_VALUE);
+        if (given != null && timeout.isEmpty()) {
+            unusable("primary_health.timeout", given, "whole seconds, " + least + " or more", ttl);
+        }
+        return new PrimaryHealth(
+                healthMode(values.get("mode")), Duration.ofSeconds(timeout.orElse(ttl)));
+    }
+
+    private PrimaryHealth.Mode healthMode(Object value) {
+        if (value == null) {
+            return PrimaryHealth.Mode.FAILOVER;
+        }
+        // YAML reads an unquoted off as false.
+        String word = Boolean.FALSE.equals(value) ? "off" : value.toString();
+        for (PrimaryHealth.Mode mode : PrimaryHealth.Mode.values()) {
+            if (mode.name().equalsIgnoreCase(word)) {
+                return mode;
+            }
+        }
+        // Whoever misspells the mode most likely wanted something other than the default.
+        unusable("primary_health.mode", value, "failover, observe or off", "observe");
+        return PrimaryHealth.Mode.OBSERVE;
     }
 
     private boolean below(String key) {

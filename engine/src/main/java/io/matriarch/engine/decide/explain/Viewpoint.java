@@ -1,5 +1,6 @@
 package io.matriarch.engine.decide.explain;
 
+import io.matriarch.engine.model.Health;
 import io.matriarch.engine.decide.rules.ElectionReports;
 import io.matriarch.engine.decide.state.Arrivals;
 import io.matriarch.engine.decide.state.ElectionMemory;
@@ -133,6 +134,7 @@ final class Viewpoint {
                 lease,
                 local,
                 here.now(),
+ self ? here.health() : Health.GOOD,
                 self ? here.action() : Optional.empty(),
                 self && here.fencing(),
                 peers,

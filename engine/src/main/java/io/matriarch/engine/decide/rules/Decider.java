@@ -32,7 +32,8 @@ public final class Decider {
     static final List<Rule> TABLE =
             Stream.of(
                             SafetyRules.TABLE,
-                            AbandonedPromotion.END,
+AbandonedPromotion.END,
+ HealthRules.TABLE,
                             BudgetRules.TABLE,
                             ActionRules.TABLE,
                             ShutdownRules.TABLE,

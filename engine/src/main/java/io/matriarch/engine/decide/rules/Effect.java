@@ -41,6 +41,9 @@ public sealed interface Effect {
      */
     record AskMembers(boolean again) implements Effect {}
 
+    /** Lets the lease expire, unless it is released first. */
+    record StopRenewing() implements Effect {}
+
     /** Gives the lease up, publishing the position first. */
     record Release(Optional<Lsn> position) implements Effect {}
 

@@ -17,9 +17,19 @@ public final class ElectionReports {
                 s.term(),
                 s.myWal(),
                 s.local().dataDirectory() != LocalState.DataDirectory.EMPTY,
-                s.leading() || s.mayTakeWrites(),
-                ElectionRules.failedPromotion(s).isPresent(),
+                s.leading() || s.mayTakeWrites() && !isKilled(s),
+                ElectionRules.failedPromotion(s).isPresent() || HealthRules.abstains(s),
                 LockedRules.diverged(s) || isOnAbandonedBranch(s));
+    }
+
+    /**
+     * By the fencing deadline every process has had its SIGKILL. One that still waits for a disk
+     * will never run again.
+     */
+    private static boolean isKilled(Situation s) {
+        return s.fencing()
+                && s.lease().lease().isPresent()
+                && s.now() - s.lease().writesEndAt() >= 0;
     }
 
     /** A timeline that is newer than all recorded ones may be that of the new leader. */

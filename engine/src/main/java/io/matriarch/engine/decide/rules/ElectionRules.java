@@ -53,8 +53,8 @@ final class ElectionRules {
             s -> s.unlocked() && s.primary() && !isSuperseded(s), ElectionRules::acquireAsPrimary),
         rule(706, "In failsafe mode, the /failsafe key does not list this member: stay out of the election",
             s -> s.unlocked() && isNotInFailsafeSet(s), ElectionRules::standBackUnlisted),
-        maybe(707, "This member's promotion failed less than ttl ago and another member can lead: stay out of the election",
-            s -> s.unlocked() && failedPromotion(s).isPresent(), ElectionRules::backOff),
+        maybe(707, "This member's promotion failed less than ttl ago, or its health probes are slow, and another member can lead: stay out of the election",
+            Situation::unlocked, s -> backOff(s).or(() -> standBackWhileSlow(s))),
         rule(708, "This member cannot enforce a setting that protects data: stay out of the election",
             ElectionRules::cannotEnforceSettings, ElectionRules::standBackForSettings),
         rule(709, "Maintenance mode is on and this member is not the requested candidate: stay out of the election",
@@ -168,7 +168,10 @@ final class ElectionRules {
 
     /** The back-off gives other members a chance, so it ends early if none of them can lead. */
     private static Optional<Move> backOff(Situation s) {
-        FailedPromotion failed = failedPromotion(s).orElseThrow();
+        return failedPromotion(s).flatMap(failed -> backOff(s, failed));
+    }
+
+    private static Optional<Move> backOff(Situation s, FailedPromotion failed) {
         String message =
                 failed.refusedByScript()
                         ? "backoff: skip leader race after pre_promote script failure and releasing"
@@ -179,9 +182,23 @@ final class ElectionRules {
                         .because(Reasons.mine(s).backoff(failed))
                         .lookAgainAfter(LEADERLESS);
         Duration shortest = failed.refusedByScript() ? s.settings().loopWait() : MIN_BACKOFF;
-        if (s.isWithin(OptionalLong.of(failed.at()), shortest)) {
-            return Optional.of(waiting);
+        return s.isWithin(OptionalLong.of(failed.at()), shortest)
+                ? Optional.of(waiting)
+                : whileAnotherCanLead(s, waiting);
+    }
+
+    private static Optional<Move> standBackWhileSlow(Situation s) {
+        if (!HealthRules.abstains(s) || isForced(s)) {
+            return Optional.empty();
         }
+        return whileAnotherCanLead(
+                s,
+                Move.say(s, "not taking over because the health probes of this member are slow")
+                        .because(Reasons.mine(s).slowProbes())
+                        .lookAgainAfter(LEADERLESS));
+    }
+
+    private static Optional<Move> whileAnotherCanLead(Situation s, Move waiting) {
         Check others = new Candidates(s).anybody(Optional.empty());
         if (others instanceof Check.Ask ask && !ask.members().isEmpty()) {
             return Optional.of(waiting.then(new Effect.Probe(ask.members())));

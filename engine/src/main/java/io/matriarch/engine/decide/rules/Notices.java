@@ -54,16 +54,15 @@ final class Notices {
 
     private static LeaderMemory leader(Situation s, Initializing initializing) {
         LeaderMemory last = s.memory().leader();
-        Optional<Reached> flushed = flushed(s);
         return new LeaderMemory(
                 tenure(s),
                 s.leading() && s.primary() ? OptionalLong.of(s.epoch()) : last.ledEpoch(),
                 last.handover(),
                 last.streamAwaitedSince(),
                 s.since(last.unprovenSince(), isUnproven(s, initializing)),
-                useless(s, initializing, flushed),
-                confirmed(s),
-                flushed);
+                useless(s, initializing),
+ confirmed(s),
+ s.running() ? primary(s).map(PostgresStatus::position) : last.lastWritten());
     }
 
     private static Optional<Tenure> tenure(Situation s) {
@@ -204,45 +203,20 @@ final class Notices {
         return sign ? Optional.of(new Reached(said.get(), s.localAt())) : last;
     }
 
-    /** WAL that nobody waits for need not be on the disk. */
-    private static Optional<Reached> flushed(Situation s) {
-        if (primary(s).isEmpty()) {
-            return s.running() ? Optional.empty() : s.memory().leader().flushed();
-        }
-        return primary(s)
-                .flatMap(
-                        status -> {
-                            Optional<Reached> last =
-                                    s.memory()
-                                            .leader()
-                                            .flushed()
-                                            .filter(l -> l.position().equals(status.position()));
-                            return last.isPresent() && status.flushAwaited()
-                                    ? last
-                                    : Optional.of(new Reached(status.position(), s.localAt()));
-                        });
-    }
 
-    /** Holding the lease without taking writes, or without getting them to the disk. */
-    private static OptionalLong useless(
-            Situation s, Initializing initializing, Optional<Reached> flushed) {
-        boolean serves = s.followsOtherSite() && s.running();
-        if (!s.leading() || s.paused() || serves || initializing != Initializing.NO) {
-            return OptionalLong.empty();
-        }
-        if (!s.primary()) {
-            // One that runs and refuses the daemon alone may serve everybody else.
-            boolean mute =
-                    s.local().postmasterAlive()
-                            && s.local().status().isEmpty()
-                            && s.local().state() == MemberState.RUNNING
-                            && s.action().isEmpty();
-            return s.since(s.memory().leader().uselessSince(), !mute);
-        }
-        boolean awaited = primary(s).filter(PostgresStatus::flushAwaited).isPresent();
-        return awaited
-                ? OptionalLong.of(flushed.map(Reached::at).orElse(s.now()))
-                : OptionalLong.empty();
+
+    /** Holding the lease without accepting writes. A server that hangs is left to the probes. */
+    private static OptionalLong useless(Situation s, Initializing initializing) {
+        boolean serves = s.primary() || s.followsOtherSite() && s.running();
+        // One that runs and refuses the daemon alone may serve everybody else.
+        boolean mute =
+                s.local().postmasterAlive()
+                        && s.local().status().isEmpty()
+                        && s.local().state() == MemberState.RUNNING
+                        && s.action().isEmpty();
+        return s.since(
+                s.memory().leader().uselessSince(),
+                s.leading() && !s.paused() && !serves && !mute && initializing == Initializing.NO);
     }
 
     /**

@@ -131,9 +131,17 @@ public final class Reasons {
     Reason abstains() {
         return new Reason(
                 Kind.BACKOFF,
-                "Member " + member + " is backing off after a failed promotion",
-                "the last promotion of " + member + " failed less than one ttl ago",
+                "Member " + member + " has slow health probes or a failed promotion",
+                member + " has slow health probes, or its last promotion failed less than one ttl ago",
                 "check the log of " + member + " for the cause");
+    }
+
+    Reason slowProbes() {
+        return new Reason(
+                Kind.BACKOFF,
+                "the health probes are slow",
+                "the health probes of " + member + " are slow, so it stays out of the leader election unless no other member can lead",
+                "check the disks and the PostgreSQL processes of " + member);
     }
 
     public Reason timeline(String words, int timeline, int clusters) {

@@ -80,6 +80,8 @@ final class StoppedRules {
         maybe(651, "The leader's start has exceeded primary_start_timeout: stop PostgreSQL if another member can take over",
             s -> isStartingLeader(s) && !s.paused() && startLeft(s) <= 0,
             s -> Optional.of(giveUpStarting(s))),
+        maybe(652, "A switchover or failover was requested while the primary answers no queries: check it and carry it out",
+            StoppedRules::hasRequestWithoutStatus, s -> new SwitchoverRule(s).move()),
         rule(653, "The leader's PostgreSQL is starting: wait",
             StoppedRules::isStartingLeader, StoppedRules::awaitStart),
         rule(654, "The leader's PostgreSQL does not respond: keep the lease and try again",
@@ -221,6 +223,13 @@ final class StoppedRules {
         return s.local().postmasterAlive() && s.local().status().isEmpty();
     }
 
+    private static boolean hasRequestWithoutStatus(Situation s) {
+        return silent(s)
+                && s.leading()
+                && !isStartingLeader(s)
+                && s.cluster().failover().isPresent();
+    }
+
     private static boolean isStartingLeader(Situation s) {
         return silent(s) && s.leading() && s.local().state().isStarting();
     }
@@ -277,7 +286,7 @@ final class StoppedRules {
      * The daemon stopped the server itself to hand the lease over, and has not started it since.
      */
     private static boolean stoppedToHandOver(Situation s) {
-        return handover(s).filter(h -> h.released() && !h.crashed()).isPresent();
+        return handover(s).filter(h -> h.released() && !h.failed()).isPresent();
     }
 
     /** A leader that cannot end its promotion may lack what only this server has. */

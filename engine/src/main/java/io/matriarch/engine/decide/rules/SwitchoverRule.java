@@ -114,6 +114,11 @@ public final class SwitchoverRule {
                     capitalised(action)
                             + " is possible only to a specific candidate in a paused state");
         }
+        if (s.health().isHung() && !acceptsLoss(s)) {
+            return Optional.of(
+                    "%s is not possible: it needs a clean shutdown, but %s; run: matriarchctl failover %s --candidate NAME"
+                            .formatted(action, s.health().symptoms(), s.me().scope()));
+        }
         return Optional.empty();
     }
 
@@ -154,9 +159,7 @@ public final class SwitchoverRule {
                 .then(
                         new Effect.Start(
                                 new PostgresAction.Stop(
-                                        StopMode.FAST,
-                                        true,
-                                        Optional.empty(),
+StopMode.FAST, true, stopBudget(),
                                         action + ": demote")))
                 .remembering(
                         s.memory()
@@ -167,12 +170,20 @@ public final class SwitchoverRule {
                                                         Optional.of(Handover.begun(s.now())))));
     }
 
+    /** A server that answers no queries may never stop, and a manual failover accepts a crash. */
+    private Optional<Duration> stopBudget() {
+        return acceptsLoss(s) && !s.running()
+                ? Optional.of(s.settings().retryTimeout())
+                : Optional.empty();
+    }
+
     /**
      * A standby that does not stream at the moment of the shutdown misses its end: what was
-     * acknowledged last would be lost. An operator's manual failover accepts that.
+     * acknowledged last would be lost. An operator's manual failover accepts that. Without a
+     * status the stop goes ahead, because the candidate's WAL is checked again after it.
      */
     private boolean candidateStreams() {
-        if (request.leader().isEmpty()) {
+        if (request.leader().isEmpty() || !s.running()) {
             return true;
         }
         return s.local().status().map(PostgresStatus::senders).orElse(List.of()).stream()

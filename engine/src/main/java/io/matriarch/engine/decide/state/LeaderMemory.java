@@ -15,7 +15,7 @@ import java.util.OptionalLong;
  * @param unprovenSince since when a primary has run without any lease
  * @param uselessSince since when it has held the lease without accepting writes
  * @param confirmed the last sign that a standby receives this primary's WAL
- * @param flushed the last sign that this primary's WAL reaches its disk
+ * @param lastWritten the primary's position at the last observation
  */
 public record LeaderMemory(
         Optional<Tenure> tenure,
@@ -25,7 +25,7 @@ public record LeaderMemory(
         OptionalLong unprovenSince,
         OptionalLong uselessSince,
         Optional<Reached> confirmed,
-        Optional<Reached> flushed) {
+        Optional<Lsn> lastWritten) {
 
     /** The state of a daemon that has just started. */
     public static final LeaderMemory START =
@@ -46,12 +46,13 @@ public record LeaderMemory(
     public record Reached(Lsn position, long at) {}
 
     /**
-     * An early release of the lease, after a requested stop or after a crash.
+     * An early release of the lease, after a requested stop or after a failure.
      *
+     * @param failed PostgreSQL has crashed, or was killed because it hung
      * @param position the position of the shutdown checkpoint, once it is known
      */
     public record Handover(
-            long startedAt, boolean crashed, Optional<Lsn> position, boolean released) {
+            long startedAt, boolean failed, Optional<Lsn> position, boolean released) {
         public static Handover begun(long now) {
             return new Handover(now, false, Optional.empty(), false);
         }
@@ -60,12 +61,16 @@ public record LeaderMemory(
             return new Handover(now, true, Optional.empty(), true);
         }
 
+        public static Handover hung(long now) {
+            return new Handover(now, true, Optional.empty(), false);
+        }
+
         public Handover at(Lsn lsn) {
-            return new Handover(startedAt, crashed, Optional.of(lsn), released);
+            return new Handover(startedAt, failed, Optional.of(lsn), released);
         }
 
         public Handover done() {
-            return new Handover(startedAt, crashed, position, true);
+            return new Handover(startedAt, failed, position, true);
         }
     }
 
@@ -78,7 +83,7 @@ public record LeaderMemory(
                 unprovenSince,
                 uselessSince,
                 confirmed,
-                flushed);
+                lastWritten);
     }
 
     public LeaderMemory withLedEpoch(OptionalLong value) {
@@ -90,7 +95,7 @@ public record LeaderMemory(
                 unprovenSince,
                 uselessSince,
                 confirmed,
-                flushed);
+                lastWritten);
     }
 
     public LeaderMemory withHandover(Optional<Handover> value) {
@@ -102,12 +107,12 @@ public record LeaderMemory(
                 unprovenSince,
                 uselessSince,
                 confirmed,
-                flushed);
+                lastWritten);
     }
 
     public LeaderMemory withStreamAwaitedSince(OptionalLong value) {
         return new LeaderMemory(
-                tenure, ledEpoch, handover, value, unprovenSince, uselessSince, confirmed, flushed);
+                tenure, ledEpoch, handover, value, unprovenSince, uselessSince, confirmed, lastWritten);
     }
 
     public LeaderMemory withUnprovenSince(OptionalLong value) {
@@ -119,7 +124,7 @@ public record LeaderMemory(
                 value,
                 uselessSince,
                 confirmed,
-                flushed);
+                lastWritten);
     }
 
     public LeaderMemory withUselessSince(OptionalLong value) {
@@ -131,7 +136,7 @@ public record LeaderMemory(
                 unprovenSince,
                 value,
                 confirmed,
-                flushed);
+                lastWritten);
     }
 
     public LeaderMemory withConfirmed(Optional<Reached> value) {
@@ -143,28 +148,11 @@ public record LeaderMemory(
                 unprovenSince,
                 uselessSince,
                 value,
-                flushed);
-    }
-
-    public LeaderMemory withFlushed(Optional<Reached> value) {
-        return new LeaderMemory(
-                tenure,
-                ledEpoch,
-                handover,
-                streamAwaitedSince,
-                unprovenSince,
-                uselessSince,
-                confirmed,
-                value);
+                lastWritten);
     }
 
     /** Whether a primary has run without a lease for longer than this. */
     public boolean unprovenFor(Duration time, long now) {
         return unprovenSince.isPresent() && now - unprovenSince.getAsLong() > time.toNanos();
-    }
-
-    /** The primary's position at the last observation. */
-    public Optional<Lsn> lastWritten() {
-        return flushed.map(Reached::position);
     }
 }

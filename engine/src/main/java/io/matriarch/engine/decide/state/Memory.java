@@ -18,6 +18,7 @@ import java.util.function.UnaryOperator;
  * @param leader the state of a leader
  * @param terms the newest term
  * @param election the state for the next election
+ * @param health the failovers from its own hung PostgreSQL
  * @param synchrony the state of synchronous replication
  * @param agreement the last acknowledgement of a leader in failsafe mode
  * @param followed the primary cluster that this cluster followed, until a member accepts writes
@@ -29,6 +30,7 @@ public record Memory(
         LeaderMemory leader,
         TermMemory terms,
         ElectionMemory election,
+        HealthMemory health,
         Synchrony synchrony,
         Optional<Agreement> agreement,
         Optional<Followed> followed) {
@@ -42,6 +44,7 @@ public record Memory(
                     LeaderMemory.START,
                     TermMemory.START,
                     ElectionMemory.START,
+ HealthMemory.START,
                     Synchrony.START,
                     Optional.empty(),
                     Optional.empty());
@@ -76,7 +79,7 @@ public record Memory(
                 leader,
                 terms,
                 election,
-                synchrony,
+                health, synchrony,
                 agreement,
                 followed);
     }
@@ -89,14 +92,14 @@ public record Memory(
                 leader,
                 terms,
                 election,
-                synchrony,
+                health, synchrony,
                 agreement,
                 followed);
     }
 
     public Memory withRewind(RewindMemory value) {
         return new Memory(
-                bootstrap, actions, value, leader, terms, election, synchrony, agreement, followed);
+                bootstrap, actions, value, leader, terms, election, health, synchrony, agreement, followed);
     }
 
     public Memory withLeader(UnaryOperator<LeaderMemory> change) {
@@ -107,7 +110,7 @@ public record Memory(
                 change.apply(leader),
                 terms,
                 election,
-                synchrony,
+                health, synchrony,
                 agreement,
                 followed);
     }
@@ -120,7 +123,7 @@ public record Memory(
                 leader,
                 change.apply(terms),
                 election,
-                synchrony,
+                health, synchrony,
                 agreement,
                 followed);
     }
@@ -133,24 +136,28 @@ public record Memory(
                 leader,
                 terms,
                 change.apply(election),
-                synchrony,
+                health, synchrony,
                 agreement,
                 followed);
     }
 
+    public Memory withHealth(HealthMemory value) {
+        return new Memory(bootstrap, actions, rewind, leader, terms, election, value, synchrony, agreement, followed);
+    }
+
     public Memory withSynchrony(Synchrony value) {
         return new Memory(
-                bootstrap, actions, rewind, leader, terms, election, value, agreement, followed);
+                bootstrap, actions, rewind, leader, terms, election, health, value, agreement, followed);
     }
 
     public Memory withAgreement(Optional<Agreement> value) {
         return new Memory(
-                bootstrap, actions, rewind, leader, terms, election, synchrony, value, followed);
+                bootstrap, actions, rewind, leader, terms, election, health, synchrony, value, followed);
     }
 
     public Memory withFollowed(Optional<Followed> value) {
         return new Memory(
-                bootstrap, actions, rewind, leader, terms, election, synchrony, agreement, value);
+                bootstrap, actions, rewind, leader, terms, election, health, synchrony, agreement, value);
     }
 
     /** Remembers the primary cluster that the cached configuration names. */

@@ -1,5 +1,6 @@
 package io.matriarch.engine.decide.state;
 
+import io.matriarch.engine.model.Health;
 import io.matriarch.engine.decide.election.RecordedState;
 import io.matriarch.engine.model.Branch;
 import io.matriarch.engine.model.ClusterView;
@@ -39,6 +40,7 @@ import java.util.stream.Stream;
  * @param lease own lease
  * @param local the local PostgreSQL
  * @param localAt when the look at it began, monotonic nanoseconds
+ * @param health the result of its health probes
  * @param action the action in flight
  * @param fencing the server is being fenced
  * @param peers answers by member
@@ -59,6 +61,7 @@ public record Situation(
         LeaseBelief lease,
         LocalState local,
         long localAt,
+        Health health,
         Optional<RunningAction> action,
         boolean fencing,
         Map<String, PeerAnswer> peers,
@@ -398,6 +401,7 @@ public record Situation(
                 lease,
                 seen,
                 localAt,
+                health,
                 action,
                 fencing,
                 answers,

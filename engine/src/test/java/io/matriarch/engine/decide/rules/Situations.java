@@ -1,5 +1,7 @@
 package io.matriarch.engine.decide.rules;
 
+import io.matriarch.engine.model.HealthProbe;
+import io.matriarch.engine.model.Health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.engine.config.dynamic.DynamicConfig;
@@ -78,6 +80,7 @@ public final class Situations {
     private LocalState local = running(true, 1, 1000);
     private Optional<RunningAction> action = Optional.empty();
     private boolean fencing;
+    private Health health = Health.GOOD;
     private final Map<String, PeerAnswer> peers = new HashMap<>();
     private final Map<String, Member> members = new TreeMap<>();
     private Optional<Order> order = Optional.empty();
@@ -750,6 +753,15 @@ public final class Situations {
         return this;
     }
 
+    public Situations hung(HealthProbe... failed) {
+        health = new Health(List.of(failed), true);
+        return this;
+    }
+
+    public Situations slowProbes() {
+        return hung();
+    }
+
     public Situations fencing() {
         fencing = true;
         return this;
@@ -913,6 +925,7 @@ public final class Situations {
                 lease,
                 local,
                 NOW,
+ health,
                 action,
                 fencing,
                 peers,

@@ -1,0 +1,98 @@
+package io.matriarch.postgres.monitor;
+
+import io.matriarch.engine.model.HealthProbe;
+import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.PostmasterFile;
+import io.matriarch.spi.ErrorText;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The health probes that touch the server and its disks. A probe has no timeout: it blocks for as
+ * long as the server or the disk does, so each needs a thread of its own.
+ */
+public final class HealthProbes {
+    private static final Logger LOG = LoggerFactory.getLogger(HealthProbes.class);
+
+    /** Base backups, pg_rewind and pg_checksums skip files with this prefix. */
+    private static final String FILE = "pgsql_tmp.matriarch_probe";
+
+    /** A whole page, so that the kernel need not read before it writes. */
+    private static final int FILE_BYTES = 4096;
+
+    private final Instance instance;
+    private final BooleanSupplier answersQueries;
+    private final Set<HealthProbe> erring = ConcurrentHashMap.newKeySet();
+
+    /**
+     * @param answersQueries whether the last status query got a result
+     */
+    public HealthProbes(Instance instance, BooleanSupplier answersQueries) {
+        this.instance = instance;
+        this.answersQueries = answersQueries;
+    }
+
+    /** Returns when the probe has had any response, or at once if PostgreSQL is not running. */
+    public void run(HealthProbe probe) {
+        if (instance.postmaster().isEmpty()) {
+            return;
+        }
+        try {
+            switch (probe) {
+                case CONNECTION -> connect();
+                case DATA_DISK -> write(instance.dataPath());
+                case WAL_DISK -> write(instance.dataPath().resolve("pg_wal"));
+                default -> throw new IllegalArgumentException(probe.key() + " needs no request");
+            }
+            erring.remove(probe);
+        } catch (IOException e) {
+            if (erring.add(probe)) {
+                LOG.info(
+                        "health probe \"{}\" got an error, which counts as a response: {}",
+                        probe.key(),
+                        ErrorText.of(e));
+            }
+        }
+    }
+
+    /** A server that is starting or stopping need not accept connections. */
+    private void connect() throws IOException {
+        Optional<PostmasterFile> server =
+                PostmasterFile.read(instance.dataPath()).filter(PostmasterFile::ready);
+        if (server.isEmpty()) {
+            return;
+        }
+        ConnectionProbe probe = new ConnectionProbe(server.get(), instance.config().useUnixSocket());
+        if (answersQueries.getAsBoolean()) {
+            probe.connect();
+        } else {
+            String user = instance.config().superuser().values().get("username");
+            probe.beginLogin(
+                    user == null ? System.getProperty("user.name") : user,
+                    instance.config().database());
+        }
+    }
+
+    /** Overwrites in place and uses fdatasync, as a commit does, so it waits for no journal. */
+    private static void write(Path directory) throws IOException {
+        try (FileChannel file =
+                FileChannel.open(
+                        directory.resolve(FILE),
+                        Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE),
+                        PosixFilePermissions.asFileAttribute(
+                                PosixFilePermissions.fromString("rw-r-----")))) {
+            file.write(ByteBuffer.allocate(FILE_BYTES), 0);
+            file.force(false);
+        }
+    }
+}
