@@ -908,7 +908,11 @@ components:
         database_system_identifier: {type: string}
         pending_restart: {const: true, description: A changed parameter needs a restart of PostgreSQL.}
         pending_restart_reason: {$ref: '#/components/schemas/PendingRestartReason'}
-        watchdog_failed: {const: true, description: The member cannot be promoted because a required watchdog is not available.}
+        failed_probes:
+          type: array
+          description: The health probes that have had no response for primary_health.timeout. Absent if there are none.
+          items: {enum: [connection, data_disk, wal_disk, wal_flush]}
+        watchdog_failed: {const: true, description: 'The member stays out of the election: it lacks a required watchdog, has diverged, or has slow health probes.'}
         patroni:
           type: object
           required: [version, scope, name]

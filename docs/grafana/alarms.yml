@@ -21,6 +21,11 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: 'Split-brain in cluster {{ $labels.scope }}: {{ $value }} members are running as primary.'
+      - alert: PostgresHangs
+        expr: matriarch_health_probe_failed == 1
+        labels: {severity: critical}
+        annotations:
+          summary: PostgreSQL on {{ $labels.name }} hangs, and its {{ $labels.probe }} probe gets no response.
       - alert: TakeoverStuck
         expr: |
           matriarch_takeover_timestamp_seconds{step="lease_gained"} > 0

@@ -1,5 +1,6 @@
 package io.matriarch.daemon.http;
 
+import io.matriarch.engine.model.HealthProbe;
 import io.matriarch.engine.model.Health;
 import io.matriarch.engine.config.dynamic.DynamicConfig;
 import io.matriarch.engine.model.Branch;
@@ -94,7 +95,7 @@ final class SampleStates {
                 "pg2",
                 "demo",
                 Optional.of(local),
- Health.GOOD,
+ new Health(List.of(HealthProbe.WAL_DISK), true, true),
                 leader,
                 api.member.view,
                 api.member.view,

@@ -8,10 +8,11 @@ import java.util.stream.Collectors;
  *
  * @param failed the probes that have had no response for {@code primary_health.timeout}
  * @param slow a probe is taking, or last took, half of that time or longer
+ * @param stalled a probe has had no response for a second or longer
  */
-public record Health(List<HealthProbe> failed, boolean slow) {
+public record Health(List<HealthProbe> failed, boolean slow, boolean stalled) {
     /** All probes pass, or none runs. */
-    public static final Health GOOD = new Health(List.of(), false);
+    public static final Health GOOD = new Health(List.of(), false, false);
 
     public Health {
         failed = List.copyOf(failed);

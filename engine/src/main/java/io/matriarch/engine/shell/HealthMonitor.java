@@ -34,6 +34,8 @@ final class HealthMonitor {
 
     private static final Duration STEP = Duration.ofMillis(500);
 
+    private static final Duration STALL = Duration.ofSeconds(1);
+
     /** A primary is observed at least this often. */
     private static final Duration OBSERVATION_STEP = Duration.ofSeconds(2);
 
@@ -154,7 +156,8 @@ final class HealthMonitor {
         Duration half = timeout.dividedBy(2);
         return new Health(
                 atLeast(waiting, timeout),
-                !atLeast(waiting, half).isEmpty() || !atLeast(took, half).isEmpty());
+                !atLeast(waiting, half).isEmpty() || !atLeast(took, half).isEmpty(),
+ !atLeast(waiting, STALL).isEmpty());
     }
 
     private static List<HealthProbe> atLeast(Map<HealthProbe, Duration> times, Duration limit) {

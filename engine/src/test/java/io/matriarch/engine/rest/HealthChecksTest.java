@@ -1,5 +1,8 @@
 package io.matriarch.engine.rest;
 
+import java.util.List;
+import io.matriarch.engine.model.HealthProbe;
+import io.matriarch.engine.model.Health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.engine.model.ElectionReport;
@@ -278,5 +281,19 @@ class HealthChecksTest {
                                 true));
 
         assertThat(replica.code(path)).isEqualTo(code);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/, 503", "/primary, 503", "/read-only, 503", "/health, 503", "/readiness, 503", "/leader, 200"})
+    void aHungServerFailsAllChecksButThatOfTheLease(String path, int code) {
+        Situation primary = Situation.primary();
+        Situation replica = Situation.replica();
+        primary.health = new Health(List.of(HealthProbe.DATA_DISK), true, true);
+        replica.health = primary.health;
+
+        assertThat(primary.code(path)).isEqualTo(code);
+        assertThat(replica.code(path)).isEqualTo(503);
+        assertThat(replica.code("/replica")).isEqualTo(503);
+        assertThat(replica.document()).contains("data_disk", "watchdog_failed");
     }
 }

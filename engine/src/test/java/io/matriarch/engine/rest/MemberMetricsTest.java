@@ -1,5 +1,7 @@
 package io.matriarch.engine.rest;
 
+import io.matriarch.engine.model.HealthProbe;
+import io.matriarch.engine.model.Health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.engine.metrics.MemberMetrics;
@@ -251,5 +253,18 @@ class MemberMetricsTest {
                 .singleElement()
                 .asString()
                 .endsWith("} 12.5");
+    }
+
+    @Test
+    void eachHealthProbeHasASample() {
+        Situation hung = Situation.primary();
+        hung.health = new Health(List.of(HealthProbe.WAL_DISK), true, true);
+
+        assertThat(samples("matriarch_health_probe_failed{", hung))
+                .containsExactly(
+                        "matriarch_health_probe_failed{,probe=\"connection\"} 0",
+                        "matriarch_health_probe_failed{,probe=\"data_disk\"} 0",
+                        "matriarch_health_probe_failed{,probe=\"wal_disk\"} 1",
+                        "matriarch_health_probe_failed{,probe=\"wal_flush\"} 0");
     }
 }

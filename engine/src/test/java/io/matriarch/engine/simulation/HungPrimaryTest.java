@@ -176,7 +176,7 @@ class HungPrimaryTest {
         int hangs = 0;
         long end = stage.world().nanos() + Duration.ofSeconds(90).toNanos();
         while (stage.world().nanos() < end) {
-            if (stage.cluster().servingPrimary().isPresent()) {
+            if (stage.cluster().servingPrimary().filter(n -> n.server().takesWrites()).isPresent()) {
                 stage.leader().server().beginHang(Hang.Kind.PROCESSES);
                 hangs++;
             }

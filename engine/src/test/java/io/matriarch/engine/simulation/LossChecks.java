@@ -157,6 +157,7 @@ final class LossChecks implements Observer, World.Watcher {
                                                         && !h.isPeer()
                                                         && h.storeLink().isWhole()
                                                         && !inPause(h)
+ && !mayHang(h)
                                                         && !Checks.helpless(h)
                                                         && others(h).stream()
                                                                 .anyMatch(o -> isReady(o, h)))
@@ -170,23 +171,33 @@ final class LossChecks implements Observer, World.Watcher {
         if (useless.filter(u -> u.holder() == holder.get()).isEmpty()) {
             useless = Optional.of(new Holding(holder.get(), time));
         }
-        long configured = holder.get().setting("primary_start_timeout");
-        long allowed = configured == 0 ? Duration.ofSeconds(300).toNanos() : configured;
-        // A hang is found after one ttl, and a lease that cannot be released takes another.
-        if (holder.get().server().hang().isOn() && holder.get().server().phase() == Server.Phase.PRIMARY) {
-            allowed = holder.get().setting("ttl");
-        } else if (holder.get().server().hang().isOn()) {
-            allowed = Math.max(allowed, holder.get().setting("ttl")) + holder.get().setting("ttl");
-        }
-        if (time - useless.get().since() > allowed + USELESS) {
+        if (time - useless.get().since() > allowance(holder.get()) + USELESS) {
             world.violated(
                     "P3",
                     holder.get().name() + " keeps a lease that it cannot use, beside a candidate");
         }
     }
 
+    /** A hang is found after one ttl. If SIGKILL does not end it, the lease takes another. */
+    private long allowance(Node holder) {
+        long configured = holder.setting("primary_start_timeout");
+        long start = configured == 0 ? Duration.ofSeconds(300).toNanos() : configured;
+        if (!holder.server().hang().isOn()) {
+            return start;
+        }
+        long ttl = holder.setting("ttl");
+        return holder.server().phase() == Server.Phase.PRIMARY ? ttl : Math.max(start, ttl) + ttl;
+    }
+
+    /** The operator has turned the failover from a hung primary off. */
+    private boolean mayHang(Node holder) {
+        return holder.server().hang().isOn()
+                && holder.control().filter(c -> !c.report().settings().primaryHealth().failsOver()).isPresent();
+    }
+
     private boolean isReady(Node other, Node holder) {
         return other.server().phase() == Server.Phase.STANDBY
+ && !other.server().hang().isOn()
                 && other.storeLink().isWhole()
                 && !Checks.helpless(other)
                 && cluster.network().talks(other.name(), holder.name())

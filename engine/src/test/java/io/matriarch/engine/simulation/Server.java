@@ -854,8 +854,10 @@ final class Server {
         }
         long elapsed = now - settledAt;
         settledAt = now;
-        if (isStalled()) {
+        if (machine.isFrozen() || hang.stopsProcesses()) {
             connectedAt = Optional.empty();
+        } else if (hang.isOn()) {
+            return; // Connections stay, and no WAL reaches the disk.
         } else if (phase == Phase.PRIMARY) {
             position += (long) (fleet.bytesPerSecond() * (elapsed / 1e9));
         } else if (phase == Phase.STANDBY) {
@@ -886,7 +888,8 @@ final class Server {
     private boolean canStreamFrom(Server source) {
         return source != this
                 && reportsReceived()
-                && !source.isStalled()
+                && !source.machine.isFrozen()
+ && !source.hang.stopsProcesses()
                 && source.phase != Phase.DOWN
                 && source.phase != Phase.STARTING
                 && source.systemId.equals(systemId)

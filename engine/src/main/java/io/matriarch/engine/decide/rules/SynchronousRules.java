@@ -31,7 +31,7 @@ final class SynchronousRules {
     // spotless:off
     static final Rule MANAGE =
         maybe(804, "The synchronous standbys or the /sync key need to change: update them one step at a time",
-            s -> s.leading() && s.primary(), SynchronousRules::manage);
+            SynchronousRules::mayManage, SynchronousRules::manage);
     // spotless:on
 
     private SynchronousRules() {}
@@ -43,6 +43,14 @@ final class SynchronousRules {
 
     static boolean isOn(Situation s) {
         return s.settings().synchronousMode() != SynchronousMode.OFF;
+    }
+
+    /**
+     * On a primary that is stalling, the standbys can look silent through no fault of theirs.
+     * Dropping them would let no commit finish, and would leave no member to fail over to.
+     */
+    private static boolean mayManage(Situation s) {
+        return s.leading() && s.primary() && !s.health().stalled();
     }
 
     private static Optional<Move> manage(Situation s) {

@@ -1,5 +1,6 @@
 package io.matriarch.engine.config.dynamic;
 
+import io.matriarch.engine.model.PrimaryHealth;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -190,5 +191,30 @@ class DynamicConfigTest {
     void aPatchMergesAsThePeerDoes(String base, String patch, String merged) {
         assertThat(Json.compact(DynamicConfig.patch(Json.object(base), Json.object(patch))))
                 .isEqualTo(merged);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+                    {}                                       | FAILOVER | 40 |
+                    {"mode":"Observe","timeout":"5"}         | OBSERVE  | 5  |
+                    {"mode":false}                           | OFF      | 40 |
+                    {"mode":"of"}                            | OBSERVE  | 40 | primary_health.mode
+                    {"timeout":1}                            | FAILOVER | 40 | primary_health.timeout
+                    {"timeout":"1min"}                       | FAILOVER | 40 | primary_health.timeout
+                    "observe"                                | FAILOVER | 40 | must be a section
+                    """)
+    void primaryHealthDefaultsToTheLongLease(
+            String section, PrimaryHealth.Mode mode, int seconds, String warning) {
+        DynamicConfig.Adjusted adjusted =
+                adjusted("{\"ttl\":40,\"short_ttl\":3,\"primary_health\":" + section + "}");
+
+        assertThat(adjusted.settings().primaryHealth())
+                .isEqualTo(new PrimaryHealth(mode, Duration.ofSeconds(seconds)));
+        assertThat(adjusted.warnings())
+                .hasSize(warning == null ? 0 : 1)
+                .allMatch(text -> text.contains(warning));
     }
 }

@@ -259,7 +259,8 @@ class EveryRuleTest {
                         WishesTest.tags(),
                         WishesTest.restarts(),
                         WishesTest.races(),
-                        data(),
+                        HealthRulesTest.rows(),
+ data(),
                         orders(),
                         stoppedOrSilent(),
                         running())

@@ -43,12 +43,18 @@ class HealthRulesTest {
         return hung().configured("primary_health", Map.of("mode", "observe"));
     }
 
+    private static Situations killed() {
+        Optional<Handover> handover = Optional.of(Handover.hung(Situations.NOW));
+        return leader().local(stopped(Role.DEMOTED, false, "in production"))
+                .remembering(Memory.START.withLeader(it -> it.withHandover(handover)));
+    }
+
     private static Memory killedBefore(Duration age) {
         return Memory.START.withHealth(HealthMemory.START.killed(Situations.NOW - age.toNanos()));
     }
 
     private static Arguments row(String why, Situations s, int rule, boolean kills) {
-        return Arguments.of(why, s, rule, kills);
+        return Arguments.of(rule, why, s, kills);
     }
 
     static Stream<Arguments> rows() {
@@ -60,10 +66,11 @@ class HealthRulesTest {
                 row("a stop that hangs", hung().doing(stop, Optional.empty()), 145, true),
                 row("only slow", leader().local(running(false, 1, 1000)).slowProbes(), 819, false),
                 row("refuses the daemon", leader().local(mute()), 654, false),
+                row("all processes have ended", killed(), 141, false),
                 row("no candidate", hung().silentPeer("b"), 145, false),
                 row("candidate lags", hung().optime(9_000_000), 145, false),
                 row("no synchronous candidate", hung().configured("synchronous_mode", true).published("a", 0, "c"), 145, false),
-                row("starting", hung().local(mute(MemberState.STARTING, Role.PRIMARY)), 653, false),
+                row("starting", hung().local(mute(MemberState.STARTING, Role.PRIMARY)).startTimeout(Duration.ofHours(1)), 653, false),
                 row("paused", hung().paused(), 654, false),
                 row("no DCS", hung().storeDown(), 353, false),
                 row("observe", observed(), 654, false),
@@ -74,9 +81,9 @@ class HealthRulesTest {
                 row("manual failover to a dead member", observed().requested(NONE, Optional.of("c")), 652, false));
     }
 
-    @ParameterizedTest(name = "{0}")
+    @ParameterizedTest(name = "{0}: {1}")
     @MethodSource("rows")
-    void decides(String why, Situations situation, int rule, boolean kills) {
+    void decides(int rule, String why, Situations situation, boolean kills) {
         Decision decision = situation.decide();
 
         assertThat(decision.rule()).as(decision.message()).isEqualTo(rule);
@@ -102,17 +109,8 @@ class HealthRulesTest {
 
     @Test
     void theLeaseIsReleasedOnlyWhenNoProcessIsLeft() {
-        Memory killed =
-                Memory.START.withLeader(
-                        it -> it.withHandover(Optional.of(Handover.hung(Situations.NOW))));
-
-        assertThat(hung().remembering(killed).fencing().decide().effects()).isEmpty();
-        Decision decision =
-                leader().local(stopped(Role.DEMOTED, false, "in production"))
-                        .remembering(killed)
-                        .decide();
-        assertThat(decision.rule()).isEqualTo(141);
-        assertThat(decision.effects()).containsExactly(new Effect.Release(Optional.empty()));
+        assertThat(killed().fencing().decide().effects()).isEmpty();
+        assertThat(killed().decide().effects()).containsExactly(new Effect.Release(Optional.empty()));
     }
 
     @Test

@@ -754,7 +754,7 @@ public final class Situations {
     }
 
     public Situations hung(HealthProbe... failed) {
-        health = new Health(List.of(failed), true);
+        health = new Health(List.of(failed), true, failed.length > 0);
         return this;
     }
 
