@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** 6xx: PostgreSQL is not running, or not answering yet. */
+/** 600 to 649: PostgreSQL is not running. */
 final class StoppedRules {
     private StoppedRules() {}
 
@@ -76,18 +76,7 @@ final class StoppedRules {
             s -> Move.say(s, "PostgreSQL stays stopped: " + LockedRules.wayOut(s))),
         rule(625, "PostgreSQL is stopped: start it as a standby",
             StoppedRules::stopped,
-            s -> start(s, LockedRules.upstream(s), "starting as a secondary")),
-        maybe(651, "The leader's start has exceeded primary_start_timeout: stop PostgreSQL if another member can take over",
-            s -> isStartingLeader(s) && !s.paused() && startLeft(s) <= 0,
-            s -> Optional.of(giveUpStarting(s))),
-        maybe(652, "A switchover or failover was requested while the primary answers no queries: check it and carry it out",
-            StoppedRules::hasRequestWithoutStatus, s -> new SwitchoverRule(s).move()),
-        rule(653, "The leader's PostgreSQL is starting: wait",
-            StoppedRules::isStartingLeader, StoppedRules::awaitStart),
-        rule(654, "The leader's PostgreSQL does not respond: keep the lease and try again",
-            s -> silent(s) && s.leading(), StoppedRules::askServerAgain),
-        rule(655, "PostgreSQL does not respond yet: wait",
-            StoppedRules::silent, StoppedRules::awaitStandby));
+            s -> start(s, LockedRules.upstream(s), "starting as a secondary")));
     // spotless:on
 
     private static boolean isStoppedToHandOver(Situation s) {
@@ -197,45 +186,8 @@ final class StoppedRules {
                 && !mayWipe(s);
     }
 
-    private static Move awaitStart(Situation s) {
-        return Move.say(
-                        s,
-                        "PostgreSQL is still starting up, "
-                                + startLeft(s)
-                                + " seconds until timeout")
-                .lookAgainAfter(RETRY);
-    }
-
-    private static Move askServerAgain(Situation s) {
-        return Move.say(s, "Error communicating with PostgreSQL. Will try again" + " later")
-                .lookAgainAfter(RETRY);
-    }
-
-    private static Move awaitStandby(Situation s) {
-        return Move.say(s, "Still starting up as a standby.").lookAgainAfter(RETRY);
-    }
-
     private static boolean stopped(Situation s) {
         return !s.local().postmasterAlive();
-    }
-
-    private static boolean silent(Situation s) {
-        return s.local().postmasterAlive() && s.local().status().isEmpty();
-    }
-
-    private static boolean hasRequestWithoutStatus(Situation s) {
-        return silent(s)
-                && s.leading()
-                && !isStartingLeader(s)
-                && s.cluster().failover().isPresent();
-    }
-
-    private static boolean isStartingLeader(Situation s) {
-        return silent(s) && s.leading() && s.local().state().isStarting();
-    }
-
-    private static long startLeft(Situation s) {
-        return s.startTimeout().toSeconds() - (s.now() - s.local().stateSince()) / 1_000_000_000L;
     }
 
     private static Optional<Handover> handover(Situation s) {
@@ -362,25 +314,6 @@ final class StoppedRules {
                 && !s.memory().actions().crashRecoveryTried()
                 && (s.unlocked() || (diverged(s, Divergence.YES) && rewindable(s)))
                 && s.local().control().filter(c -> UNCLEAN.contains(c.clusterState())).isPresent();
-    }
-
-    private static Move giveUpStarting(Situation s) {
-        Check verdict = new Candidates(s).anybody(Optional.empty());
-        if (verdict instanceof Check.Yes) {
-            return Move.say(s, "Demoting self because primary startup is taking too long")
-                    .onSuccess("stopped PostgreSQL because of startup timeout")
-                    .then(new Effect.Fence(StopMode.IMMEDIATE, SafetyRules.IMMEDIATE_BUDGET))
-                    .remembering(s.memory().withActions(it -> it.withStartFailed(true)));
-        }
-        Move waiting =
-                Move.say(
-                                s,
-                                "primary start has timed out, but continuing to wait because failover is"
-                                        + " not possible")
-                        .lookAgainAfter(RETRY);
-        return verdict instanceof Check.Ask ask && !ask.members().isEmpty()
-                ? waiting.then(new Effect.Probe(ask.members()))
-                : waiting;
     }
 
     private static boolean followsSomebody(Situation s) {
