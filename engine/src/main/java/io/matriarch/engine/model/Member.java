@@ -132,4 +132,9 @@ public record Member(
     public boolean isRunning() {
         return state.equals(MemberState.RUNNING.text());
     }
+
+    /** Its address is {@code tcp://host:port}: a port that can be probed, but no REST API. */
+    public boolean hasOnlyPort() {
+        return apiUrl.filter(url -> url.startsWith("tcp://")).isPresent();
+    }
 }

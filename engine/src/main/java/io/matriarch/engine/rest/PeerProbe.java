@@ -101,7 +101,7 @@ public final class PeerProbe implements PeerPort {
 
     /** The same, for a caller on another thread; never completes exceptionally. */
     public CompletableFuture<Optional<PeerStatus>> ask(Member member, Duration budget) {
-        if (member.apiUrl().filter(url -> url.startsWith(TcpProbe.SCHEME)).isPresent()) {
+        if (member.hasOnlyPort()) {
             return TcpProbe.connects(member.apiUrl().get(), budget)
                     .thenApply(open -> open ? Optional.of(PORT_OPEN) : Optional.empty());
         }

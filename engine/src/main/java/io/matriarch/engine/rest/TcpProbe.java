@@ -12,7 +12,6 @@ import org.slf4j.LoggerFactory;
 
 /** Checks whether {@code tcp://host:port} accepts a connection. It sends nothing. */
 final class TcpProbe {
-    static final String SCHEME = "tcp://";
 
     private static final Logger LOG = LoggerFactory.getLogger(TcpProbe.class);
 

@@ -134,6 +134,7 @@ final class Elections implements Observer {
         return other != from
                 && other.server().phase() == Server.Phase.STANDBY
                 && world.nanos() - other.server().enteredAt() > STEADY + SAMPLE
+ && !other.server().hang().wasOnWithin(STEADY + SAMPLE)
                 && responds(from, other);
     }
 

@@ -44,7 +44,7 @@ final class FailsafeChecks implements World.Watcher {
             Server server = node.server();
             if (server.takesWrites()) {
                 shouldGoOn.put(node, alone && !node.isPeer());
-            } else if (server.machine().isFrozen()) {
+            } else if (server.isStalled()) {
                 shouldGoOn.remove(node);
             } else if (!server.isAlive()) {
                 // One that was killed by somebody else was not shut down, and an operator may
@@ -76,6 +76,7 @@ final class FailsafeChecks implements World.Watcher {
                                 node ->
                                         node.isDaemonRunning()
                                                 && node.server().isUp()
+ && !node.server().hang().isOn()
                                                 && !node.isLeaving()
                                                 && !node.orderedWithin(STEADY)
                                                 && named.contains(node.name()));

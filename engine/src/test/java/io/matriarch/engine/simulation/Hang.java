@@ -15,11 +15,14 @@ final class Hang {
         DISK
     }
 
+    private final World world;
     private final Machine machine;
     private final List<Runnable> postponed = new ArrayList<>();
     private Kind kind = Kind.NONE;
+    private long endedAt = Long.MIN_VALUE / 2;
 
-    Hang(Machine machine) {
+    Hang(World world, Machine machine) {
+ this.world = world;
         this.machine = machine;
     }
 
@@ -30,6 +33,7 @@ final class Hang {
     }
 
     void end() {
+        endedAt = world.nanos();
         kind = Kind.NONE;
         postponed.forEach(step -> machine.after(0, step));
         postponed.clear();
@@ -44,6 +48,10 @@ final class Hang {
 
     boolean isOn() {
         return kind != Kind.NONE;
+    }
+
+    boolean wasOnWithin(long nanos) {
+        return isOn() || world.nanos() - endedAt < nanos;
     }
 
     boolean stopsProcesses() {

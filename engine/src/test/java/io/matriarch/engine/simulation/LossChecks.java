@@ -254,6 +254,7 @@ final class LossChecks implements Observer, World.Watcher {
             boolean could =
                     server.phase() == Server.Phase.STANDBY
                             && world.nanos() - server.enteredAt() > STEADY
+ && !server.hang().wasOnWithin(STEADY)
                             // From a former leader that is back and serves reads.
                             && !server.connectedWithin(STEADY)
                             && !other.isHelpless(STEADY, STEADY)

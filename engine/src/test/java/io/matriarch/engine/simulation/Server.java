@@ -87,7 +87,7 @@ final class Server {
         this.fleet = fleet;
         this.commits = new Commits(world);
         this.machine = new Machine(world);
-        this.hang = new Hang(machine);
+        this.hang = new Hang(world, machine);
     }
 
     /** The file in the data directory. */

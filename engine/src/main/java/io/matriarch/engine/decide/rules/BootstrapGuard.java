@@ -99,8 +99,18 @@ final class BootstrapGuard {
     private static boolean isSilent(Situation s, Member member) {
         return !member.role().equals(Optional.of(Role.UNINITIALIZED))
                 && Optional.ofNullable(s.peers().get(member.name()))
-                        .filter(answer -> !answer.pending() && answer.status().isEmpty())
+                        .filter(answer -> !answer.pending() && !tellsOfData(member, answer))
                         .isPresent();
+    }
+
+    /**
+     * "Stopped" says nothing about the data directory. That is all that Patroni responds, and a
+     * daemon before its first decision. Of a Raft partner, no more than an open port is expected.
+     */
+    private static boolean tellsOfData(Member member, PeerAnswer answer) {
+        return answer.status()
+                .filter(status -> status.election().isPresent() || member.hasOnlyPort())
+                .isPresent();
     }
 
     private static Move refusal(Situation s, String reason) {

@@ -33,7 +33,7 @@ class BootstrapGuardTest {
     static Stream<Arguments> allowed() {
         return Stream.of(
                 arguments("a first installation", alone()),
-                arguments("b responds and has no data", knowingB(false).stoppedPeer("b")),
+                arguments("b responds and has no data", knowingB(false).emptyPeer("b")),
                 arguments("the operator has overridden the guard", knowingB(true).silentPeer("b")));
     }
 
@@ -50,12 +50,13 @@ class BootstrapGuardTest {
                         member().local(Situations.empty()).initialize(Optional.empty()),
                         "b has data"),
                 arguments(knowingB(false).peerOn(1, "b", 1000), "b has data"),
+                arguments(knowingB(false).stoppedPeer("b"), "b may have data"),
                 arguments(knowingB(false).silentPeer("b"), "b may have data and did not respond"),
                 arguments(
                         knowingB(false).silentPeer("b"),
                         "To create an empty cluster regardless, run: rm members"),
                 arguments(
-                        alone().knowing(term(1, "b")).stoppedPeer("b").silentPeer("c"),
+                        alone().knowing(term(1, "b")).emptyPeer("b").silentPeer("c"),
                         "c may have data"));
     }
 

@@ -1,5 +1,6 @@
 package io.matriarch.engine.decide.rules;
 
+import io.matriarch.engine.model.ElectionReport;
 import io.matriarch.engine.model.HealthProbe;
 import io.matriarch.engine.model.Health;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -723,6 +724,16 @@ public final class Situations {
     }
 
     /** Its daemon answers, its server does not run. */
+    /** Its daemon reports that the data directory is empty. */
+    public Situations emptyPeer(String name) {
+        ElectionReport report =
+                new ElectionReport("id-" + name, Optional.empty(), Optional.empty(), false, false, false, false);
+        PeerStatus status =
+                new PeerStatus(false, false, Lsn.ZERO, Lsn.ZERO, 0, Tags.NONE, false, false, Optional.of(report));
+        peers.put(name, new PeerAnswer(NOW, false, Optional.of(status)));
+        return this;
+    }
+
     public Situations stoppedPeer(String name) {
         PeerStatus status = new PeerStatus(false, false, Lsn.ZERO, 0, Tags.NONE, false);
         peers.put(name, new PeerAnswer(NOW, false, Optional.of(status)));
