@@ -117,10 +117,14 @@ final class FormerLeaders {
                 isSessionAlive(name));
     }
 
-    /** The response of another member with the same name says nothing about the former leader. */
+    /**
+     * The response of another member with the same name says nothing about the former leader. Nor
+     * does one that may be from before its lease began.
+     */
     private Optional<Boolean> daemonMayWrite(String name) {
         Member member = s.member(name);
         return answers.fresh(member)
+                .filter(answer -> !watch.endedEarlyAfter(name, answer.askedAt()))
                 .flatMap(PeerAnswer::status)
                 .filter(status -> !s.isNamesake(member))
                 .map(PeerStatus::mayWrite);

@@ -77,6 +77,11 @@ public record LeaseWatch(
         return isWithinLease(s, freeSince.orElse(s.now()));
     }
 
+    /** Whether the early end of this member's lease was noticed after that time. */
+    public boolean endedEarlyAfter(String member, long time) {
+        return endedEarly.containsKey(member) && endedEarly.get(member) - time > 0;
+    }
+
     private static boolean isWithinLease(Situation s, long since) {
         return s.now() - since < s.lease().effectiveTtl().toNanos();
     }

@@ -301,6 +301,23 @@ class ElectionRulesTest {
     }
 
     @Test
+    void onlyAResponseFromAfterTheEarlyEndOfALeaseEndsTheWait() {
+        LeaseWatch watch =
+                new LeaseWatch(Optional.empty(), Optional.empty(), OptionalLong.empty(), false,
+                        OptionalLong.of(Situations.NOW), Map.of("b", Situations.NOW));
+        Situations free =
+                member().knowing(term(3, "b"))
+                        .stoppedPeer("b")
+                        .silentPeer("c")
+                        .server("b", ServerState.STANDBY)
+                        .remembering(Memory.START.withElection(it -> it.withLeaseWatch(watch)));
+
+        assertThat(free.decide().effects()).containsExactly(ACQUIRE);
+        assertThat(free.askedBefore(Duration.ofMillis(600)).decide().message())
+                .contains("its lease ended before its time");
+    }
+
+    @Test
     void aStoppedStandbyThatHasDivergedIsRewound() {
         Situations stopped =
                 member().local(Situations.stopped(Role.REPLICA, true, "shut down in recovery"))
