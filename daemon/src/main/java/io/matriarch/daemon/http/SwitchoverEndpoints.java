@@ -1,5 +1,6 @@
 package io.matriarch.daemon.http;
 
+import io.matriarch.engine.port.MemberReport;
 import io.matriarch.engine.codec.ClusterStore;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Member;
@@ -86,6 +87,10 @@ final class SwitchoverEndpoints {
             return now(
                     write(order, view, verdict.scheduledAt())
                             .orElse(Response.of(checks.scheduled())));
+        }
+        MemberReport me = control.report();
+        if (me.health().isHung() && order.leader().equals(Optional.of(me.name()))) {
+            return now(Response.of(new MemberControl.Reply(412, me.health().switchoverRefusal(me.scope()))));
         }
         return anyGood(verdict.candidates())
                 .thenCompose(

@@ -23,6 +23,12 @@ public record Health(List<HealthProbe> failed, boolean slow, boolean stalled) {
         return !failed.isEmpty();
     }
 
+    /** Why a switchover from this server is refused, and what to do instead. */
+    public String switchoverRefusal(String scope) {
+        return "switchover is not possible: it needs a clean shutdown, but %s; run: matriarchctl failover %s --candidate NAME"
+                .formatted(symptoms(), scope);
+    }
+
     /** The failed probes, as a part of a sentence. */
     public String symptoms() {
         return failed.stream().map(HealthProbe::symptom).collect(Collectors.joining(", and "));

@@ -451,6 +451,11 @@ final class DecisionLoop implements Parts.Loop {
         }
 
         @Override
+        public void beganAgain() {
+            memory = memory.withoutLeadership();
+        }
+
+        @Override
         public void disarmed() {
             postgres.disarm();
         }

@@ -62,6 +62,9 @@ final class LeaseKeeper {
          */
         void armed(long stopAt, long writesEndAt);
 
+        /** The new lease does not continue the last one, even if it has the same epoch. */
+        void beganAgain();
+
         /** Nothing is believed to be held any more. */
         void disarmed();
 
@@ -162,6 +165,7 @@ final class LeaseKeeper {
                     Optional<Lease> proof = proof(answer);
                     if (mine == generation && proof.isPresent()) {
                         abandoned = false;
+ around.beganAgain();
                         hold(proof.get(), scheduler.nanos() - askedAt > STILL_JUDGED.toNanos());
                     }
                     to.accept(answer);
@@ -251,8 +255,12 @@ final class LeaseKeeper {
         renewAgain = false;
         if (proof.isPresent()) {
             boolean news = belief.state() != LeaseBelief.State.HELD;
-            hold(proof.get(), belief.found() || !goesOn(proof.get()));
-            if (news) {
+            boolean continues = goesOn(proof.get());
+            if (!continues) {
+                around.beganAgain();
+            }
+            hold(proof.get(), belief.found() || !continues);
+            if (news || !continues) {
                 around.beliefChanged();
             }
         } else if (answer instanceof StoreAnswer.Failed<Outcome<Lease>> failed) {
@@ -271,11 +279,12 @@ final class LeaseKeeper {
     }
 
     /**
-     * Nobody else led since the last proof: an epoch is never used again. One that ran out may have
-     * been made anew by a renewal after others had led.
+     * No other member can have led since the last renewal. The epoch alone does not show that,
+     * because a restore of the DCS brings back an expired lease with its epoch.
      */
     private boolean goesOn(Lease proof) {
-        return belief.lease().filter(last -> last.epoch() == proof.epoch()).isPresent();
+        return belief.lease().filter(last -> last.epoch() == proof.epoch()).isPresent()
+ && scheduler.nanos() - belief.writesEndAt() < 0;
     }
 
     /**

@@ -211,6 +211,11 @@ class LeaseKeeperTest {
         @Override
         public void armed(long stopAt, long writesEndAt) {}
 
+@Override
+public void beganAgain() {
+// These tests have no term to end.
+}
+
         @Override
         public void disarmed() {}
 

@@ -74,6 +74,23 @@ class DataLossScenarioTest {
         assertNothingLost(third);
     }
 
+    @Test
+    void aRestoredLeaseDoesNotContinueItsTerm() {
+        start(SYNCHRONOUS);
+        Snapshot backup = dcs.snapshot();
+        first.freezeMachine();
+        stage.awaitOtherLeader(first, FAILOVER);
+        stage.pass(10);
+        dcs.set(StoreService.State.STOPPED);
+        first.thawMachine();
+        stage.pass(40);
+        dcs.restoreWithVersions(backup);
+        dcs.set(StoreService.State.HEALTHY);
+        run(FAILOVER);
+
+        assertNothingLost(stage.leader());
+    }
+
     private void failOverAfterTheSynchronousStandbyChanged(boolean restore) {
         start(SYNCHRONOUS);
         Snapshot backup = dcs.snapshot();

@@ -85,7 +85,7 @@ final class SafetyRules {
 
     private static boolean isUnprovenTooLong(Situation s) {
         return !s.paused()
-                && (s.primary() || s.opening())
+                && (s.primary() || s.opening() || s.health().isHung())
                 && s.memory().leader().unprovenFor(s.settings().retryTimeout(), s.now());
     }
 

@@ -115,9 +115,7 @@ public final class SwitchoverRule {
                             + " is possible only to a specific candidate in a paused state");
         }
         if (s.health().isHung() && !acceptsLoss(s)) {
-            return Optional.of(
-                    "%s is not possible: it needs a clean shutdown, but %s; run: matriarchctl failover %s --candidate NAME"
-                            .formatted(action, s.health().symptoms(), s.me().scope()));
+            return Optional.of(s.health().switchoverRefusal(s.me().scope()));
         }
         return Optional.empty();
     }

@@ -1,5 +1,6 @@
 package io.matriarch.engine.decide.state;
 
+import java.util.OptionalLong;
 import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.port.Agreement;
@@ -158,6 +159,12 @@ public record Memory(
     public Memory withFollowed(Optional<Followed> value) {
         return new Memory(
                 bootstrap, actions, rewind, leader, terms, election, health, synchrony, agreement, value);
+    }
+
+    /** Forgets the term and the writes of the last lease, because another member may have led. */
+    public Memory withoutLeadership() {
+        return withTerms(it -> it.withEpoch(OptionalLong.empty()))
+                .withLeader(it -> it.withTenure(Optional.empty()).withLedEpoch(OptionalLong.empty()));
     }
 
     /** Remembers the primary cluster that the cached configuration names. */

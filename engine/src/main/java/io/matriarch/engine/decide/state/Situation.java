@@ -145,7 +145,7 @@ public record Situation(
     }
 
     /**
-     * Nobody else can have led since PostgreSQL took writes here, as an epoch is never used again.
+     * Nobody else can have led since PostgreSQL took writes here, as its lease has not been interrupted.
      * Else somebody may have rows that it lacks.
      */
     public boolean leadingStill() {
