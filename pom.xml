@@ -37,19 +37,20 @@
     <project.build.outputTimestamp>2026-11-23T00:00:00Z</project.build.outputTimestamp>
     <!-- Each pin has its reason in docs/decisions/0002-libraries.md. -->
     <slf4j.version>2.0.17</slf4j.version>
-    <logback.version>1.5.18</logback.version>
+    <logback.version>1.5.38</logback.version>
     <jackson.version>2.22.4</jackson.version>
     <jetcd.version>0.8.7</jetcd.version>
     <ratis.version>3.3.0</ratis.version>
     <consul-api.version>1.4.5</consul-api.version>
     <curator.version>5.9.0</curator.version>
+    <zookeeper.version>3.9.6</zookeeper.version>
     <picocli.version>4.7.7</picocli.version>
     <asciitable.version>1.8.0</asciitable.version>
-    <pgjdbc.version>42.7.14</pgjdbc.version>
+    <pgjdbc.version>42.7.15</pgjdbc.version>
     <undertow.version>2.4.4.Final</undertow.version>
     <junit.version>5.13.4</junit.version>
     <jqwik.version>1.9.3</jqwik.version>
-    <assertj.version>3.27.6</assertj.version>
+    <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
     <archunit.version>1.5.0</archunit.version>
     <json-schema-validator.version>2.0.8</json-schema-validator.version>
@@ -107,6 +108,7 @@
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-metrics-default</artifactId><version>${ratis.version}</version></dependency>
       <dependency><groupId>com.ecwid.consul</groupId><artifactId>consul-api</artifactId><version>${consul-api.version}</version></dependency>
       <dependency><groupId>org.apache.curator</groupId><artifactId>curator-client</artifactId><version>${curator.version}</version></dependency>
+      <dependency><groupId>org.apache.zookeeper</groupId><artifactId>zookeeper</artifactId><version>${zookeeper.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
       <dependency><groupId>com.github.freva</groupId><artifactId>ascii-table</artifactId><version>${asciitable.version}</version></dependency>
       <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><version>${pgjdbc.version}</version></dependency>

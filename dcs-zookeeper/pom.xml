@@ -10,6 +10,21 @@
   </parent>
   <artifactId>matriarch-dcs-zookeeper</artifactId>
   <name>Matriarch ZooKeeper backend</name>
+  <properties>
+    <!-- ZooKeeper 3.9 is built with Netty 4.1. -->
+    <netty.version>4.1.141.Final</netty.version>
+  </properties>
+  <dependencyManagement>
+    <dependencies>
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-bom</artifactId>
+        <version>${netty.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
   <dependencies>
     <dependency><groupId>io.matriarch</groupId><artifactId>matriarch-spi</artifactId></dependency>
     <dependency><groupId>io.matriarch</groupId><artifactId>matriarch-dcs-common</artifactId></dependency>
@@ -26,7 +41,7 @@
       </exclusions>
     </dependency>
     <!-- Asked whether it can be used before any TLS connection; without it there is none. -->
-    <dependency><groupId>io.netty</groupId><artifactId>netty-transport-classes-epoll</artifactId><version>4.1.113.Final</version></dependency>
+    <dependency><groupId>io.netty</groupId><artifactId>netty-transport-classes-epoll</artifactId></dependency>
     <dependency><groupId>io.matriarch</groupId><artifactId>matriarch-conformance-tests</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.matriarch</groupId><artifactId>matriarch-peer-keys</artifactId><scope>test</scope></dependency>
     <!-- The servers of the tests are processes that run ZooKeeper's own jar; a server counts with these. -->
