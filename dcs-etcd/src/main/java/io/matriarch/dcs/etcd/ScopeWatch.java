@@ -23,9 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -69,7 +67,6 @@ final class ScopeWatch implements AutoCloseable {
     private volatile long next;
 
     private volatile Optional<String> leader = Optional.empty();
-    private volatile boolean answersProbes;
 
     /** Whether name services are to be asked before the next watch. Of its thread alone. */
     private boolean unresolved = true;
@@ -153,7 +150,7 @@ final class ScopeWatch implements AutoCloseable {
         long discovered = ticker.nanos();
         // At once, so that a server which freezes soon is known to answer while it lives.
         do {
-            if (!stream.answers() && (answersProbes || !answersReads(stream.client))) {
+            if (!stream.answers()) {
                 LOG.warn("etcd is not responding on the watch connection; reconnecting");
                 connections.discard(stream.client);
                 return;
@@ -163,25 +160,6 @@ final class ScopeWatch implements AutoCloseable {
                 topology.discover();
             }
         } while (!stream.ended.await(check.toNanos(), TimeUnit.NANOSECONDS));
-    }
-
-    /** For a server that has not shown yet whether it knows probes, which came with etcd 3.4. */
-    private boolean answersReads(Client client) throws InterruptedException {
-        GetOption anyState = GetOption.builder().withSerializable(true).build();
-        long budget = check.toNanos();
-        CompletableFuture<GetResponse> answer =
-                new Attempt(budget)
-                        .start(() -> client.getKVClient().get(keys.of(EntryKind.LEADER), anyState));
-        try {
-            answer.get(budget, TimeUnit.NANOSECONDS);
-            return true;
-        } catch (ExecutionException e) {
-            LOG.debug("a read on the etcd watch connection failed", e);
-            return Fault.of(e.getCause()) != Fault.UNREACHABLE;
-        } catch (TimeoutException e) {
-            LOG.debug("a read on the etcd watch connection timed out", e);
-            return false;
-        }
     }
 
     /** The thread ends when its connection does, which the owner closes. */
@@ -199,6 +177,9 @@ final class ScopeWatch implements AutoCloseable {
 
         /** Falls with whatever comes on this stream, its end too. */
         private volatile CountDownLatch heard = new CountDownLatch(1);
+
+        /** Whether etcd has responded to a progress request on this stream. */
+        private volatile boolean reportsProgress;
 
         Stream(Client client) {
             this.client = client;
@@ -230,7 +211,30 @@ final class ScopeWatch implements AutoCloseable {
                 return true;
             }
             watcher.requestProgress();
+            if (!reportsProgress) {
+                probeByReading(heard);
+            }
             return heard.await(patience.toNanos(), TimeUnit.NANOSECONDS);
+        }
+
+        /**
+         * etcd ignores a progress request while the watch is catching up. Since 3.4.38, 3.5.22 and
+         * 3.6.2 it also ignores one until the start revision has been written, which may never
+         * happen on an idle cluster. A read on the same connection shows that the server is alive.
+         */
+        private void probeByReading(CountDownLatch responded) {
+            GetOption anyState = GetOption.builder().withSerializable(true).build();
+            new Attempt(patience.toNanos())
+                    .start(() -> client.getKVClient().get(keys.of(EntryKind.LEADER), anyState))
+                    .whenComplete(
+                            (response, failure) -> {
+                                if (failure == null || Fault.of(failure) != Fault.UNREACHABLE) {
+                                    responded.countDown();
+                                } else {
+                                    LOG.debug(
+                                            "a read on the etcd watch connection failed", failure);
+                                }
+                            });
         }
 
         private void end() {
@@ -253,7 +257,7 @@ final class ScopeWatch implements AutoCloseable {
             if (response.isCreatedNotify()) {
                 opened.complete(this);
             } else if (response.isProgressNotify()) {
-                answersProbes = true;
+                reportsProgress = true;
             } else if (ended.getCount() > 0) {
                 changed(response);
             }
