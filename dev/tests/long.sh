@@ -54,7 +54,7 @@ run_suite_tests() {
 }
 
 run_suite() {
-    local major deadline
+    local major etcd deadline
     if [ "$(suite_value "$1" clients)" = yes ]; then
         provide_servers servers clients
     else
@@ -69,6 +69,14 @@ run_suite() {
         fi
         export MATRIARCH_TEST_PGBIN
         "$MATRIARCH_TEST_PGBIN/postgres" --version
+    fi
+    if [ "$(suite_value "$1" etcd)" = current ]; then
+        if ! etcd=$(dev/etcd); then
+            problems+=("the current etcd is not available")
+            return 0
+        fi
+        PATH=$etcd:$PATH
+        etcd --version
     fi
 
     # The limit covers the build and the tests, but not the installation of servers.
