@@ -1,0 +1,26 @@
+package io.matriarch.dcs.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.conformance.LeaseExpiry;
+import io.matriarch.spi.Dcs;
+import java.time.Duration;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A leader that stops writing must lose the lease, although it stays connected. */
+@Tag("real")
+@Tag("long")
+class RaftLeaseExpiryTest {
+    @Test
+    void neitherAReadNorATouchExtendsTheLease() {
+        try (RaftCluster cluster = RaftCluster.start(1)) {
+            try (Dcs holder = Opened.member(cluster.section(), "a");
+                    Dcs rival = Opened.member(cluster.section(), "b")) {
+                LeaseExpiry expiry = new LeaseExpiry(holder, rival, Duration.ofSeconds(2));
+                assertThat(expiry.isPreventedByReading()).isFalse();
+                assertThat(expiry.isPreventedByTouching()).isFalse();
+            }
+        }
+    }
+}
