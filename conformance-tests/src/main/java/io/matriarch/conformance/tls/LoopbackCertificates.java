@@ -3,12 +3,12 @@ package io.matriarch.conformance.tls;
 import java.nio.file.Path;
 
 /**
- * Certificates of one server and one client that are reached on loopback, by {@code 127.0.0.1} or
- * {@code localhost}; the server's is good for a client too, as servers among themselves need it.
- * Made by a {@link TestAuthority}, which tells of errors. For one thread.
+ * Certificates of one server and one client that are reached on loopback, by {@code 127.0.0.1},
+ * {@code ::1} or {@code localhost}; the server's is good for a client too, as servers among
+ * themselves need it. Made by a {@link TestAuthority}, which tells of errors. For one thread.
  */
 public final class LoopbackCertificates {
-    private static final String NAMES = "IP:127.0.0.1,DNS:localhost";
+    private static final String NAMES = "IP:127.0.0.1,IP:::1,DNS:localhost";
 
     private final TestAuthority authority;
 

@@ -1,5 +1,6 @@
 package io.matriarch.dcs.consul;
 
+import io.matriarch.backend.HostAddresses;
 import io.matriarch.spi.DcsException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -11,7 +12,10 @@ record Address(boolean tls, String host, int port) {
 
     /** {@code host}, {@code host:port}, {@code [v6]:port} or a URL, as an operator writes them. */
     static Address parse(String text, boolean tls, int defaultPort) {
-        String url = text.contains("://") ? text : (tls ? "https://" : "http://") + bracketed(text);
+        String url =
+                text.contains("://")
+                        ? text
+                        : (tls ? "https://" : "http://") + HostAddresses.normalized(text);
         try {
             return of(URI.create(url), defaultPort);
         } catch (IllegalArgumentException e) {
@@ -25,7 +29,8 @@ record Address(boolean tls, String host, int port) {
     }
 
     static Address of(boolean tls, InetSocketAddress address) {
-        return new Address(tls, bracketed(address.getHostString()), address.getPort());
+        return new Address(
+                tls, HostAddresses.bracketed(address.getHostString()), address.getPort());
     }
 
     private static Address of(URI uri, int defaultPort) {
@@ -38,12 +43,6 @@ record Address(boolean tls, String host, int port) {
                 scheme.equals("https"),
                 place.host(),
                 place.port() < 0 ? defaultPort : place.port());
-    }
-
-    /** A bare IPv6 address has several colons and no brackets; a URL needs them. */
-    private static String bracketed(String text) {
-        boolean bareV6 = !text.startsWith("[") && text.indexOf(':') != text.lastIndexOf(':');
-        return bareV6 ? "[" + text + "]" : text;
     }
 
     /** The form that consul-api takes: with the scheme, without the port. */

@@ -99,6 +99,12 @@ final class ConsulServers implements AutoCloseable {
         return start(which, 1, "", "", Optional.of(made));
     }
 
+    /** As {@link #startTls}, with HTTPS only on {@code ::1}, and HTTP there too. */
+    static ConsulServers startOnIpv6(ConsulBinary which, LoopbackCertificates made) {
+        String addresses = ", \"addresses\": {\"http\": \"127.0.0.1 ::1\", \"https\": \"::1\"}";
+        return start(which, 1, addresses, "", Optional.of(made));
+    }
+
     private static ConsulServers start(
             ConsulBinary which,
             int count,

@@ -1,5 +1,6 @@
 package io.matriarch.dcs.etcd;
 
+import io.matriarch.backend.HostAddresses;
 import io.matriarch.spi.DcsException;
 import java.net.IDN;
 import java.net.InetAddress;
@@ -18,7 +19,10 @@ record Endpoint(boolean tls, String host, int port) {
 
     /** {@code host}, {@code host:port}, {@code [v6]:port} or a URL, as an operator writes them. */
     static Endpoint parse(String text, boolean tls, int defaultPort) {
-        String url = text.contains("://") ? text : (tls ? "https://" : "http://") + bracketed(text);
+        String url =
+                text.contains("://")
+                        ? text
+                        : (tls ? "https://" : "http://") + HostAddresses.normalized(text);
         try {
             return of(URI.create(url), defaultPort);
         } catch (IllegalArgumentException e) {
@@ -53,19 +57,13 @@ record Endpoint(boolean tls, String host, int port) {
                 place.group(2) == null ? defaultPort : Integer.parseInt(place.group(2)));
     }
 
-    /** A bare IPv6 address has several colons and no brackets; a URL needs them. */
-    private static String bracketed(String text) {
-        boolean bareV6 = !text.startsWith("[") && text.indexOf(':') != text.lastIndexOf(':');
-        return bareV6 ? "[" + text + "]" : text;
-    }
-
     private static String withoutUser(String text) {
         return text.substring(text.lastIndexOf('@') + 1);
     }
 
     /** The name that the gRPC resolver takes; resolved anew with each connection. */
     String target() {
-        return isPlain() ? "dns:///" + host + ":" + port : OddNames.target(this);
+        return isPlain() ? HostAddresses.grpcTarget(host + ":" + port) : OddNames.target(this);
     }
 
     /** Whether libraries that take URLs take this name. */
@@ -79,7 +77,7 @@ record Endpoint(boolean tls, String host, int port) {
             return URI.create(url() + path);
         }
         String address = InetAddress.getByName(host).getHostAddress();
-        String literal = address.contains(":") ? "[" + address + "]" : address;
+        String literal = HostAddresses.bracketed(address);
         return URI.create(new Endpoint(tls, literal, port).url() + path);
     }
 

@@ -1,5 +1,6 @@
 package io.matriarch.dcs.etcd;
 
+import io.matriarch.backend.HostAddresses;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.Section;
 import java.net.InetSocketAddress;
@@ -144,7 +145,7 @@ record EtcdSettings(
                 endpoints.stream()
                         .map(server -> new InetSocketAddress(server.host(), server.port()))
                         .map(way)
-                        .map(to -> to.getHostString() + ":" + to.getPort())
+                        .map(HostAddresses::authority)
                         .collect(Collectors.joining(","));
         Map<String, Object> values = new HashMap<>(Map.of("hosts", hosts, "use_proxies", true));
         credentials.ifPresent(

@@ -1,6 +1,7 @@
 package io.matriarch.dcs.etcd;
 
 import io.etcd.jetcd.cluster.MemberListResponse;
+import io.matriarch.backend.HostAddresses;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.Deadline;
 import io.matriarch.spi.Ticker;
@@ -75,9 +76,8 @@ final class Topology {
     }
 
     private static Endpoint at(Endpoint endpoint, InetAddress address) {
-        String literal = address.getHostAddress();
         return new Endpoint(
-                false, literal.contains(":") ? "[" + literal + "]" : literal, endpoint.port());
+                false, HostAddresses.bracketed(address.getHostAddress()), endpoint.port());
     }
 
     private static String unbracketed(String host) {

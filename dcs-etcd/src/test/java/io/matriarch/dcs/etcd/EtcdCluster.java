@@ -48,6 +48,7 @@ final class EtcdCluster implements ThreeServersConformance.Servers, AutoCloseabl
      */
     record Place(String clientHost, String peerHost, List<String> prefix, List<String> options) {
         static final Place LOOPBACK = new Place("127.0.0.1", "127.0.0.1", List.of(), List.of());
+        static final Place IPV6_LOOPBACK = new Place("[::1]", "[::1]", List.of(), List.of());
     }
 
     private final ServerProcesses processes;
@@ -85,7 +86,7 @@ final class EtcdCluster implements ThreeServersConformance.Servers, AutoCloseabl
         return start("https", loopback(members), options);
     }
 
-    private static EtcdCluster start(String scheme, List<Place> places, List<String> options) {
+    static EtcdCluster start(String scheme, List<Place> places, List<String> options) {
         assumeInstalled("etcd");
         EtcdCluster cluster = new EtcdCluster(places, scheme, options);
         cluster.processes.begin(

@@ -3,6 +3,7 @@ package io.matriarch.dcs.kubernetes;
 import io.fabric8.kubernetes.api.model.NamedContext;
 import io.fabric8.kubernetes.client.Config;
 import io.matriarch.backend.CommaList;
+import io.matriarch.backend.HostAddresses;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.ErrorText;
 import java.io.File;
@@ -68,8 +69,7 @@ final class Access {
         String host = surroundings.variable("KUBERNETES_SERVICE_HOST").orElseThrow();
         String port = surroundings.variable("KUBERNETES_SERVICE_PORT").orElseThrow();
         Config config = Config.empty();
-        config.setMasterUrl(
-                "https://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + port);
+        config.setMasterUrl("https://" + HostAddresses.bracketed(host) + ":" + port);
         config.setOauthTokenProvider(source::token);
         Path authority = surroundings.serviceAccount().resolve("ca.crt");
         if (Files.isReadable(authority)) {

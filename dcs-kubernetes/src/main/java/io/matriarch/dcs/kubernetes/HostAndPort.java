@@ -1,5 +1,6 @@
 package io.matriarch.dcs.kubernetes;
 
+import io.matriarch.backend.HostAddresses;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.Section;
 import java.net.InetSocketAddress;
@@ -41,8 +42,7 @@ record HostAndPort(String host, int port) {
     }
 
     static HostAndPort of(InetSocketAddress address) {
-        String host = address.getHostString();
-        return new HostAndPort(host.contains(":") ? "[" + host + "]" : host, address.getPort());
+        return new HostAndPort(HostAddresses.bracketed(address.getHostString()), address.getPort());
     }
 
     InetSocketAddress address() {

@@ -1,5 +1,6 @@
 package io.matriarch.dcs.kubernetes;
 
+import io.matriarch.backend.HostAddresses;
 import java.net.URI;
 
 /**
@@ -23,8 +24,7 @@ record Server(String base, boolean named) {
 
     /** An API server as its Endpoints list it. */
     static Server behindService(String ip, int port) {
-        return new Server(
-                "https://" + (ip.contains(":") ? "[" + ip + "]" : ip) + ":" + port, false);
+        return new Server("https://" + HostAddresses.authority(ip, port), false);
     }
 
     URI at(String target) {

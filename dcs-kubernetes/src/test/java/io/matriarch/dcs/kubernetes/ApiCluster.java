@@ -2,6 +2,7 @@ package io.matriarch.dcs.kubernetes;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.matriarch.backend.HostAddresses;
 import io.matriarch.conformance.server.LoopbackPorts;
 import io.matriarch.conformance.server.Programs;
 import io.matriarch.conformance.server.ServerProcesses;
@@ -30,6 +31,7 @@ final class ApiCluster implements AutoCloseable {
     private final ServerProcesses processes = new ServerProcesses("kubernetes", this::command);
     private final Path folder = processes.directory();
     private final String program;
+    private final String host;
     private final TestAuthority certificates;
     private final List<Integer> ports;
     private final List<String> serving = new ArrayList<>();
@@ -37,8 +39,9 @@ final class ApiCluster implements AutoCloseable {
     private final int peerPort;
     private final Admin admin;
 
-    private ApiCluster(String program, List<String> serving) throws IOException {
+    private ApiCluster(String program, String host, List<String> serving) throws IOException {
         this.program = program;
+        this.host = host;
         this.certificates = certificates(folder);
         this.serving.addAll(serving);
         List<Integer> free = LoopbackPorts.free(serving.size() + 2);
@@ -62,7 +65,7 @@ final class ApiCluster implements AutoCloseable {
     /** With the key of service accounts. */
     private static TestAuthority certificates(Path folder) {
         TestAuthority authority = new TestAuthority(folder);
-        authority.issue("server", "server", "serverAuth", "IP:127.0.0.1,DNS:localhost");
+        authority.issue("server", "server", "serverAuth", "IP:127.0.0.1,IP:::1,DNS:localhost");
         // Its certificate names no address that it is reached at.
         authority.issue("unnamed", "server", "serverAuth", "DNS:kubernetes.default.svc");
         authority.issue("client", "operator", "clientAuth", "DNS:operator");
@@ -78,9 +81,17 @@ final class ApiCluster implements AutoCloseable {
      * @param serving for each API server the certificate that it shows
      */
     static ApiCluster start(List<String> serving) {
+        return start("127.0.0.1", serving);
+    }
+
+    static ApiCluster startOnIpv6() {
+        return start("::1", List.of("server"));
+    }
+
+    private static ApiCluster start(String host, List<String> serving) {
         String program = assumeInstalled();
         try {
-            ApiCluster cluster = new ApiCluster(program, serving);
+            ApiCluster cluster = new ApiCluster(program, host, serving);
             cluster.processes.begin(1 + serving.size(), cluster::awaitServing);
             return cluster;
         } catch (IOException e) {
@@ -134,7 +145,7 @@ final class ApiCluster implements AutoCloseable {
     }
 
     String address(int server) {
-        return "127.0.0.1:" + ports.get(server);
+        return HostAddresses.authority(host, ports.get(server));
     }
 
     /** A file in the scratch folder of this cluster. */
@@ -208,7 +219,7 @@ final class ApiCluster implements AutoCloseable {
         return List.of(
                 program,
                 "--etcd-servers=http://127.0.0.1:" + storePort,
-                "--bind-address=127.0.0.1",
+                "--bind-address=" + host,
                 "--secure-port=" + port(server),
                 "--tls-cert-file=" + certificates.file(shown + ".pem"),
                 "--tls-private-key-file=" + certificates.file(shown + ".key"),

@@ -1,5 +1,6 @@
 package io.matriarch.dcs.raft;
 
+import io.matriarch.backend.HostAddresses;
 import io.matriarch.spi.DcsException;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -16,7 +17,7 @@ record Address(String host, int port) {
      * @param setting the name of the setting, for the message
      */
     static Address parse(String text, String setting) {
-        Matcher matcher = FORM.matcher(text);
+        Matcher matcher = FORM.matcher(HostAddresses.normalized(text));
         int port = matcher.matches() ? Integer.parseInt(matcher.group(3)) : 0;
         if (port < 1 || port > LARGEST_PORT) {
             throw new DcsException.Misconfigured(
@@ -47,6 +48,6 @@ record Address(String host, int port) {
 
     @Override
     public String toString() {
-        return (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + port;
+        return HostAddresses.authority(host, port);
     }
 }

@@ -1,6 +1,7 @@
 package io.matriarch.dcs.raft;
 
 import io.matriarch.backend.Daemons;
+import io.matriarch.backend.HostAddresses;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -311,8 +312,9 @@ final class Wire implements AutoCloseable {
     }
 
     private ManagedChannel dial(Address member) {
+        String target = HostAddresses.grpcTarget(routes.getOrDefault(member, member).toString());
         NettyChannelBuilder builder =
-                NettyChannelBuilder.forTarget("dns:///" + routes.getOrDefault(member, member))
+                NettyChannelBuilder.forTarget(target)
                         .proxyDetector(address -> null)
                         .eventLoopGroup(LOOP)
                         .channelType(NioSocketChannel.class)

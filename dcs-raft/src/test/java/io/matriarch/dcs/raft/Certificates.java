@@ -27,7 +27,7 @@ final class Certificates {
                     "-out",
                     file(authority + ".pem"));
         }
-        issue("member", "ca", "IP:127.0.0.1");
+        issue("member", "ca", "IP:127.0.0.1,IP:::1");
         issue("elsewhere", "ca", "IP:192.0.2.1");
         issue("stranger", "other-ca", "IP:127.0.0.1");
         openssl("ec", "-in", file("member.key"), "-out", file("member-old.key"));

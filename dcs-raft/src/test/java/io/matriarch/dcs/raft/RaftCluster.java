@@ -47,13 +47,14 @@ final class RaftCluster implements AutoCloseable {
     /** Where the part of a member's log begins that is of its last start. */
     private final Map<Integer, Integer> startedAt = new HashMap<>();
 
-    private RaftCluster(int members, Map<String, String> settings, List<String> prefix) {
+    private RaftCluster(
+            String host, int members, Map<String, String> settings, List<String> prefix) {
         this.settings = settings;
         this.prefix = prefix;
         this.addresses =
                 new ArrayList<>(
                         LoopbackPorts.free(members).stream()
-                                .map(port -> new Address("127.0.0.1", port))
+                                .map(port -> new Address(host, port))
                                 .toList());
     }
 
@@ -75,14 +76,20 @@ final class RaftCluster implements AutoCloseable {
 
     private static RaftCluster start(
             int members, Map<String, String> settings, List<String> prefix) {
-        RaftCluster cluster = new RaftCluster(members, settings, prefix);
+        RaftCluster cluster = new RaftCluster("127.0.0.1", members, settings, prefix);
+        cluster.processes.begin(members, cluster::awaitBegun);
+        return cluster;
+    }
+
+    static RaftCluster startOnIpv6(int members, Map<String, String> settings) {
+        RaftCluster cluster = new RaftCluster("::1", members, settings, List.of());
         cluster.processes.begin(members, cluster::awaitBegun);
         return cluster;
     }
 
     /** Does not wait until they answer. */
     static RaftCluster launch(int members, Map<String, String> settings) {
-        RaftCluster cluster = new RaftCluster(members, settings, List.of());
+        RaftCluster cluster = new RaftCluster("127.0.0.1", members, settings, List.of());
         cluster.processes.begin(members, () -> {});
         return cluster;
     }
