@@ -16,6 +16,7 @@ import org.apache.curator.ensemble.fixed.FixedEnsembleProvider;
 import org.apache.zookeeper.WatchedEvent;
 import org.apache.zookeeper.Watcher;
 import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.client.ZKClientConfig;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -169,9 +170,9 @@ final class Connection implements AutoCloseable {
             String connectString, int millis, Watcher curatorsWatcher, boolean readOnly)
             throws Exception {
         Line line = new Line(curatorsWatcher);
-        line.hosts = hosts(terms);
-        Handle handle =
-                new Handle(connectString, millis, line, line.hosts, tls.config(), endsSession);
+        ZKClientConfig config = tls.config();
+        line.hosts = hosts(terms, config);
+        Handle handle = new Handle(connectString, millis, line, line.hosts, config, endsSession);
         line.handle.complete(handle);
         for (Map.Entry<String, String> auth : settings.auths().entrySet()) {
             handle.addAuthInfo(auth.getKey(), Stored.bytes(auth.getValue()));
@@ -179,12 +180,12 @@ final class Connection implements AutoCloseable {
         return handle;
     }
 
-    private Hosts hosts(Terms asked) {
+    private Hosts hosts(Terms asked, ZKClientConfig config) {
         return new Hosts(
                 settings.hosts(),
                 asked,
                 ticker,
-                tls::beforeAttempt,
+                (server, again) -> tls.beforeAttempt(config, server, again),
                 server -> Hosts.isAway(server, settings.tls().isPresent()),
                 Nap::skip);
     }
@@ -251,12 +252,13 @@ final class Connection implements AutoCloseable {
         /** Of the shortest time that servers grant, for a moment. */
         private Handle shortSession(Watcher watcher) throws IOException {
             Terms brief = new Terms(Pings.SHORT_SESSION, terms.attempt());
+            ZKClientConfig config = tls.config();
             return new Handle(
                     servers(),
                     Math.toIntExact(brief.session().toMillis()),
                     watcher,
-                    hosts(brief),
-                    tls.config(),
+                    hosts(brief, config),
+                    config,
                     true);
         }
 

@@ -1,5 +1,6 @@
 package io.matriarch.dcs.zookeeper;
 
+import io.matriarch.backend.HostAddresses;
 import io.matriarch.backend.KeyStores;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.ErrorText;
@@ -139,9 +140,7 @@ final class TlsProbe {
                         : "; check cacert, cert, key and verify in section ";
         return new DcsException.Misconfigured(
                 "could not establish a TLS connection to ZooKeeper at "
-                        + server.getHostString()
-                        + ":"
-                        + server.getPort()
+                        + HostAddresses.authority(server)
                         + ": "
                         + ErrorText.of(e)
                         + way

@@ -23,7 +23,8 @@ import org.slf4j.LoggerFactory;
 /**
  * TLS for ZooKeeper's client, which wants its keys in files of its own kind: made from the PEM
  * files in a private folder, sealed with a password that only this process knows, and made anew
- * before each connection, so that rotated certificates need no restart.
+ * before each connection, so that neither rotated certificates nor a cleanup of the temporary
+ * directory need a restart.
  *
  * <p>The client says nothing about why TLS failed but in its log. So the second attempt to connect
  * is preceded by one of our own, whose failure is a clear sentence. With {@code verify} off, the
@@ -37,7 +38,7 @@ final class TlsStores implements AutoCloseable {
     private final Optional<ZooKeeperSettings.TlsFiles> files;
     private final String section;
     private final String password = HexFormat.of().formatHex(random());
-    private Optional<Path> folder = Optional.empty();
+    private Optional<KeyDirectory> folder = Optional.empty();
     private boolean closed;
     private volatile Optional<DcsException.Misconfigured> distrusted = Optional.empty();
 
@@ -67,8 +68,12 @@ final class TlsStores implements AutoCloseable {
         config.setProperty(
                 ZKClientConfig.ZOOKEEPER_CLIENT_CNXN_SOCKET,
                 "org.apache.zookeeper.ClientCnxnSocketNetty");
-        TlsProbe probe = probe();
-        store(Optional.empty(), probe);
+        store(config, Optional.empty(), probe());
+        return config;
+    }
+
+    /** The library reads these properties for each connection. */
+    private void pointToStores(ZKClientConfig config) {
         try (ClientX509Util names = new ClientX509Util()) {
             config.setProperty(
                     names.getSslHostnameVerificationEnabledProperty(),
@@ -84,7 +89,6 @@ final class TlsStores implements AutoCloseable {
                 config.setProperty(names.getSslTruststoreTypeProperty(), "PKCS12");
             }
         }
-        return config;
     }
 
     /** Without cacert the authorities that Java knows are trusted. */
@@ -93,11 +97,11 @@ final class TlsStores implements AutoCloseable {
     }
 
     private String file(String name) {
-        return folder.orElseThrow().resolve(name + ".p12").toString();
+        return folder.orElseThrow().path().resolve(name + ".p12").toString();
     }
 
     /** Called on the sending thread of the library, which may be held up a little. */
-    void beforeAttempt(InetSocketAddress server, boolean again) {
+    void beforeAttempt(ZKClientConfig config, InetSocketAddress server, boolean again) {
         if (files.isEmpty()) {
             return;
         }
@@ -106,7 +110,7 @@ final class TlsStores implements AutoCloseable {
             boolean shown = !files.get().verify();
             Optional<X509Certificate> certificate =
                     shown || again ? probe.ask(server) : Optional.empty();
-            store(shown ? certificate : Optional.empty(), probe);
+            store(config, shown ? certificate : Optional.empty(), probe);
         } catch (DcsException.Misconfigured e) {
             distrusted = Optional.of(e);
         }
@@ -126,13 +130,14 @@ final class TlsStores implements AutoCloseable {
         return distrusted;
     }
 
-    private synchronized void store(Optional<X509Certificate> shown, TlsProbe probe) {
+    private synchronized void store(
+            ZKClientConfig config, Optional<X509Certificate> shown, TlsProbe probe) {
         if (closed) {
             return;
         }
         try {
-            if (folder.isEmpty()) {
-                folder = Optional.of(Files.createTempDirectory("zookeeper-tls"));
+            if (folder.isEmpty() || !folder.get().exists()) {
+                folder = Optional.of(KeyDirectory.create());
             }
             KeyStore own = probe.own(password);
             List<X509Certificate> authorities =
@@ -142,6 +147,7 @@ final class TlsStores implements AutoCloseable {
             if (trusted.size() > 0 || !Files.exists(Path.of(file("trusted")))) {
                 write(trusted, file("trusted"));
             }
+            pointToStores(config);
         } catch (IOException | GeneralSecurityException e) {
             throw TlsProbe.unusable(section, e);
         }
@@ -160,11 +166,9 @@ final class TlsStores implements AutoCloseable {
             return;
         }
         try {
-            Files.deleteIfExists(Path.of(file("own")));
-            Files.deleteIfExists(Path.of(file("trusted")));
-            Files.deleteIfExists(folder.get());
+            folder.get().delete();
         } catch (IOException e) {
-            LOG.warn("could not remove directory \"{}\": {}", folder.get(), ErrorText.of(e));
+            LOG.warn("could not remove directory \"{}\": {}", folder.get().path(), ErrorText.of(e));
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.matriarch.dcs.zookeeper;
 
+import io.matriarch.backend.HostAddresses;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.Deadline;
 import io.matriarch.spi.StoreReport;
@@ -41,7 +42,7 @@ final class Versions {
         int millis = (int) Math.max(1, soon.remaining().toMillis());
         Map<String, Supplier<Server>> questions = new LinkedHashMap<>();
         for (InetSocketAddress host : settings.hosts()) {
-            String address = host.getHostString() + ":" + host.getPort();
+            String address = HostAddresses.authority(host);
             questions.put(address, () -> ask(host, address, millis));
         }
         List<Server> servers = StoreReport.askAll(questions, soon);

@@ -35,6 +35,7 @@ final class ZooKeeperDcs implements Dcs {
     /** The parts that only a member has: they need a session. */
     private record Membership(MemberRecord record, LeaderRecord leader, LeaseKeeper keeper) {}
 
+    private final ZooKeeperSettings section;
     private final Scope scope;
     private final int servers;
     private final TlsStores tls;
@@ -47,7 +48,8 @@ final class ZooKeeperDcs implements Dcs {
     private final Optional<Membership> membership;
 
     private ZooKeeperDcs(DcsConfig config, ZooKeeperSettings section, DcsListener listener) {
-        this.scope = config.scope();
+        this.section = section;
+        this.scope = section.belowChroot(config.scope());
         this.servers = section.hosts().size();
         Ticker ticker = config.ticker();
         Paths paths = new Paths(scope);
@@ -139,7 +141,7 @@ final class ZooKeeperDcs implements Dcs {
 
     @Override
     public Snapshot read(Scope wanted, Deadline deadline) {
-        return reader.read(wanted, deadline);
+        return reader.read(section.belowChroot(wanted), deadline);
     }
 
     @Override

@@ -1,6 +1,8 @@
 package io.matriarch.dcs.zookeeper;
 
+import io.matriarch.backend.HostAddresses;
 import io.matriarch.spi.DcsException;
+import io.matriarch.spi.Scope;
 import io.matriarch.spi.Section;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -14,6 +16,7 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.apache.zookeeper.ZooDefs;
+import org.apache.zookeeper.common.PathUtils;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Id;
 
@@ -22,6 +25,7 @@ import org.apache.zookeeper.data.Id;
  *
  * @param section its name, for messages
  * @param hosts the servers, unresolved
+ * @param chroot the path below which all znodes are kept; empty if there is none
  * @param tls files for TLS, if it is on
  * @param acl who may do what with every znode that is created
  * @param auths scheme to credential, shown to the server on each connection
@@ -29,6 +33,7 @@ import org.apache.zookeeper.data.Id;
 record ZooKeeperSettings(
         String section,
         List<InetSocketAddress> hosts,
+        String chroot,
         Optional<TlsFiles> tls,
         List<ACL> acl,
         Map<String, String> auths) {
@@ -54,19 +59,51 @@ record ZooKeeperSettings(
 
     static ZooKeeperSettings of(Section section) {
         List<InetSocketAddress> hosts = new ArrayList<>();
-        section.list("hosts").forEach(text -> hosts.add(host(section, text)));
+        String chroot = "";
+        for (String text : section.list("hosts")) {
+            if (!chroot.isEmpty()) {
+                throw wrong(
+                        section,
+                        "hosts: write the chroot path only once, after the last server, as in"
+                                + " 'zk1:2181,zk2:2181/path'");
+            }
+            int slash = text.contains("://") ? -1 : text.indexOf('/');
+            hosts.add(host(section, slash > 0 ? text.substring(0, slash) : text));
+            chroot = slash > 0 ? chroot(section, text.substring(slash)) : "";
+        }
         if (hosts.isEmpty()) {
             throw wrong(section, "hosts must list at least one server as host:port");
         }
         return new ZooKeeperSettings(
-                section.name(), List.copyOf(hosts), tls(section), acl(section), auths(section));
+                section.name(),
+                List.copyOf(hosts),
+                chroot,
+                tls(section),
+                acl(section),
+                auths(section));
+    }
+
+    private static String chroot(Section section, String text) {
+        String path = text.replaceAll("/+", "/").replaceFirst("/$", "");
+        try {
+            PathUtils.validatePath(path.isEmpty() ? "/" : path);
+            return path;
+        } catch (IllegalArgumentException e) {
+            throw wrong(section, "hosts: '" + text + "' is not a valid chroot path");
+        }
+    }
+
+    /**
+     * Where a cluster's znodes are. The client library is not told of the chroot, because it could
+     * not create the path, and barriers need a root that exists.
+     */
+    Scope belowChroot(Scope scope) {
+        return new Scope(chroot + "/" + scope.namespace(), scope.name());
     }
 
     /** As the library wants it; the addresses that count are those of {@link Hosts}. */
     String connectString() {
-        return hosts.stream()
-                .map(host -> text(host.getHostString(), host.getPort()))
-                .collect(Collectors.joining(","));
+        return hosts.stream().map(HostAddresses::authority).collect(Collectors.joining(","));
     }
 
     /**
@@ -82,17 +119,12 @@ record ZooKeeperSettings(
             if (named && !Objects.equals(own.getAddress(), other.getAddress())) {
                 return Optional.empty();
             }
-            others.add(text(named ? host.getHostString() : other.getHostString(), other.getPort()));
+            String name = named ? host.getHostString() : other.getHostString();
+            others.add(HostAddresses.authority(name, other.getPort()));
         }
+        int last = others.size() - 1;
+        others.set(last, others.get(last) + chroot);
         return Optional.of(others);
-    }
-
-    private static String text(String host, int port) {
-        return bracketed(host) + ":" + port;
-    }
-
-    private static String bracketed(String host) {
-        return host.contains(":") ? "[" + host + "]" : host;
     }
 
     private static InetSocketAddress host(Section section, String text) {
@@ -136,6 +168,13 @@ record ZooKeeperSettings(
     private static Map<String, String> auths(Section section) {
         Map<String, String> auths = new TreeMap<>();
         section.map("auth_data").forEach((scheme, value) -> auths.put(scheme, value.toString()));
+        if (auths.containsKey("sasl")) {
+            throw new DcsException.Misconfigured(
+                    section.name()
+                            + ".auth_data: SASL authentication is not supported; use the scheme"
+                            + " digest or a client certificate, and grant that identity access in"
+                            + " the ACLs of the znodes");
+        }
         return auths;
     }
 

@@ -66,10 +66,16 @@ final class Ensemble implements ThreeServersConformance.Servers, AutoCloseable {
 
     /** One server that wants client certificates. */
     static Ensemble startTls(LoopbackCertificates made) {
+        return startTls(made, "0.0.0.0");
+    }
+
+    /** As {@link #startTls(LoopbackCertificates)}, with TLS only on this address. */
+    static Ensemble startTls(LoopbackCertificates made, String address) {
         String password = "sealed";
         return start(
                 1,
                 List.of(
+                        "secureClientPortAddress=" + address,
                         "serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory",
                         "ssl.keyStore.location=" + made.serverStore(password),
                         "ssl.keyStore.password=" + password,

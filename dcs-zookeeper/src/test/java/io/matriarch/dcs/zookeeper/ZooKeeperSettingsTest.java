@@ -9,6 +9,7 @@ import io.matriarch.spi.DcsConfig;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.DcsProvider;
 import io.matriarch.spi.DcsSettings;
+import io.matriarch.spi.Scope;
 import io.matriarch.spi.Section;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -105,6 +106,29 @@ class ZooKeeperSettingsTest {
                             "could not read the cluster state: no connection to ZooKeeper at"
                                     + " 127.0.0.1:9,localhost:9");
         }
+    }
+
+    @Test
+    void aChrootFollowsTheLastServer() {
+        ZooKeeperSettings settings = of(Map.of("hosts", "a:1,[::1]:2/apps//pg/"));
+        assertThat(settings.connectString()).isEqualTo("a:1,[::1]:2");
+        assertThat(settings.belowChroot(new Scope("/service/", "x")).path())
+                .isEqualTo("/apps/pg/service/x");
+        assertThat(of(Map.of("hosts", "a/")).chroot()).isEmpty();
+        assertThat(rerouted(Map.of("hosts", List.of("127.0.0.1", "127.0.0.2/pg"))))
+                .map(ZooKeeperSettings::chroot)
+                .contains("/pg");
+        wrong(Map.of("hosts", "a/pg,b/pg"), "only once, after the last server");
+        wrong(Map.of("hosts", "a/pg/../x"), "is not a valid chroot path");
+        wrong(Map.of("hosts", "a,/pg"), "'/pg' is not host:port");
+        wrong(Map.of("hosts", "zk://a:1"), "'zk://a:1' is not host:port");
+    }
+
+    @Test
+    void saslIsRefusedWithTheReason() {
+        wrong(
+                Map.of("hosts", "a", "auth_data", Map.of("sasl", "u:secret")),
+                "SASL authentication is not supported; use the scheme digest");
     }
 
     private static Optional<ZooKeeperSettings> rerouted(Map<String, Object> values) {
