@@ -1,5 +1,6 @@
 package io.matriarch.postgres.lifecycle;
 
+import java.util.concurrent.locks.LockSupport;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.ProcFs;
 import io.matriarch.postgres.os.ServerProcess;
@@ -32,6 +33,7 @@ public final class Killer {
 
     private static final Duration FIRST_REPORT = Duration.ofSeconds(2);
     private static final Duration REPORT_INTERVAL = Duration.ofMinutes(1);
+    private static final Duration STUCK_PAUSE = Duration.ofMillis(250);
 
     /** No process can have this id: it is above the kernel's limit. */
     static final ServerProcess NOBODY = new ServerProcess(1L << 30, 0);
@@ -70,6 +72,7 @@ public final class Killer {
             Supplier<List<ServerProcess>> remains) {
         Cancellation wait = new Cancellation();
         long reportAt = System.nanoTime() + FIRST_REPORT.toNanos();
+        boolean stuck = false;
         Set<ServerProcess> seen = new LinkedHashSet<>(children);
         Optional<String> blind = postmaster.flatMap(server -> list(server, seen));
         postmaster.ifPresent(ServerProcess::kill);
@@ -90,6 +93,11 @@ public final class Killer {
             if (System.nanoTime() - reportAt > 0) {
                 log.error("PostgreSQL processes are still running after SIGKILL: {}", pids(left));
                 reportAt = System.nanoTime() + REPORT_INTERVAL.toNanos();
+                stuck = true;
+            }
+            if (stuck) {
+                // A disk can hang for hours, and each round reads all of /proc.
+                LockSupport.parkNanos(STUCK_PAUSE.toNanos());
             }
             if (!wait.tick() && Thread.currentThread().isInterrupted()) {
                 return;
