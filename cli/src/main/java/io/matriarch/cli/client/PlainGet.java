@@ -1,5 +1,6 @@
 package io.matriarch.cli.client;
 
+import io.matriarch.engine.rest.RestClient;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -32,9 +33,13 @@ final class PlainGet {
                     status < HttpURLConnection.HTTP_BAD_REQUEST
                             ? connection.getInputStream()
                             : connection.getErrorStream()) {
-                String text =
-                        body == null ? "" : new String(body.readAllBytes(), StandardCharsets.UTF_8);
-                return new ApiAnswer(status, text);
+                int most = RestClient.MAX_RESPONSE_BYTES;
+                byte[] bytes = body == null ? new byte[0] : body.readNBytes(most + 1);
+                if (bytes.length > most) {
+                    throw new IOException(
+                            "the response exceeds the limit of " + (most >> 20) + " MB");
+                }
+                return new ApiAnswer(status, new String(bytes, StandardCharsets.UTF_8));
             }
         } catch (IOException e) {
             throw new ApiException(url + " is not reachable: " + e.getMessage(), true, e);

@@ -12,7 +12,9 @@ import io.matriarch.cli.terminal.CtlError;
 import io.matriarch.cli.terminal.TextEditor;
 import io.matriarch.cli.terminal.Verdict;
 import io.matriarch.cli.terminal.YamlText;
+import io.matriarch.engine.codec.ClusterCodec;
 import io.matriarch.engine.codec.FileErrors;
+import io.matriarch.engine.codec.InputLimits;
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.config.dynamic.ConfigChange;
 import io.matriarch.engine.config.dynamic.DynamicConfig;
@@ -82,14 +84,7 @@ final class EditConfigCommand extends CtlCommand {
     Verdict act() throws InterruptedException {
         try (CtlSession session = open(cluster.name())) {
             ClusterPicture picture = session.picture();
-            Map<String, Object> before =
-                    picture.view()
-                            .config()
-                            .orElseThrow(
-                                    () ->
-                                            new CtlError(
-                                                    "The config key does not exist in the cluster "
-                                                            + session.cluster()));
+            Map<String, Object> before = stored(picture);
             Map<String, Object> after = changed(before, session.cluster());
             String oldText = YamlText.block(before);
             String newText = YamlText.block(after);
@@ -108,6 +103,21 @@ final class EditConfigCommand extends CtlCommand {
             }
             return isConfirmed() ? write(session, picture, after) : Verdict.REFUSED;
         }
+    }
+
+    /** A config key that cannot be read can only be replaced. */
+    private Map<String, Object> stored(ClusterPicture picture) {
+        Optional<Map<String, Object>> config = picture.view().config();
+        if (config.isPresent()) {
+            return config.get();
+        }
+        Optional<String> problem = ClusterCodec.configProblem(picture.view().snapshot());
+        if (problem.isPresent() && replace != null) {
+            return Map.of();
+        }
+        throw new CtlError(
+                problem.orElse(
+                        "The config key does not exist in the cluster " + picture.cluster()));
     }
 
     /**
@@ -192,10 +202,11 @@ final class EditConfigCommand extends CtlCommand {
 
     private Map<String, Object> read(String file) {
         if (file.equals(STDIN)) {
-            return YamlText.parseMapping(console().rest(), "Standard input");
+            return YamlText.parseMapping(console().rest(InputLimits.MAX_BYTES), "Standard input");
         }
         try {
-            return YamlText.parseMapping(EncodedText.read(Path.of(file)), "The file " + file);
+            return YamlText.parseMapping(
+                    EncodedText.readLimited(Path.of(file)), "The file " + file);
         } catch (IOException e) {
             throw new CtlError("Could not read file \"" + file + "\": " + FileErrors.reason(e), e);
         }

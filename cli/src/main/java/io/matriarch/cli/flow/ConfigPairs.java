@@ -44,7 +44,7 @@ public final class ConfigPairs {
     private static Object value(String pair, int equals) {
         try {
             return YamlText.parse(pair.substring(equals + 1));
-        } catch (YAMLException e) {
+        } catch (YAMLException | IllegalArgumentException e) {
             throw new CtlError(
                     "Invalid parameter setting " + pair + ": " + YamlText.oneLine(e.getMessage()),
                     e);

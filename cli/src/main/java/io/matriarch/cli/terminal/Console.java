@@ -219,4 +219,19 @@ public final class Console {
             throw new UncheckedIOException("could not read standard input", e);
         }
     }
+
+    /** Like {@link #rest()}, but stops reading as soon as the text is longer than the limit. */
+    public String rest(int limit) {
+        try {
+            StringBuilder text = new StringBuilder();
+            char[] buffer = new char[8192];
+            int count = 0;
+            while (count >= 0 && text.append(buffer, 0, count).length() <= limit) {
+                count = in.read(buffer);
+            }
+            return text.toString();
+        } catch (IOException e) {
+            throw new UncheckedIOException("could not read standard input", e);
+        }
+    }
 }

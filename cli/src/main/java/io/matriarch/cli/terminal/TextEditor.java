@@ -1,5 +1,7 @@
 package io.matriarch.cli.terminal;
 
+import io.matriarch.engine.codec.FileErrors;
+import io.matriarch.engine.config.value.EncodedText;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,12 +29,20 @@ public final class TextEditor {
                 if (code != 0) {
                     throw new CtlError("Editor exited with return code " + code);
                 }
-                return Files.readString(file);
+                return edited(file);
             } finally {
                 Files.delete(file);
             }
         } catch (IOException e) {
             throw new CtlError("Could not run editor \"" + editor + "\": " + e.getMessage(), e);
+        }
+    }
+
+    private static String edited(Path file) {
+        try {
+            return EncodedText.readLimited(file);
+        } catch (IOException e) {
+            throw new CtlError("Could not read the edited text: " + FileErrors.reason(e), e);
         }
     }
 

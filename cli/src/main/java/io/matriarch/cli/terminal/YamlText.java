@@ -1,5 +1,6 @@
 package io.matriarch.cli.terminal;
 
+import io.matriarch.engine.config.value.YamlLimits;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -38,11 +39,13 @@ public final class YamlText {
 
     /**
      * @return scalars, lists and maps; null for an empty document
-     * @throws YAMLException if the text is no YAML
+     * @throws YAMLException if the text is not YAML
+     * @throws IllegalArgumentException if it exceeds a limit of {@link YamlLimits}
      */
     public static Object parse(String text) {
+        YamlLimits.check(text);
         DumperOptions unused = new DumperOptions();
-        LoaderOptions options = new LoaderOptions();
+        LoaderOptions options = YamlLimits.options();
         return new Yaml(
                         new SafeConstructor(options),
                         new Representer(unused),
@@ -62,6 +65,8 @@ public final class YamlText {
             value = parse(text);
         } catch (YAMLException e) {
             throw new CtlError(source + " is not valid YAML: " + oneLine(e.getMessage()), e);
+        } catch (IllegalArgumentException e) {
+            throw new CtlError(source + " could not be read: " + e.getMessage(), e);
         }
         if (!(value instanceof Map<?, ?> map)) {
             throw new CtlError(source + " must be a YAML mapping");

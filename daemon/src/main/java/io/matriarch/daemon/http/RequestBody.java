@@ -1,5 +1,6 @@
 package io.matriarch.daemon.http;
 
+import io.matriarch.engine.codec.InputLimits;
 import io.matriarch.engine.codec.Json;
 import java.util.Map;
 import java.util.Optional;
@@ -28,7 +29,10 @@ record RequestBody(Map<String, Object> object, Optional<Response> refusal) {
 
     private static RequestBody parsed(String text) {
         try {
-            return new RequestBody(Json.object(text), Optional.empty());
+            return new RequestBody(Json.limitedObject(text), Optional.empty());
+        } catch (InputLimits.Exceeded e) {
+            String reason = "could not read the request body: " + e.getMessage();
+            return new RequestBody(Map.of(), Optional.of(Response.text(413, reason)));
         } catch (IllegalArgumentException e) {
             // The client is told by the page; what exactly is wrong with its text is its own
             // affair.

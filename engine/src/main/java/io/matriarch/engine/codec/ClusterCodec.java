@@ -63,7 +63,7 @@ public final class ClusterCodec {
     public static ClusterView view(Snapshot snapshot) {
         return new ClusterView(
                 text(snapshot, EntryKind.INITIALIZE),
-                text(snapshot, EntryKind.CONFIG).flatMap(ClusterCodec::object),
+                text(snapshot, EntryKind.CONFIG).flatMap(ClusterCodec::config),
                 version(snapshot, EntryKind.CONFIG),
                 snapshot.leader(),
                 members(snapshot),
@@ -85,8 +85,25 @@ public final class ClusterCodec {
         return snapshot.entry(kind).map(Entry::version);
     }
 
-    private static Optional<Map<String, Object>> object(String text) {
-        return Fields.parse(text).map(Fields::values).map(Collections::unmodifiableMap);
+    private static Optional<Map<String, Object>> config(String text) {
+        try {
+            return Optional.of(Collections.unmodifiableMap(Json.limitedObject(text)));
+        } catch (IllegalArgumentException e) {
+            return Optional.empty(); // configProblem reports the reason
+        }
+    }
+
+    /** Why the config key cannot be read; empty if it can, or if it does not exist. */
+    public static Optional<String> configProblem(Snapshot snapshot) {
+        try {
+            text(snapshot, EntryKind.CONFIG).ifPresent(Json::limitedObject);
+            return Optional.empty();
+        } catch (IllegalArgumentException e) {
+            return Optional.of(
+                    "could not read the config key in the DCS: "
+                            + e.getMessage()
+                            + "; replace it with matriarchctl edit-config --replace");
+        }
     }
 
     private static SortedMap<String, Member> members(Snapshot snapshot) {

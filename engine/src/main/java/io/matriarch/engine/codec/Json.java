@@ -21,6 +21,9 @@ public final class Json {
     /** Binding to classes is not needed, and loading what does it takes longer than reading. */
     private static final JsonFactory FACTORY = new JsonFactory();
 
+    /** For what members write. The history of a cluster can be longer than any configuration. */
+    private static final int MAX_VALUES = 5 * InputLimits.MAX_VALUES;
+
     private Json() {}
 
     /** Without any white space, as the store holds it. */
@@ -38,6 +41,17 @@ public final class Json {
      */
     public static Map<String, Object> object(String text) {
         return asObject(value(text));
+    }
+
+    /**
+     * Reads a configuration or the body of a request.
+     *
+     * @throws InputLimits.Exceeded if the text exceeds a limit
+     * @throws IllegalArgumentException if the text is not a JSON object
+     */
+    public static Map<String, Object> limitedObject(String text) {
+        InputLimits.checkSize(text.length());
+        return asObject(value(text, InputLimits.MAX_VALUES));
     }
 
     /**
@@ -63,11 +77,15 @@ public final class Json {
      * @throws IllegalArgumentException if the text is no JSON; one sentence that says why
      */
     public static Object value(String text) {
+        return value(text, MAX_VALUES);
+    }
+
+    private static Object value(String text, int maxValues) {
         try (JsonParser parser = FACTORY.createParser(text)) {
             if (parser.nextToken() == null) {
                 throw new IllegalArgumentException("expected JSON, but found nothing");
             }
-            Object value = value(parser);
+            Object value = new TreeReader(parser, maxValues).value(0);
             if (parser.nextToken() != null) {
                 throw new JsonParseException(parser, "unexpected text after the value");
             }
@@ -79,32 +97,45 @@ public final class Json {
         }
     }
 
-    /** The parser limits how deep this goes. */
-    private static Object value(JsonParser parser) throws IOException {
-        return switch (parser.currentToken()) {
-            case START_OBJECT -> {
-                Map<String, Object> map = new LinkedHashMap<>();
-                while (parser.nextToken() != JsonToken.END_OBJECT) {
-                    String key = parser.currentName();
-                    parser.nextToken();
-                    map.put(key, value(parser));
+    /** Builds the values, and stops before they can fill the heap or the stack. */
+    private static final class TreeReader {
+        private final JsonParser parser;
+        private final int maxValues;
+        private int values;
+
+        TreeReader(JsonParser parser, int maxValues) {
+            this.parser = parser;
+            this.maxValues = maxValues;
+        }
+
+        Object value(int parents) throws IOException {
+            int depth = parser.currentToken().isStructStart() ? parents + 1 : parents;
+            InputLimits.checkStructure(depth, ++values, maxValues);
+            return switch (parser.currentToken()) {
+                case START_OBJECT -> {
+                    Map<String, Object> map = new LinkedHashMap<>();
+                    while (parser.nextToken() != JsonToken.END_OBJECT) {
+                        String key = parser.currentName();
+                        parser.nextToken();
+                        map.put(key, value(depth));
+                    }
+                    yield map;
                 }
-                yield map;
-            }
-            case START_ARRAY -> {
-                List<Object> list = new ArrayList<>();
-                while (parser.nextToken() != JsonToken.END_ARRAY) {
-                    list.add(value(parser));
+                case START_ARRAY -> {
+                    List<Object> list = new ArrayList<>();
+                    while (parser.nextToken() != JsonToken.END_ARRAY) {
+                        list.add(value(depth));
+                    }
+                    yield list;
                 }
-                yield list;
-            }
-            case VALUE_STRING -> parser.getText();
-            case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> parser.getNumberValue();
-            case VALUE_TRUE -> true;
-            case VALUE_FALSE -> false;
-            case VALUE_NULL -> null;
-            default -> throw new JsonParseException(parser, "expected a value");
-        };
+                case VALUE_STRING -> parser.getText();
+                case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> parser.getNumberValue();
+                case VALUE_TRUE -> true;
+                case VALUE_FALSE -> false;
+                case VALUE_NULL -> null;
+                default -> throw new JsonParseException(parser, "expected a value");
+            };
+        }
     }
 
     private static String sentence(JsonProcessingException e) {

@@ -1,5 +1,6 @@
 package io.matriarch.engine.rest;
 
+import io.matriarch.engine.codec.InputLimits;
 import io.matriarch.engine.codec.Product;
 import io.matriarch.engine.config.CtlConfig;
 import io.matriarch.spi.tls.NoTls;
@@ -34,6 +35,9 @@ import javax.net.ssl.SSLContext;
  * and end when it is idle.
  */
 public final class RestClient {
+    /** The largest response that a tool reads. A snapshot contains all keys of the cluster. */
+    public static final int MAX_RESPONSE_BYTES = 4 * InputLimits.MAX_BYTES;
+
     private static final int THREADS = 3;
 
     /** In place of a name: the server is called by its own, or need not prove one. */
@@ -42,6 +46,7 @@ public final class RestClient {
     private final ThreadPoolExecutor executor = executor();
     private final HttpClient plain;
     private final boolean insecure;
+    private final int maxResponseBytes;
 
     /**
      * Makes a client for TLS, with the name that a server has to prove if it is called by its
@@ -52,8 +57,10 @@ public final class RestClient {
     private final Map<String, HttpClient> byName = new ConcurrentHashMap<>();
     private final Optional<String> authorization;
 
-    private RestClient(CtlConfig config, boolean insecure, Duration connectTimeout) {
+    private RestClient(
+            CtlConfig config, boolean insecure, Duration connectTimeout, int maxResponseBytes) {
         this.insecure = insecure;
+        this.maxResponseBytes = maxResponseBytes;
         plain = client(new NoTls(), connectTimeout);
         maker =
                 name ->
@@ -98,7 +105,7 @@ public final class RestClient {
      * @throws IllegalArgumentException if a TLS file is unusable
      */
     public static RestClient ofOperator(CtlConfig config) {
-        return new RestClient(config, config.insecure(), Duration.ofSeconds(3));
+        return new RestClient(config, config.insecure(), Duration.ofSeconds(3), MAX_RESPONSE_BYTES);
     }
 
     /**
@@ -108,7 +115,7 @@ public final class RestClient {
      * @throws IllegalArgumentException if a TLS file is unusable
      */
     public static RestClient ofMember(CtlConfig config) {
-        return new RestClient(config, true, Duration.ofSeconds(2));
+        return new RestClient(config, true, Duration.ofSeconds(2), InputLimits.MAX_BYTES);
     }
 
     /**
@@ -186,8 +193,7 @@ public final class RestClient {
 
     private CompletableFuture<HttpResponse<String>> begin(
             ApiAddress to, String path, Exchange exchange, Function<URI, HttpRequest> request) {
-        HttpResponse.BodyHandler<String> text =
-                HttpResponse.BodyHandlers.ofString(StandardCharsets.UTF_8);
+        HttpResponse.BodyHandler<String> text = response -> new LimitedBody(maxResponseBytes);
         // The caller waits neither for a name service nor for TLS to be set up.
         if (to.isPlain() && (!isTls(to) || byName.containsKey(ANY))) {
             return exchange.begin(

@@ -47,6 +47,16 @@ class RestClientTest {
     }
 
     @Test
+    void refusesAnOversizedResponse() throws Exception {
+        String response = "HTTP/1.0 200 OK\r\n\r\n" + "x".repeat((1 << 20) + 1);
+        try (Peer peer = new Peer(response, true)) {
+            assertThatThrownBy(() -> client.get(peer.url(), "/patroni", BUDGET))
+                    .isInstanceOf(Unreachable.class)
+                    .hasMessageEndingWith("the response exceeds the limit of 1 MB");
+        }
+    }
+
+    @Test
     void silenceEndsWithTheBudget() throws Exception {
         for (String begun : new String[] {"", "HTTP/1.0 200 OK\r\n\r\nhalf an ans"}) {
             long least = Long.MAX_VALUE;

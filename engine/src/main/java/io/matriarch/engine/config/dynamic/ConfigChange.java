@@ -1,5 +1,6 @@
 package io.matriarch.engine.config.dynamic;
 
+import io.matriarch.engine.codec.InputLimits;
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.config.schema.ConfigSchema;
 import io.matriarch.engine.config.value.ConfigException;
@@ -35,7 +36,19 @@ public final class ConfigChange {
                                 unwritable(after).stream()
                                         .filter(name -> !known.contains(name))
                                         .findFirst()
-                                        .map(ConfigChange::unwritable));
+                                        .map(ConfigChange::unwritable))
+                .or(() -> unstorable(after));
+    }
+
+    /** Members could not read the document back, or JSON cannot represent one of its numbers. */
+    private static Optional<String> unstorable(Map<String, Object> document) {
+        try {
+            InputLimits.checkStructure(document);
+            InputLimits.checkSize(Json.compact(document).length());
+            return Optional.empty();
+        } catch (IllegalArgumentException e) {
+            return Optional.of("cannot store the dynamic configuration: " + e.getMessage());
+        }
     }
 
     /** One sentence for each value that members do not take as written, or for the whole. */
@@ -50,7 +63,8 @@ public final class ConfigChange {
         }
     }
 
-    private static List<String> unknownKeys(Map<String, Object> document) {
+    /** The part of {@link #warnings} that is about keys which no member reads. */
+    public static List<String> unknownKeys(Map<String, Object> document) {
         return ConfigSchema.problemsOfDynamic(document, new Places(Map.of(), "")).stream()
                 .filter(problem -> problem.grade() == Problem.Grade.UNKNOWN)
                 .map(Problem::toString)

@@ -1,5 +1,6 @@
 package io.matriarch.engine.config.load;
 
+import io.matriarch.engine.codec.InputLimits;
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.config.dynamic.DynamicConfig;
 import io.matriarch.engine.config.value.ConfigException;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -26,6 +28,10 @@ import java.util.stream.Stream;
  */
 record ConfigSources(Map<String, Object> values, Places places, List<String> warnings) {
     private static final char NO_BREAK_SPACE = '\u00a0';
+
+    /** YAML takes the opening bracket of an unquoted IPv6 address for the start of a list. */
+    private static final Pattern UNQUOTED_IPV6 =
+            Pattern.compile("(?m)^[^#'\"\\n]*\\[[0-9a-fA-F.]*:[0-9a-fA-F:.]+]:[0-9]");
 
     /**
      * @param path a file, or a directory whose {@code .yml} and {@code .yaml} files are merged in
@@ -70,8 +76,18 @@ record ConfigSources(Map<String, Object> values, Places places, List<String> war
 
     private static ConfigSources files(Path path) {
         ConfigSources sources = empty(path.toString());
+        long size = 0;
         for (Path file : Files.isDirectory(path) ? listed(path) : List.of(path)) {
-            sources = sources.with(file.toString(), text(file));
+            String text = text(file);
+            size += text.length();
+            try {
+                InputLimits.checkSize(size);
+                sources = sources.with(file.toString(), text);
+                InputLimits.checkStructure(sources.values);
+            } catch (InputLimits.Exceeded e) {
+                throw new ConfigException(
+                        "could not read the files in " + path + ": " + e.getMessage(), e);
+            }
         }
         return sources;
     }
@@ -95,7 +111,7 @@ record ConfigSources(Map<String, Object> values, Places places, List<String> war
 
     private static String text(Path file) {
         try {
-            return EncodedText.read(file);
+            return EncodedText.readLimited(file);
         } catch (IOException e) {
             throw unreadable(file, e);
         }
@@ -116,6 +132,10 @@ record ConfigSources(Map<String, Object> values, Places places, List<String> war
         try {
             return YamlText.parse(source, text);
         } catch (ConfigException e) {
+            if (UNQUOTED_IPV6.matcher(text).find()) {
+                throw new ConfigException(
+                        e.getMessage() + "; put IPv6 addresses in quotes, such as '[::1]:8008'", e);
+            }
             int place = text.indexOf(NO_BREAK_SPACE);
             if (place < 0) {
                 throw e;

@@ -1,6 +1,8 @@
 package io.matriarch.engine.config.value;
 
+import io.matriarch.engine.codec.InputLimits;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
@@ -20,7 +22,25 @@ public final class EncodedText {
      * @throws CharacterCodingException if it is neither
      */
     public static String read(Path file) throws IOException {
-        byte[] bytes = Files.readAllBytes(file);
+        return decode(Files.readAllBytes(file));
+    }
+
+    /**
+     * Like {@link #read}, for a configuration. Reads no more than {@link InputLimits} allows.
+     *
+     * @throws IOException also if the file is too large
+     */
+    public static String readLimited(Path file) throws IOException {
+        try (InputStream stream = Files.newInputStream(file)) {
+            byte[] bytes = stream.readNBytes(InputLimits.MAX_BYTES + 1);
+            InputLimits.checkSize(bytes.length);
+            return decode(bytes);
+        } catch (InputLimits.Exceeded e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    private static String decode(byte[] bytes) throws CharacterCodingException {
         String text = encoding(bytes).newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
         return !text.isEmpty() && text.charAt(0) == MARK ? text.substring(1) : text;
     }

@@ -15,7 +15,6 @@ import org.yaml.snakeyaml.constructor.SafeConstructor;
 import org.yaml.snakeyaml.error.Mark;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
-import org.yaml.snakeyaml.nodes.CollectionNode;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.NodeTuple;
@@ -36,21 +35,24 @@ import org.yaml.snakeyaml.resolver.Resolver;
 public record YamlText(Object value, Map<String, String> places, List<String> warnings) {
     /**
      * @param source what messages call the text: a file, or a variable
-     * @throws ConfigException if the text is no YAML
+     * @throws ConfigException if the text is not YAML, or exceeds a limit of {@link YamlLimits}
      */
     public static YamlText parse(String source, String text) {
         try {
+            YamlLimits.check(text);
             Map<String, String> places = new HashMap<>();
             List<String> warnings = new ArrayList<>();
             Node root = yaml().compose(new StringReader(text));
             if (root != null) {
-                new Walk(source, places, warnings).visit("", root, new HashSet<>());
+                new Walk(source, places, warnings).visit("", root);
             }
             return new YamlText(yaml().load(text), places, warnings);
         } catch (MarkedYAMLException e) {
             throw new ConfigException(sentence(source, e), e);
         } catch (YAMLException e) {
             throw new ConfigException(source + ": not valid YAML: " + firstLine(e.getMessage()), e);
+        } catch (IllegalArgumentException e) {
+            throw new ConfigException(source + ": " + e.getMessage(), e);
         }
     }
 
@@ -71,10 +73,9 @@ public record YamlText(Object value, Map<String, String> places, List<String> wa
     }
 
     private static Yaml yaml() {
-        LoaderOptions options = new LoaderOptions();
+        LoaderOptions options = YamlLimits.options();
         options.setAllowDuplicateKeys(true);
         options.setWarnOnDuplicateKeys(false);
-        options.setMaxAliasesForCollections(1000);
         DumperOptions unused = new DumperOptions();
         return new Yaml(
                 new SafeConstructor(options),
@@ -84,25 +85,17 @@ public record YamlText(Object value, Map<String, String> places, List<String> wa
                 new PeerResolver());
     }
 
-    /** Finds the place of each key, keys that are there twice, and structures without an end. */
+    /** Finds the place of each key, and keys that are there twice. */
     private record Walk(String source, Map<String, String> places, List<String> warnings) {
-        void visit(String path, Node node, Set<Node> above) {
-            if (!(node instanceof CollectionNode)) {
-                return;
-            }
-            if (!above.add(node)) {
-                throw new ConfigException(
-                        place(node) + ": an alias refers to a value that contains it; remove it");
-            }
+        void visit(String path, Node node) {
             if (node instanceof MappingNode mapping) {
-                mapping(path, mapping, above);
+                mapping(path, mapping);
             } else if (node instanceof SequenceNode sequence) {
-                sequence.getValue().forEach(item -> visit(path, item, above));
+                sequence.getValue().forEach(item -> visit(path, item));
             }
-            above.remove(node);
         }
 
-        private void mapping(String path, MappingNode mapping, Set<Node> above) {
+        private void mapping(String path, MappingNode mapping) {
             Set<String> seen = new HashSet<>();
             for (NodeTuple tuple : mapping.getValue()) {
                 if (!(tuple.getKeyNode() instanceof ScalarNode key)) {
@@ -112,7 +105,7 @@ public record YamlText(Object value, Map<String, String> places, List<String> wa
                 String name =
                         merge || path.isEmpty() ? key.getValue() : path + "." + key.getValue();
                 if (merge) {
-                    visit(path, tuple.getValueNode(), above);
+                    visit(path, tuple.getValueNode());
                     continue;
                 }
                 if (!seen.add(key.getValue())) {
@@ -123,7 +116,7 @@ public record YamlText(Object value, Map<String, String> places, List<String> wa
                                     + ")");
                 }
                 places.put(name, place(key));
-                visit(name, tuple.getValueNode(), above);
+                visit(name, tuple.getValueNode());
             }
         }
 
