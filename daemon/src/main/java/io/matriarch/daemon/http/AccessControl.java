@@ -34,6 +34,11 @@ final class AccessControl {
         networks = config.allowlist().stream().flatMap(item -> resolve(item).stream()).toList();
     }
 
+    /** Whether {@link #refusal} may block for this request. */
+    boolean resolvesNamesFor(Request request) {
+        return config.allowlistIncludeMembers() && !contains(networks, request.peer());
+    }
+
     /** The refusal, if there is one. Blocks while names of members are looked up. */
     Optional<Response> refusal(Request request) {
         return refusal(request, addressMatters() && !addressAllowed(request.peer()));

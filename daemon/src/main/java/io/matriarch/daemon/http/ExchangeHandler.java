@@ -1,5 +1,6 @@
 package io.matriarch.daemon.http;
 
+import io.matriarch.daemon.http.ClientConnections.Client;
 import io.matriarch.engine.codec.Product;
 import io.matriarch.engine.config.RestApiConfig;
 import io.matriarch.engine.rest.RequestTarget;
@@ -9,34 +10,29 @@ import io.undertow.server.SSLSessionInfo;
 import io.undertow.util.Headers;
 import io.undertow.util.HttpString;
 import io.undertow.util.SameThreadExecutor;
-import java.io.Closeable;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.xnio.XnioExecutor;
 
 /** Turns what Undertow read into a {@link Request}, and a {@link Response} into what it writes. */
 final class ExchangeHandler implements HttpHandler {
     private static final Logger LOG = LoggerFactory.getLogger(ExchangeHandler.class);
-    private static final int TOO_LARGE = 413;
 
-    private final Endpoint endpoint;
+    private final RequestHandler handler;
     private final Supplier<RestApiConfig> config;
-    private final Duration bodyTime;
+    private final ClientConnections connections;
 
-    ExchangeHandler(Endpoint endpoint, Supplier<RestApiConfig> config, Duration bodyTime) {
-        this.endpoint = endpoint;
+    ExchangeHandler(
+            RequestHandler handler, Supplier<RestApiConfig> config, ClientConnections connections) {
+        this.handler = handler;
         this.config = config;
-        this.bodyTime = bodyTime;
+        this.connections = connections;
     }
 
     @Override
@@ -49,35 +45,11 @@ final class ExchangeHandler implements HttpHandler {
                         next.proceed();
                     });
         }
-        boolean announced =
-                exchange.getRequestHeaders().contains(Headers.CONTENT_LENGTH)
-                        || exchange.getRequestHeaders().contains(Headers.TRANSFER_ENCODING);
-        if (!announced) {
-            hangUpAfter(exchange);
-            answer(exchange, Optional.empty());
-            return;
-        }
-        // A client that sends its body drop by drop is cut off.
-        XnioExecutor.Key limit =
-                exchange.getIoThread()
-                        .executeAfter(
-                                () -> drop(exchange.getConnection()),
-                                bodyTime.toMillis(),
-                                TimeUnit.MILLISECONDS);
-        exchange.getRequestReceiver()
-                .receiveFullBytes(
-                        (received, bytes) -> {
-                            limit.remove();
-                            answer(
-                                    received,
-                                    Optional.of(new String(bytes, StandardCharsets.UTF_8)));
-                        },
-                        (failed, error) -> {
-                            limit.remove();
-                            LOG.debug("could not read the body of a REST API request", error);
-                            failed.setPersistent(false);
-                            send(failed, Response.page(TOO_LARGE));
-                        });
+        // Undertow's default status is 200, which a connection that is closing must not get.
+        connections
+                .of(exchange)
+                .ifPresentOrElse(
+                        client -> answer(exchange, client), () -> exchange.setStatusCode(503));
     }
 
     /**
@@ -85,29 +57,27 @@ final class ExchangeHandler implements HttpHandler {
      * overtakes the answer. A request without a body has been read whole. TLS has an end of its
      * own.
      */
-    private static void hangUpAfter(HttpServerExchange exchange) {
+    private static void hangUpAfter(HttpServerExchange exchange, Client client) {
         if (!exchange.isPersistent() && exchange.getConnection().getSslSessionInfo() == null) {
             exchange.addExchangeCompleteListener(
                     (done, next) -> {
-                        drop(done.getConnection());
+                        client.close();
                         next.proceed();
                     });
         }
     }
 
-    private static void drop(Closeable connection) {
-        try {
-            connection.close();
-        } catch (IOException e) {
-            LOG.debug("could not close a REST API connection", e);
+    private void answer(HttpServerExchange exchange, Client client) {
+        client.processing();
+        if (!BodyReader.isAnnounced(exchange)) {
+            hangUpAfter(exchange, client);
         }
-    }
-
-    private void answer(HttpServerExchange exchange, Optional<String> body) {
+        Request head = head(exchange);
         CompletableFuture<Response> answer =
-                endpoint.answer(request(exchange, body)).toCompletableFuture();
+                handler.handle(head, new BodyReader(exchange, client, head)).toCompletableFuture();
         BiConsumer<Response, Throwable> send =
-                (response, failure) -> send(exchange, response, failure);
+                (response, failure) ->
+                        finish(exchange, client, failure == null ? response : failed(failure));
         if (answer.isDone()) {
             answer.whenComplete(send);
         } else {
@@ -119,20 +89,36 @@ final class ExchangeHandler implements HttpHandler {
         }
     }
 
-    private void send(HttpServerExchange exchange, Response response, Throwable failure) {
-        if (failure == null) {
-            send(exchange, response);
-        } else {
-            LOG.error("unexpected error in a REST API request", failure);
-            send(exchange, Response.text(500, "internal error"));
+    private static Response failed(Throwable failure) {
+        LOG.error("unexpected error in a REST API request", failure);
+        return Response.text(500, "internal error");
+    }
+
+    private void finish(HttpServerExchange exchange, Client client, Response response) {
+        client.idle();
+        if (exchange.isComplete() || !exchange.getConnection().isOpen()) {
+            return;
+        }
+        exchange.addExchangeCompleteListener(
+                (done, next) -> {
+                    client.idle();
+                    next.proceed();
+                });
+        if (!exchange.isRequestComplete()) {
+            // Undertow discards the rest of the body after it has sent the response.
+            client.awaitBody(BodyReader.isChunked(exchange));
+        }
+        int bytes = send(exchange, response);
+        if (!exchange.isResponseComplete()) {
+            client.hold(bytes);
         }
     }
 
-    private static Request request(HttpServerExchange exchange, Optional<String> body) {
+    private static Request head(HttpServerExchange exchange) {
         return new Request(
                 exchange.getRequestMethod().toString(),
                 RequestTarget.of(exchange.getRequestURI(), exchange.getQueryString()),
-                body,
+                Optional.empty(),
                 Optional.ofNullable(exchange.getRequestHeaders().getFirst(Headers.AUTHORIZATION)),
                 exchange.getSourceAddress().getAddress(),
                 verifiedClient(exchange));
@@ -152,7 +138,8 @@ final class ExchangeHandler implements HttpHandler {
         }
     }
 
-    private void send(HttpServerExchange exchange, Response response) {
+    /** Returns the size of the response body in bytes. */
+    private int send(HttpServerExchange exchange, Response response) {
         exchange.setStatusCode(response.status());
         exchange.getResponseHeaders().put(Headers.SERVER, serverToken());
         response.headers()
@@ -171,6 +158,7 @@ final class ExchangeHandler implements HttpHandler {
         // A text would be cut into Undertow's own buffers, which are small.
         byte[] body = response.body().getBytes(StandardCharsets.UTF_8);
         exchange.getResponseSender().send(ByteBuffer.wrap(body));
+        return body.length;
     }
 
     private String serverToken() {

@@ -5,8 +5,8 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 
 /**
- * All that is known of the server library: it listens, reads whole requests, and sends what the
- * endpoint answers.
+ * All that is known of the server library: it listens, reads requests, and sends what the handler
+ * answers.
  */
 interface HttpServer extends AutoCloseable {
     /**

@@ -18,5 +18,13 @@ record Limits(Duration headers, Duration idle, Duration body, Duration write, in
                     Duration.ofSeconds(10),
                     Duration.ofSeconds(10),
                     Duration.ofSeconds(10),
-                    8192);
+                    512);
+
+    /** The memory for the bodies and unsent responses of all clients together. */
+    static final int BUDGET_BYTES = 4 << 20;
+
+    /** How many connections may wait for their client. The rest is for requests in progress. */
+    int waitingConnections() {
+        return Math.max(1, connections / 2);
+    }
 }

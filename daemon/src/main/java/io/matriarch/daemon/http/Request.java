@@ -5,9 +5,9 @@ import java.net.InetAddress;
 import java.util.Optional;
 
 /**
- * A request that was read completely.
+ * An HTTP request.
  *
- * @param body empty if the client announced none
+ * @param body empty if the client announced none, or if it has not been read
  * @param authorization the header of that name
  * @param peer who sent it; an IPv4 address also on a dual-stack socket
  * @param verifiedClient the client showed a certificate that the authorities vouch for
@@ -18,4 +18,8 @@ record Request(
         Optional<String> body,
         Optional<String> authorization,
         InetAddress peer,
-        boolean verifiedClient) {}
+        boolean verifiedClient) {
+    Request withBody(String text) {
+        return new Request(method, target, Optional.of(text), authorization, peer, verifiedClient);
+    }
+}

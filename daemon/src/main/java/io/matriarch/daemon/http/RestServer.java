@@ -14,9 +14,11 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Clock;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -86,7 +88,7 @@ public final class RestServer implements DcsListener, AutoCloseable {
                 "metrics",
                 new MetricsEndpoint(parts.freshness(), parts.metrics(), failsafe::isActive));
         routes.open("GET", "failsafe", failsafe::members)
-                .open("POST", "failsafe", ofLeader(failsafe::agree));
+                .add("POST", "failsafe", ofLeader(failsafe::agree));
         routes.open("GET", "explain", explain::explain)
                 .guarded("POST", "explain", explain::rehearse);
         SnapshotEndpoint entries = new SnapshotEndpoint(control, store, parts.ticker(), threads);
@@ -186,32 +188,36 @@ public final class RestServer implements DcsListener, AutoCloseable {
         return server.address();
     }
 
-    /** Names may have to be looked up, so even the checks are made where waiting is allowed. */
-    private Endpoint guarded(Endpoint endpoint) {
-        return request ->
-                threads.chain(
-                        () -> {
-                            CompletionStage<Response> answer =
-                                    access.refusal(request)
-                                            .<CompletionStage<Response>>map(
-                                                    CompletableFuture::completedFuture)
-                                            .orElseGet(() -> endpoint.answer(request));
-                            return answer;
-                        });
+    /**
+     * Checks access before the body is read. The check takes a worker thread only if it has to
+     * resolve host names, so refused clients do not fill the workers' queue.
+     */
+    private RequestHandler guarded(Endpoint endpoint) {
+        Endpoint onWorker = request -> threads.chain(() -> endpoint.answer(request));
+        return (head, body) -> {
+            AccessControl rules = access;
+            Supplier<CompletionStage<Response>> checked =
+                    () -> unlessRefused(rules.refusal(head), body, onWorker);
+            return rules.resolvesNamesFor(head) ? threads.chain(checked) : checked.get();
+        };
     }
 
-    private Endpoint ofLeader(Endpoint endpoint) {
-        return request ->
-                access.refusalOfLeader(request)
-                        .<CompletionStage<Response>>map(CompletableFuture::completedFuture)
-                        .orElseGet(() -> endpoint.answer(request));
+    private RequestHandler ofLeader(Endpoint endpoint) {
+        return (head, body) -> unlessRefused(access.refusalOfLeader(head), body, endpoint);
+    }
+
+    private static CompletionStage<Response> unlessRefused(
+            Optional<Response> refusal, RequestHandler.Body body, Endpoint endpoint) {
+        return refusal.isPresent()
+                ? CompletableFuture.completedFuture(refusal.get())
+                : body.readFor(endpoint);
     }
 
     private List<String> memberUrls() {
         return control.report().lastView().map(ClusterView::members).stream()
                 .flatMap(members -> members.values().stream())
                 .map(Member::apiUrl)
-                .flatMap(java.util.Optional::stream)
+                .flatMap(Optional::stream)
                 .toList();
     }
 

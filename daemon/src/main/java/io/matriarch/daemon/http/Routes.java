@@ -12,31 +12,36 @@ import java.util.function.Function;
  * in the path is ignored. GET, HEAD and OPTIONS of anything else is a health check; any other
  * method is unsupported there.
  */
-final class Routes implements Endpoint {
+final class Routes implements RequestHandler {
     private static final Set<String> CHECKS = Set.of("GET", "HEAD", "OPTIONS");
 
-    private final Map<String, Endpoint> table = new HashMap<>();
+    private final Map<String, RequestHandler> table = new HashMap<>();
     private final Endpoint healthCheck;
-    private final Function<Endpoint, Endpoint> protection;
+    private final Function<Endpoint, RequestHandler> protection;
 
     /**
      * @param healthCheck what answers checks without a route
      * @param protection wraps endpoints that change something
      */
-    Routes(Endpoint healthCheck, Function<Endpoint, Endpoint> protection) {
+    Routes(Endpoint healthCheck, Function<Endpoint, RequestHandler> protection) {
         this.healthCheck = healthCheck;
         this.protection = protection;
     }
 
-    /** A route that anybody may use. */
+    /** A route that anybody may use. It never reads a body. */
     Routes open(String method, String segment, Endpoint endpoint) {
-        table.put(method + " " + segment, endpoint);
-        return this;
+        return add(method, segment, (head, body) -> endpoint.answer(head));
     }
 
     /** A route that changes something. */
     Routes guarded(String method, String segment, Endpoint endpoint) {
-        return open(method, segment, protection.apply(endpoint));
+        return add(method, segment, protection.apply(endpoint));
+    }
+
+    /** A route whose handler checks access itself. */
+    Routes add(String method, String segment, RequestHandler handler) {
+        table.put(method + " " + segment, handler);
+        return this;
     }
 
     /** Method and first path segment of each, with a space between. */
@@ -45,10 +50,10 @@ final class Routes implements Endpoint {
     }
 
     @Override
-    public CompletionStage<Response> answer(Request request) {
-        Endpoint endpoint = table.get(request.method() + " " + request.target().segment());
-        if (endpoint != null) {
-            return endpoint.answer(request);
+    public CompletionStage<Response> handle(Request request, Body body) {
+        RequestHandler handler = table.get(request.method() + " " + request.target().segment());
+        if (handler != null) {
+            return handler.handle(request, body);
         }
         return CHECKS.contains(request.method())
                 ? healthCheck.answer(request)

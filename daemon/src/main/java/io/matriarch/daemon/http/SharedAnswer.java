@@ -13,8 +13,12 @@ import java.util.concurrent.CompletionStage;
 final class SharedAnswer implements Endpoint {
     private static final int OK = 200;
 
+    /** Each waiting request keeps a connection open, and health checks need connections too. */
+    private static final int MAX_WAITING = 100;
+
     private final Endpoint work;
     private Optional<CompletableFuture<Response>> next = Optional.empty();
+    private int waitingForNext;
     private boolean busy;
 
     /**
@@ -28,6 +32,11 @@ final class SharedAnswer implements Endpoint {
     public CompletionStage<Response> answer(Request request) {
         CompletableFuture<Response> answer;
         synchronized (this) {
+            if (waitingForNext == MAX_WAITING) {
+                return CompletableFuture.completedFuture(
+                        Response.text(503, "too many requests are waiting for the DCS"));
+            }
+            waitingForNext++;
             answer = next.orElseGet(CompletableFuture::new);
             next = Optional.of(answer);
             if (busy) {
@@ -56,6 +65,7 @@ final class SharedAnswer implements Endpoint {
     private synchronized Optional<CompletableFuture<Response>> take() {
         Optional<CompletableFuture<Response>> taken = next;
         next = Optional.empty();
+        waitingForNext = 0;
         busy = taken.isPresent();
         return taken;
     }

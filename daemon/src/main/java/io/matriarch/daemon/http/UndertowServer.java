@@ -1,5 +1,6 @@
 package io.matriarch.daemon.http;
 
+import io.matriarch.engine.codec.InputLimits;
 import io.matriarch.engine.config.RestApiConfig;
 import io.matriarch.engine.rest.TlsContexts;
 import io.undertow.UndertowOptions;
@@ -17,10 +18,12 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.xnio.ChannelListener;
 import org.xnio.IoUtils;
 import org.xnio.OptionMap;
 import org.xnio.Options;
 import org.xnio.SslClientAuthMode;
+import org.xnio.StreamConnection;
 import org.xnio.Xnio;
 import org.xnio.XnioWorker;
 import org.xnio.channels.AcceptingChannel;
@@ -33,11 +36,12 @@ import org.xnio.channels.AcceptingChannel;
 final class UndertowServer implements HttpServer {
     private static final Logger LOG = LoggerFactory.getLogger(UndertowServer.class);
     private static final int MAX_HEADER_BYTES = 16 * 1024;
-    private static final long MAX_BODY_BYTES = 1024 * 1024;
+    private static final int MAX_HEADERS = 100;
+    private static final int MAX_QUERY_PARAMETERS = 50;
     private static final int BUFFER_BYTES = 1024;
     private static final int BUFFERS_OF_A_THREAD = 4;
 
-    private final HttpOpenListener http;
+    private final ChannelListener<StreamConnection> serve;
     private final Limits limits;
     private final XnioWorker worker;
     private final List<AcceptingChannel<?>> listeners = new ArrayList<>();
@@ -46,14 +50,16 @@ final class UndertowServer implements HttpServer {
      * @param config in force when a request is answered
      * @throws IOException if no threads can be started
      */
-    UndertowServer(Endpoint endpoint, Supplier<RestApiConfig> config, Limits limits)
+    UndertowServer(RequestHandler handler, Supplier<RestApiConfig> config, Limits limits)
             throws IOException {
         this.limits = limits;
-        this.http =
+        HttpOpenListener http =
                 new HttpOpenListener(
                         new DefaultByteBufferPool(false, BUFFER_BYTES, -1, BUFFERS_OF_A_THREAD),
                         httpOptions(limits));
-        http.setRootHandler(new ExchangeHandler(endpoint, config, limits.body()));
+        ClientConnections connections = new ClientConnections(limits);
+        http.setRootHandler(new ExchangeHandler(handler, config, connections));
+        this.serve = connection -> connections.accept(connection, http);
         this.worker =
                 Xnio.getInstance(UndertowServer.class.getClassLoader())
                         .createWorker(
@@ -72,7 +78,10 @@ final class UndertowServer implements HttpServer {
                 .set(UndertowOptions.REQUEST_PARSE_TIMEOUT, millis(limits.headers()))
                 .set(UndertowOptions.NO_REQUEST_TIMEOUT, millis(limits.idle()))
                 .set(UndertowOptions.MAX_HEADER_SIZE, MAX_HEADER_BYTES)
-                .set(UndertowOptions.MAX_ENTITY_SIZE, MAX_BODY_BYTES)
+                .set(UndertowOptions.MAX_HEADERS, MAX_HEADERS)
+                .set(UndertowOptions.MAX_PARAMETERS, MAX_QUERY_PARAMETERS)
+                // At this limit Undertow closes the connection. BodyReader sends 413 before that.
+                .set(UndertowOptions.MAX_ENTITY_SIZE, 2L * InputLimits.MAX_BYTES)
                 .set(UndertowOptions.ALWAYS_SET_DATE, true)
                 .set(UndertowOptions.DECODE_URL, false)
                 .set(UndertowOptions.ALLOW_UNESCAPED_CHARACTERS_IN_URL, true)
@@ -117,7 +126,7 @@ final class UndertowServer implements HttpServer {
                         .set(Options.CONNECTION_HIGH_WATER, limits.connections())
                         .set(Options.CONNECTION_LOW_WATER, limits.connections());
         if (config.certFile().isEmpty()) {
-            return Listeners.plain(worker, address, options.getMap(), http);
+            return Listeners.plain(worker, address, options.getMap(), serve);
         }
         SSLContext context = TlsContexts.server(config);
         return Listeners.tls(
@@ -125,7 +134,7 @@ final class UndertowServer implements HttpServer {
                 address,
                 options.addAll(tlsOptions(config, context)).getMap(),
                 context,
-                http);
+                serve);
     }
 
     private static OptionMap tlsOptions(RestApiConfig config, SSLContext context) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.engine.port.MemberControl.Reply;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
@@ -161,9 +162,28 @@ class IdleClientsTest {
     }
 
     @Test
+    void aHostWithManyIdleConnectionsLosesItsOwnFirst() throws IOException {
+        Duration hour = Duration.ofHours(1);
+        InetAddress loopback = InetAddress.getByName("127.0.0.1");
+        InetAddress other = InetAddress.getByName("127.0.0.2");
+        try (Api api = new Api(Api.plain(), new Limits(hour, hour, hour, hour, 6));
+                Socket balancer = new Socket(loopback, api.port(), other, 0);
+                Socket first = RawHttp.connect(api.port());
+                Socket second = RawHttp.connect(api.port())) {
+            assertThat(RawHttp.send(api.port(), "GET /primary HTTP/1.0\r\n\r\n")).contains(" 200 ");
+            assertThat(first.getInputStream().read()).isEqualTo(-1);
+            for (Socket kept : List.of(balancer, second)) {
+                kept.getOutputStream().write((BEGUN + "\r\n").getBytes(StandardCharsets.US_ASCII));
+                assertThat(kept.getInputStream().readNBytes(12)).asString().endsWith(" 200");
+            }
+        }
+    }
+
+    @Test
     void anAnswerThatFillsEveryBufferArrivesWholeBeforeTheServerHangsUp() throws IOException {
         String body = "x".repeat(16 << 20);
-        Endpoint large = request -> CompletableFuture.completedFuture(Response.text(200, body));
+        RequestHandler large =
+                (head, unread) -> CompletableFuture.completedFuture(Response.text(200, body));
         try (HttpServer server = new UndertowServer(large, Api::plain, Limits.DEFAULT)) {
             server.listen(Api.plain());
             try (Socket client = RawHttp.connect(server.address().getPort())) {

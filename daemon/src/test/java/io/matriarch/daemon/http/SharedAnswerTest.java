@@ -68,6 +68,17 @@ class SharedAnswerTest {
         assertThat(begun).hasSize(3);
     }
 
+    @Test
+    void onlyALimitedNumberOfRequestsWait() {
+        for (int i = 0; i < 101; i++) {
+            assertThat(ask()).isNotDone();
+        }
+        assertThat(ask()).isCompletedWithValueMatching(answer -> answer.status() == 503);
+
+        begun.get(0).complete(Response.text(200, "done"));
+        assertThat(ask()).isNotDone();
+    }
+
     /** As when no thread can be had for it. */
     @Test
     void workThatCannotBeginHoldsUpNobodyWhoComesLater() {

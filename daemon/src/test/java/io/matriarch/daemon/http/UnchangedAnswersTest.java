@@ -101,10 +101,15 @@ class UnchangedAnswersTest {
     void manyQuestionsAboutTheClusterAreFewReadingsAndShowWhatThisMemberWrote() {
         api.store.changed();
         api.storeCalls.set(0);
+        long start = System.nanoTime();
         for (int i = 0; i < 20; i++) {
             assertThat(api.call("GET", "/cluster")).startsWith("200 ").doesNotContain("\"pause\"");
         }
-        assertThat(api.storeCalls.get()).as("readings for 20 answers").isLessThan(10);
+        // A reading is reused for 100 ms, so a slow machine needs more of them.
+        long expired = Duration.ofNanos(System.nanoTime() - start).toMillis() / 100;
+        assertThat((long) api.storeCalls.get())
+                .as("readings for 20 answers")
+                .isLessThanOrEqualTo(2 + expired);
         for (boolean pause : List.of(true, false, true, false)) {
             assertThat(api.call("PATCH", "/config", "{\"pause\": " + pause + "}"))
                     .startsWith("200 ");
