@@ -16,15 +16,13 @@ import java.util.regex.Pattern;
  * @param permanent slots that belong to no member, by name
  * @param ignored each describes slots that are left alone, by some of their attributes
  * @param maximumLag bytes of WAL that a slot may hold back before it is named; 0 = any number
- * @param problems one sentence for each entry that is left out
+ * @param problems one sentence for each entry that is left out or has a mistake
  */
 public record SlotSettings(
         SortedMap<String, Permanent> permanent,
         List<Map<String, String>> ignored,
         long maximumLag,
         List<String> problems) {
-    private static final Pattern NAME = Pattern.compile("[a-z0-9_]{1,63}");
-
     /** As much WAL as PostgreSQL keeps by itself, with its default max_wal_size. */
     private static final long USUAL_LAG = 1L << 30;
 
@@ -34,8 +32,6 @@ public record SlotSettings(
     /** The section has had three names; the first that holds something counts. */
     private static final List<String> SECTIONS =
             List.of("permanent_replication_slots", "permanent_slots", "slots");
-
-    private static final List<String> ATTRIBUTES = List.of("name", "type", "database", "plugin");
 
     /** What a logical slot decodes, and how. */
     public record Decoding(String database, String plugin) {}
@@ -70,23 +66,36 @@ public record SlotSettings(
         List<Map<String, String>> ignored = ignored(document.get("ignore_slots"));
         List<String> problems = new ArrayList<>();
         for (String section : SECTIONS) {
-            if (document.get(section) instanceof Map<?, ?> slots && !slots.isEmpty()) {
+            Object entries = document.get(section);
+            if (entries instanceof Map<?, ?> slots && !slots.isEmpty()) {
                 slots.forEach(
                         (key, value) -> {
                             String name = String.valueOf(key);
-                            Optional<String> problem = problem(name, value);
-                            if (problem.isEmpty()) {
+                            String path = section + "." + name;
+                            Optional<String> problem = SlotEntries.problem(name, value, slots);
+                            if (SlotEntries.isStrayAttribute(name, value)) {
+                                problems.add(
+                                        path
+                                                + " is an attribute, not a slot, and is left out; indent it under the name of its slot");
+                            } else if (problem.isPresent()) {
+                                problems.add(
+                                        (path + " " + problem.get())
+                                                + "; this slot is neither created nor dropped until you correct the entry");
+                                ignored.add(Map.of("name", name));
+                            } else {
                                 permanent.put(name, permanent(value));
-                                return;
+                                problems.addAll(SlotEntries.unknownAttributes(path, value));
                             }
-                            problems.add(
-                                    (section + "." + name + " " + problem.get())
-                                            + "; this slot is neither created nor dropped until you correct the entry");
-                            ignored.add(Map.of("name", name));
                         });
                 break;
             }
+            if (!SlotEntries.isEmpty(entries)) {
+                problems.add(
+                        section
+                                + " must be a mapping of slot names, so it defines no slot; write each name as a key, without a dash");
+            }
         }
+        problems.addAll(SlotEntries.ignoreProblems(document.get("ignore_slots")));
         return new SlotSettings(
                 permanent,
                 ignored,
@@ -111,37 +120,11 @@ public record SlotSettings(
         return Math.min(most, Long.parseLong(size.group(1))) << 10 * unit;
     }
 
-    private static Optional<String> problem(String name, Object value) {
-        if (!NAME.matcher(name).matches()) {
-            return Optional.of(
-                    "must have a name of lower-case letters, digits and"
-                            + " underscores, at most 63 characters long");
-        }
-        if (!(value instanceof Map<?, ?> slot)) {
-            return Optional.empty();
-        }
-        Object type = slot.get("type");
-        if (type != null && !type.equals("physical") && !type.equals("logical")) {
-            return Optional.of("must have the type physical or logical, but has " + type);
-        }
-        if ("logical".equals(type) && !decodes(slot)) {
-            return Optional.of("is logical and needs both a database and a plugin");
-        }
-        Object cluster = slot.get("cluster_type");
-        return cluster == null || cluster.equals("primary") || cluster.equals("standby")
-                ? Optional.empty()
-                : Optional.of("must have the cluster_type primary or standby, but has " + cluster);
-    }
-
-    private static boolean decodes(Map<?, ?> slot) {
-        return slot.get("database") != null && slot.get("plugin") != null;
-    }
-
     private static Permanent permanent(Object value) {
         if (!(value instanceof Map<?, ?> slot)) {
             return new Permanent(Optional.empty(), Optional.empty());
         }
-        boolean logical = decodes(slot) && !"physical".equals(slot.get("type"));
+        boolean logical = SlotEntries.decodes(slot) && !"physical".equals(slot.get("type"));
         return new Permanent(
                 logical
                         ? Optional.of(
@@ -158,7 +141,7 @@ public record SlotSettings(
             for (Object each : descriptions) {
                 if (each instanceof Map<?, ?> description) {
                     Map<String, String> attributes = new TreeMap<>();
-                    for (String name : ATTRIBUTES) {
+                    for (String name : SlotEntries.SELECTORS) {
                         if (description.get(name) != null) {
                             attributes.put(name, description.get(name).toString());
                         }

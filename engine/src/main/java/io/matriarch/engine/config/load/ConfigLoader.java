@@ -72,7 +72,11 @@ public final class ConfigLoader {
         LocalDocument document = new LocalDocument(sources, plugIns);
         List<Problem> problems = new ArrayList<>(document.problems());
         boolean usable = document.tryParts(problems);
-        if (problems.stream().noneMatch(p -> p.path().startsWith("bootstrap"))) {
+        if (problems.stream()
+                .noneMatch(
+                        p ->
+                                p.grade() == Problem.Grade.ERROR
+                                        && p.path().startsWith("bootstrap"))) {
             document.judgeFirstConfiguration();
         }
         return new ConfigCheck(

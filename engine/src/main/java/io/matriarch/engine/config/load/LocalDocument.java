@@ -82,6 +82,7 @@ final class LocalDocument {
         Map<String, Object> first = top.section("bootstrap").section("dcs").values();
         List<String> remarks = new ArrayList<>(ConfigChange.warnings(first));
         remarks.removeAll(SettingsWithoutEffect.sentences(first));
+        remarks.removeAll(ConfigChange.unknownKeys(first));
         remarks.forEach(remark -> warnings.add(Declarations.DYNAMIC + ": " + remark));
     }
 
@@ -185,6 +186,7 @@ final class LocalDocument {
     private RestApiConfig restapi() {
         YamlSection section = required("restapi");
         RestApiConfig restapi = RestSections.restapi(section);
+        RestSections.checkClientVerification(section, restapi);
         if (restapi.connectAddress().isEveryAddress()) {
             warnings.add(
                     section.told(

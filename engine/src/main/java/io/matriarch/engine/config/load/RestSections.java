@@ -46,6 +46,26 @@ final class RestSections {
                 count(section, "thread_pool_size"));
     }
 
+    /**
+     * Refuses settings that seem to require client certificates but do not protect the API. Without
+     * a certificate there is no TLS, and without a CA file Java would trust every public CA.
+     */
+    static void checkClientVerification(YamlSection section, RestApiConfig config) {
+        if (config.verifyClient().equals("none")) {
+            return;
+        }
+        if (config.certFile().isEmpty()) {
+            throw section.refused(
+                    "verify_client",
+                    " needs TLS, but restapi.certfile is not set; set certfile and cafile, or remove verify_client");
+        }
+        if (config.caFile().isEmpty()) {
+            throw section.refused(
+                    "verify_client",
+                    " needs restapi.cafile; set it to the certificate of the CA that signs the client certificates");
+        }
+    }
+
     private static int count(YamlSection section, String key) {
         return section.allowed(key)
                 .flatMap(Words::integer)

@@ -83,7 +83,7 @@ public final class ConfigSchema {
         values.forEach(
                 (key, value) -> {
                     if (!known.contains(key) && !allowed(path, values, key, value)) {
-                        unknown(path.isEmpty() ? key : path + "." + key, key, known);
+                        unknown(path, key, known);
                     }
                 });
     }
@@ -112,6 +112,10 @@ public final class ConfigSchema {
             problems.add(new Problem(Grade.ERROR, path, text, places.nearest(path)));
         } else if (value instanceof Map<?, ?> map && !Declarations.section(path).isEmpty()) {
             check(path, Json.keyed(map));
+        } else if (value instanceof Map<?, ?> map && path.equals("postgresql.parameters")) {
+            Json.keyed(map).keySet().stream()
+                    .filter(key -> isKeyOfParent(path, key))
+                    .forEach(key -> unknown(path, key, Set.of()));
         }
     }
 
@@ -120,7 +124,8 @@ public final class ConfigSchema {
             String path, Map<String, Object> values, String key, Object value) {
         switch (path) {
             case "tags":
-                return NearMiss.nearest(key, Declarations.section(path).keySet()).isEmpty();
+                return NearMiss.nearest(key, Declarations.section(path).keySet()).isEmpty()
+                        && !(value instanceof Map && isKeyOfParent(path, key));
             case "bootstrap":
                 return key.equals(values.get("method")) || isMethod(value);
             case "postgresql":
@@ -129,7 +134,7 @@ public final class ConfigSchema {
                         || listed(values.get("create_replica_methods"), key)
                         || listed(values.get("create_replica_method"), key);
             case Declarations.DYNAMIC + ".postgresql.parameters":
-                return true;
+                return !isKeyOfParent(path, key);
             default:
                 return false;
         }
@@ -144,19 +149,45 @@ public final class ConfigSchema {
         return methods instanceof List<?> list && list.contains(key);
     }
 
-    private void unknown(String path, String key, Set<String> known) {
+    private static String parent(String section) {
+        return section.substring(0, Math.max(0, section.lastIndexOf('.')));
+    }
+
+    private static boolean isKeyOfParent(String section, String key) {
+        return !section.isEmpty()
+                && !section.equals(Declarations.DYNAMIC)
+                && Declarations.section(parent(section)).containsKey(key);
+    }
+
+    /** A hint for a key that is valid one level further out, or one level further in. */
+    private static Optional<String> indentationHint(String section, String key) {
+        if (isKeyOfParent(section, key)) {
+            return Optional.of("; it belongs one level further out, so check its indentation");
+        }
+        List<String> inner =
+                Declarations.sections().stream()
+                        .filter(other -> !other.isEmpty() && parent(other).equals(section))
+                        .filter(other -> Declarations.section(other).containsKey(key))
+                        .map(other -> other.substring(other.lastIndexOf('.') + 1))
+                        .toList();
+        return inner.isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        "; it belongs under "
+                                + String.join(" or ", inner)
+                                + ", so check its indentation");
+    }
+
+    private void unknown(String section, String key, Set<String> known) {
+        String path = section.isEmpty() ? key : section + "." + key;
         Optional<String> meant = NearMiss.nearest(key, known);
         if (meant.isEmpty() && key.length() >= 4) {
             List<String> longer = known.stream().filter(word -> word.startsWith(key)).toList();
             meant = longer.size() == 1 ? Optional.of(longer.get(0)) : Optional.empty();
         }
+        Optional<String> suggestion = meant.map(word -> ", did you mean " + word + "?");
+        String hint = indentationHint(section, key).or(() -> suggestion).orElse("");
         problems.add(
-                new Problem(
-                        Grade.UNKNOWN,
-                        path,
-                        path
-                                + ": unknown key"
-                                + meant.map(word -> ", did you mean " + word + "?").orElse(""),
-                        places.of(path)));
+                new Problem(Grade.UNKNOWN, path, path + ": unknown key" + hint, places.of(path)));
     }
 }
