@@ -117,6 +117,9 @@ class CtlTest {
         assertThat(full.section().text("host")).hasValue("10.0.0.1:12379");
         assertThat(full.namespace()).hasValue("/prod");
         assertThat(StoreUrl.parse("consul://c").section().text("host")).hasValue("c:8500");
+        assertThat(StoreUrl.parse("etcd3://[::1]/a").section().text("host")).hasValue("[::1]:2379");
+        assertThat(StoreUrl.parse("[::1]:2181").section().list("hosts"))
+                .containsExactly("[::1]:2181");
         StoreUrl guessed = StoreUrl.parse("z1:2181");
         assertThat(guessed.section().name()).isEqualTo("zookeeper");
         assertThat(guessed.section().list("hosts")).containsExactly("z1:2181");

@@ -44,11 +44,11 @@ public record HaproxyFile(String cluster, List<RoutedMember> members, int port, 
                 default-server inter 1s fastinter 250ms fall 2 rise 1 on-marked-down shutdown-sessions init-addr libc,none
 
             frontend writes
-                bind *:%2$d
+                bind *:%2$d%5$s
                 default_backend primary
 
             frontend reads
-                bind *:%3$d
+                bind *:%3$d%6$s
                 # Send read-only clients to the primary if no standby is up. Remove this line to reject them.
                 use_backend primary if { nbsrv(standbys) eq 0 }
                 default_backend standbys
@@ -65,7 +65,14 @@ public record HaproxyFile(String cluster, List<RoutedMember> members, int port, 
             %4$s""";
 
     public String text() {
-        return TEXT.formatted(Comments.word(cluster), port, readPort, servers());
+        return TEXT.formatted(
+                Comments.word(cluster), port, readPort, servers(), ipv6(port), ipv6(readPort));
+    }
+
+    /** Only where IPv6 is in use: HAProxy does not start if it cannot bind an address. */
+    private String ipv6(int listenPort) {
+        boolean used = members.stream().anyMatch(member -> member.postgres().host().contains(":"));
+        return used ? "\n    bind :::" + listenPort + " v6only" : "";
     }
 
     private String servers() {

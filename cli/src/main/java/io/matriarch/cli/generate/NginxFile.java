@@ -36,10 +36,12 @@ public record NginxFile(String cluster, int port, int readPort) {
 
                 server {
                     listen %2$d so_keepalive=on;
+                    # For IPv6 clients: listen [::]:%2$d so_keepalive=on;
                     proxy_pass primary;
                 }
                 server {
                     listen %3$d so_keepalive=on;
+                    # For IPv6 clients: listen [::]:%3$d so_keepalive=on;
                     proxy_pass standbys;
                 }
             }

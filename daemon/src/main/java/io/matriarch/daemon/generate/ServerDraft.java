@@ -3,6 +3,7 @@ package io.matriarch.daemon.generate;
 import io.matriarch.engine.config.declared.Declarations;
 import io.matriarch.engine.config.dynamic.DynamicConfig;
 import io.matriarch.engine.config.guc.PostgresParameters;
+import io.matriarch.engine.config.value.Words;
 import io.matriarch.postgres.bootstrap.RunningServer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** A first document for a server that runs already: its settings become those of the cluster. */
 final class ServerDraft {
@@ -76,7 +78,10 @@ final class ServerDraft {
     private Map<String, Object> postgresql(
             Map<String, Object> sample, Map<String, Object> parameters) {
         String port = setting("port");
-        String listen = setting("listen_addresses");
+        String listen =
+                Words.split(setting("listen_addresses")).stream()
+                        .map(OwnHost::bracketed)
+                        .collect(Collectors.joining(","));
         String connect = sample.get("connect_address").toString();
         sample.put("listen", (listen.isEmpty() ? "localhost" : listen) + ":" + port);
         sample.put("connect_address", connect.substring(0, connect.lastIndexOf(':') + 1) + port);

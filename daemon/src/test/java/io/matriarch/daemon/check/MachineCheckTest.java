@@ -72,6 +72,14 @@ class MachineCheckTest {
     }
 
     @Test
+    void aDcsAtAnIpv6AddressIsFound() throws IOException {
+        try (ServerSocket store = new ServerSocket(0, 10, InetAddress.getByName("::1"))) {
+            ConfigCheck check = check(free(), free(), "'[::1]:" + store.getLocalPort() + "'", "");
+            assertThat(MachineCheck.problems(check, true)).isEmpty();
+        }
+    }
+
+    @Test
     void takenPortsAreNamedUnlessTheyAreToBeIgnored() throws IOException {
         try (ServerSocket store = busy();
                 ServerSocket other = busy()) {

@@ -56,6 +56,16 @@ class GenerationTest {
     }
 
     @Test
+    void ipv6ListenAddressesGetBrackets() {
+        Map<String, String> settings = Map.of("port", "5499", "listen_addresses", "::1, 10.0.0.1");
+        RunningServer server = new RunningServer(Map.of(), settings, "/bin", List.of(), List.of());
+        Map<String, Object> sample =
+                Map.of("postgresql", Map.of("connect_address", "[fd00::7]:5432"));
+        assertThat(new ServerDraft(server).over(sample, Map.of()).get("postgresql").toString())
+                .contains("listen=[::1],10.0.0.1:5499", "connect_address=[fd00::7]:5499");
+    }
+
+    @Test
     void whatIsSetOnAServerBecomesTheClusters() throws IOException {
         RunningServer server =
                 new RunningServer(

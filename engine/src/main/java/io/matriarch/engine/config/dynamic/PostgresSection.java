@@ -21,8 +21,7 @@ final class PostgresSection {
     static final List<String> ROLES = List.of("primary", "replica", "standby_leader");
 
     private static final int PORT = 5432;
-    private static final Set<String> LOOPBACK =
-            Set.of("*", "localhost", "0.0.0.0", "127.0.0.1", "::");
+    private static final Set<String> LOOPBACK = Set.of("*", "localhost", "0.0.0.0", "127.0.0.1");
 
     private PostgresSection() {}
 
@@ -117,7 +116,8 @@ final class PostgresSection {
     private static HostPort local(HostPort listen) {
         String host =
                 listen.hosts().stream().anyMatch(LOOPBACK::contains) ? "localhost" : listen.host();
-        return new HostPort(List.of(host), listen.port());
+        // At "::", PostgreSQL accepts only IPv6, and localhost is often only 127.0.0.1.
+        return new HostPort(List.of(host.equals("::") ? "::1" : host), listen.port());
     }
 
     private static Map<String, Credentials> credentials(YamlSection section) {

@@ -37,6 +37,9 @@ final class EnvironmentVariables {
                     "postgresql.authentication.replication", "REPLICATION_",
                     "postgresql.authentication.rewind", "REWIND_");
 
+    private static final Pattern ADDRESS =
+            Pattern.compile(
+                    "[\\w.:/%-]+|(\\w+://)?\\[[0-9a-fA-F.]*:[0-9a-fA-F.]*:[\\w.:%-]*](:[0-9]+)?");
     private static final Pattern OF_STORE = Pattern.compile("([A-Z0-9]+)_([A-Z0-9_]+)");
     private static final String ANY_KEY = "MATRIARCH_CFG__";
 
@@ -132,6 +135,13 @@ final class EnvironmentVariables {
         places.put(path, "environment variable " + variable);
     }
 
+    /** Addresses separated by commas, with an IPv6 address among them. YAML cannot read these. */
+    private static boolean isIpv6List(String text) {
+        List<String> items = Words.split(text);
+        return items.stream().allMatch(item -> ADDRESS.matcher(item).matches())
+                && items.stream().anyMatch(item -> item.indexOf(':') < item.lastIndexOf(':'));
+    }
+
     private static Object converted(String variable, String text, Kind kind) {
         switch (kind) {
             case INTEGER:
@@ -143,6 +153,9 @@ final class EnvironmentVariables {
             case LINES:
             case TEXTS:
             case LIST:
+                if (isIpv6List(text)) {
+                    return Words.split(text);
+                }
                 boolean isList = text.matches("(?s)\\s*(\\[|- ).*");
                 String list = isList ? text : "[" + text + "]";
                 return wanted(variable, YamlText.parse(variable, list).value(), List.class);
