@@ -221,8 +221,23 @@ class RestartTest {
     }
 
     @Test
-    void reinitWithForceAndNoNamesDoesNothing() {
-        assertThat(ctl.run("", "reinit", "demo", "--force").code()).isZero();
+    void reinitReportsAFailedBaseBackup() {
+        ctl.answers("POST /reinitialize", 200, "reinitialize started");
+        for (String state : "stopped,creating replica,stopped,stopped,stopped".split(",")) {
+            ctl.naps.add(() -> ctl.answers("GET /patroni", 200, "{\"state\": \"" + state + "\"}"));
+        }
+        assertThat(ctl.run("", "reinit", "demo", "pg3", "--force", "--wait").out())
+                .doesNotContain("is completed")
+                .endsWith(
+                        "Failed: reinitialize for member pg3, state: stopped; see the member's log\n");
+        assertThat(ctl.naps).isEmpty();
+    }
+
+    @Test
+    void reinitWithForceAndNoNamesSaysThatItDidNothing() {
+        CtlRun.Result result = ctl.run("", "reinit", "demo", "--force");
+        assertThat(result.code()).isZero();
+        assertThat(result.err()).contains("No member was reinitialized");
         assertThat(ctl.requests).isEmpty();
     }
 

@@ -14,10 +14,12 @@ import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.MemberState;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -29,6 +31,14 @@ import picocli.CommandLine.Option;
                         + " With --force, an operation that is running on the member is cancelled first.")
 final class ReinitCommand extends CtlCommand {
     private static final Duration POLL = Duration.ofSeconds(2);
+
+    /** PostgreSQL is also stopped for a moment before and after a successful base backup. */
+    private static final int POLLS_UNTIL_FAILED = 3;
+
+    private static final Set<String> IN_PROGRESS =
+            Set.of(MemberState.STOPPING.text(), MemberState.CREATING_REPLICA.text());
+    private static final Set<String> STARTED =
+            Set.of(MemberState.STARTING.text(), MemberState.RUNNING.text());
 
     @Mixin private MemberChoice choice;
     @Mixin private Force force;
@@ -48,7 +58,8 @@ final class ReinitCommand extends CtlCommand {
                     new MemberSelection(console(), session.current(), force.given());
             List<Member> members = selection.selectForReinit(choice.names());
             if (members.isEmpty()) {
-                return Verdict.DONE;
+                console().errorLine("No member was reinitialized: with --force, name the members");
+                return Verdict.REFUSED;
             }
             selection.confirm("reinitialize", members);
             MemberRequests requests = new MemberRequests(session, console(), options());
@@ -93,40 +104,48 @@ final class ReinitCommand extends CtlCommand {
                 });
     }
 
-    /**
-     * Ends for a member when its state is no longer that of a copy being made; a failed copy is
-     * over as well, and shows in the list.
-     */
+    /** Waits until each member starts PostgreSQL again, or stays down without a base backup. */
     private Verdict await(CtlSession session, List<Member> members) throws InterruptedException {
         List<Member> waiting = new ArrayList<>(members);
+        Map<String, Integer> pollsDown = new HashMap<>();
+        Verdict verdict = Verdict.DONE;
         console()
                 .line("Waiting for reinitialize to complete on: " + MemberSelection.names(waiting));
         while (!waiting.isEmpty()) {
             surroundings().nap().take(POLL);
             for (Member member : List.copyOf(waiting)) {
-                if (!isCopying(session, member)) {
+                Optional<String> state = state(session, member);
+                if (state.isEmpty() || IN_PROGRESS.contains(state.get())) {
+                    pollsDown.remove(member.name());
+                } else if (STARTED.contains(state.get())) {
                     console().line("Reinitialize is completed on: " + member.name());
                     waiting.remove(member);
+                } else if (pollsDown.merge(member.name(), 1, Integer::sum) == POLLS_UNTIL_FAILED) {
+                    console()
+                            .line(
+                                    "Failed: reinitialize for member %s, state: %s; see the member's log"
+                                            .formatted(member.name(), state.get()));
+                    waiting.remove(member);
+                    verdict = Verdict.REFUSED;
                 }
             }
         }
-        return Verdict.DONE;
+        return verdict;
     }
 
-    private boolean isCopying(CtlSession session, Member member) {
+    /** Empty if the member gives no usable answer, which says nothing about the base backup. */
+    private Optional<String> state(CtlSession session, Member member) {
         try {
             ApiAnswer answer =
                     session.api()
                             .send(member, "GET", "/patroni", Optional.empty(), MemberApi.SHORT);
-            return MemberState.CREATING_REPLICA
-                    .text()
-                    .equals(Json.object(answer.body()).get("state"));
+            return Optional.ofNullable(Json.object(answer.body()).get("state"))
+                    .map(Object::toString);
         } catch (ApiException | IllegalArgumentException e) {
-            // No usable answer says nothing about the copy: it is asked again.
             if (options().debug()) {
                 console().trace(e);
             }
-            return true;
+            return Optional.empty();
         }
     }
 }
