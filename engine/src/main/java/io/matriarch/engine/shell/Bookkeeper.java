@@ -105,7 +105,7 @@ final class Bookkeeper {
     }
 
     void viewed(ClusterView view) {
-        view.config().ifPresent(configuration::see);
+        view.config().ifPresentOrElse(configuration::see, () -> configuration.seeMissing(view));
         retained.see(view, configuration.settings(), scheduler.nanos());
         history.viewed(view);
         if (!view.isUnlocked()) {

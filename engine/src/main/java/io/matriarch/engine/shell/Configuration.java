@@ -1,13 +1,16 @@
 package io.matriarch.engine.shell;
 
+import io.matriarch.engine.codec.ClusterCodec;
 import io.matriarch.engine.config.dynamic.ConfigChange;
 import io.matriarch.engine.config.dynamic.DynamicConfig;
 import io.matriarch.engine.config.value.ConfigException;
+import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.port.MemberOptions;
 import io.matriarch.engine.port.StorePort;
 import io.matriarch.spi.DcsSettings;
 import io.matriarch.spi.Outcome;
+import io.matriarch.spi.Version;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -36,6 +39,7 @@ final class Configuration {
     private Settings settings;
     private MemberOptions options;
     private Optional<Map<String, Object>> tried = Optional.empty();
+    private Optional<Version> unreadable = Optional.empty();
     private Timing timing = Timing.TAKEN;
 
     /** What the store backend was opened with, or told since. */
@@ -106,6 +110,14 @@ final class Configuration {
             LOG.error(
                     "Exception when setting dynamic_configuration: {}; the last valid configuration stays in effect",
                     e.getMessage());
+        }
+    }
+
+    /** Logs once for each version of a config key that exists but cannot be read. */
+    void seeMissing(ClusterView view) {
+        if (!view.configVersion().equals(unreadable)) {
+            unreadable = view.configVersion();
+            ClusterCodec.configProblem(view.snapshot()).ifPresent(LOG::error);
         }
     }
 

@@ -186,7 +186,7 @@ final class LocalDocument {
     private RestApiConfig restapi() {
         YamlSection section = required("restapi");
         RestApiConfig restapi = RestSections.restapi(section);
-        RestSections.checkClientVerification(section, restapi);
+        RestSections.checkClientVerification(section, restapi, warnings);
         if (restapi.connectAddress().isEveryAddress()) {
             warnings.add(
                     section.told(

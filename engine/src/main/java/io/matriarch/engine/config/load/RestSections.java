@@ -1,5 +1,6 @@
 package io.matriarch.engine.config.load;
 
+import java.util.List;
 import io.matriarch.engine.config.CtlConfig;
 import io.matriarch.engine.config.RestApiConfig;
 import io.matriarch.engine.config.schema.YamlSection;
@@ -47,19 +48,16 @@ final class RestSections {
     }
 
     /**
-     * Refuses settings that seem to require client certificates but do not protect the API. Without
-     * a certificate there is no TLS, and without a CA file Java would trust every public CA.
+     * Without a CA file, Java would trust every public CA. Without a certificate there is no TLS;
+     * that is only a warning, because such a file runs in Patroni and in earlier releases.
      */
-    static void checkClientVerification(YamlSection section, RestApiConfig config) {
+    static void checkClientVerification(YamlSection section, RestApiConfig config, List<String> warnings) {
         if (config.verifyClient().equals("none")) {
             return;
         }
         if (config.certFile().isEmpty()) {
-            throw section.refused(
-                    "verify_client",
-                    " needs TLS, but restapi.certfile is not set; set certfile and cafile, or remove verify_client");
-        }
-        if (config.caFile().isEmpty()) {
+            warnings.add(section.told("verify_client", " has no effect because restapi.certfile is not set, so the REST API accepts every client; set certfile and cafile"));
+        } else if (config.caFile().isEmpty()) {
             throw section.refused(
                     "verify_client",
                     " needs restapi.cafile; set it to the certificate of the CA that signs the client certificates");

@@ -42,8 +42,6 @@ class MemberFileMistakesTest {
                     """
                     verify_client: required, certfile: a.pem | needs restapi.cafile
                     verify_client: optional, certfile: a.pem | needs restapi.cafile
-                    verify_client: required, cafile: ca.pem  | restapi.certfile is not set
-                    verify_client: optional                  | restapi.certfile is not set
                     """)
     void clientVerificationThatProtectsNothingIsRefused(String restapi, String reason) {
         assertThatThrownBy(() -> ConfigLoader.load(Optional.empty(), file(restapi, ""), false))
@@ -52,6 +50,12 @@ class MemberFileMistakesTest {
         assertThat(check(restapi, "").problems())
                 .singleElement()
                 .matches(problem -> problem.grade() == Problem.Grade.ERROR);
+    }
+
+    @Test
+    void clientVerificationWithoutTlsIsAWarning() {
+        assertThat(ConfigLoader.load(Optional.empty(), file("verify_client: required", ""), false).warnings())
+                .anyMatch(warning -> warning.contains("restapi.certfile is not set"));
     }
 
     @Test
