@@ -63,9 +63,7 @@ public final class OutsideServer {
         Optional<ClusterView> view = instance.view();
         return view.flatMap(ClusterView::leader).filter(name -> !name.equals(me)).isPresent()
                 && view.flatMap(ClusterView::systemId)
-                        .equals(
-                                ControlFile.head(instance.dataPath())
-                                        .map(ControlFile.Head::systemId));
+                        .equals(ControlFile.head(instance).map(ControlFile.Head::systemId));
     }
 
     /** What is done to it in the meantime, but taking it over. */

@@ -55,6 +55,6 @@ final class Restorer {
 
     private boolean shutDown() {
         return !Files.exists(instance.dataPath().resolve("backup_label"))
-                && ControlFile.is(instance.dataPath(), ControlFile.State.SHUT_DOWN);
+                && ControlFile.is(instance, ControlFile.State.SHUT_DOWN);
     }
 }

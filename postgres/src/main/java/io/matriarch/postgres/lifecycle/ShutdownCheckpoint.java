@@ -67,7 +67,7 @@ public final class ShutdownCheckpoint {
 
     /** What to tell once pg_control says "shut down" of a primary. */
     Optional<ActionProgress> ifShutDown() {
-        return ControlFile.head(instance.dataPath())
+        return ControlFile.head(instance)
                 .filter(head -> head.state() == ControlFile.State.SHUT_DOWN)
                 .map(head -> new ActionProgress.ShutDownCleanly(head.checkpoint(), previous(head)));
     }

@@ -47,7 +47,7 @@ public final class CrashRecoverer {
             return new ActionResult.Failed(refusal.get());
         }
         DataDirectory directory = instance.directory();
-        if (ControlFile.is(directory.path(), ControlFile.State.SHUT_DOWN)) {
+        if (ControlFile.is(instance, ControlFile.State.SHUT_DOWN)) {
             return new ActionResult.Succeeded(); // taking it over was enough
         }
         if (directory.restoredCopy()) {

@@ -96,7 +96,7 @@ final class PrivateTimeline {
     }
 
     private boolean isShutDownAbove(int timeline) {
-        return ControlFile.head(instance.dataPath())
+        return ControlFile.head(instance)
                 .filter(head -> head.state() == ControlFile.State.SHUT_DOWN)
                 .filter(head -> head.timeline() > timeline)
                 .isPresent();

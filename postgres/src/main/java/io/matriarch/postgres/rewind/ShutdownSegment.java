@@ -87,7 +87,7 @@ public final class ShutdownSegment {
                         .max()
                         .orElse(0);
         return !new HalfRewound(instance).present()
-                && ControlFile.head(instance.dataPath())
+                && ControlFile.head(instance)
                         .filter(head -> head.state() == ControlFile.State.SHUT_DOWN)
                         .filter(head -> head.timeline() > lastEnded)
                         .isPresent();

@@ -8,6 +8,7 @@ import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -56,8 +57,29 @@ public final class ControlFile {
 
     public record Head(String systemId, State state, Lsn checkpoint, int timeline) {}
 
-    /** Empty if there is no file or it has an unknown format. */
+    /**
+     * Empty if there is no file, or if it cannot be read. An unknown format, of a newer version or
+     * of a fork of PostgreSQL, is left to pg_controldata.
+     */
+    public static Optional<Head> head(Instance instance) {
+        return firstBytes(instance.dataPath())
+                .flatMap(bytes -> parse(bytes).or(() -> headOf(instance.control())));
+    }
+
+    /** Reads known formats only. */
     public static Optional<Head> head(Path dataDirectory) {
+        return firstBytes(dataDirectory).flatMap(ControlFile::parse);
+    }
+
+    public static boolean is(Path dataDirectory, State state) {
+        return head(dataDirectory).filter(head -> head.state() == state).isPresent();
+    }
+
+    public static boolean is(Instance instance, State state) {
+        return head(instance).filter(head -> head.state() == state).isPresent();
+    }
+
+    private static Optional<ByteBuffer> firstBytes(Path dataDirectory) {
         ByteBuffer buffer = ByteBuffer.allocate(HEAD).order(ByteOrder.nativeOrder());
         try (FileChannel file =
                 FileChannel.open(
@@ -68,11 +90,29 @@ public final class ControlFile {
         } catch (IOException e) {
             return Optional.empty(); // absent, or on its way to be removed: nothing to say
         }
-        return buffer.hasRemaining() ? Optional.empty() : parse(buffer);
+        return buffer.hasRemaining() ? Optional.empty() : Optional.of(buffer);
     }
 
-    public static boolean is(Path dataDirectory, State state) {
-        return head(dataDirectory).filter(head -> head.state() == state).isPresent();
+    private static Optional<Head> headOf(Map<String, String> values) {
+        // After a checksum mismatch, pg_controldata warns and prints meaningless values.
+        boolean warned = values.containsKey("WARNING") || values.containsKey("pg_controldata");
+        String systemId = values.getOrDefault("Database system identifier", "");
+        if (warned || !systemId.matches("[0-9]+")) {
+            return Optional.empty();
+        }
+        return data(values)
+                .flatMap(
+                        data ->
+                                Arrays.stream(State.values())
+                                        .filter(state -> state.text().equals(data.clusterState()))
+                                        .findFirst()
+                                        .map(
+                                                state ->
+                                                        new Head(
+                                                                systemId,
+                                                                state,
+                                                                data.checkpoint(),
+                                                                data.timeline())));
     }
 
     private static Optional<Head> parse(ByteBuffer buffer) {

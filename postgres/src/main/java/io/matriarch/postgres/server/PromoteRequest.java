@@ -74,7 +74,7 @@ public final class PromoteRequest {
 
     /** The server is open for writes. */
     public boolean isDone() {
-        return ControlFile.head(instance.dataPath())
+        return ControlFile.head(instance)
                 .filter(head -> head.state() == ControlFile.State.IN_PRODUCTION)
                 .isPresent();
     }

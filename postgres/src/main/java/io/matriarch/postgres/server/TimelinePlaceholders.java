@@ -41,10 +41,7 @@ public final class TimelinePlaceholders {
             // recovery from that archive early.
             return;
         }
-        int current =
-                ControlFile.head(instance.dataPath())
-                        .map(ControlFile.Head::timeline)
-                        .orElse(highest);
+        int current = ControlFile.head(instance).map(ControlFile.Head::timeline).orElse(highest);
         if (highest <= current) {
             return;
         }
