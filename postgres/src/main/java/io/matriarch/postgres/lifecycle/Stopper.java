@@ -21,6 +21,9 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,7 +48,7 @@ public final class Stopper {
     }
 
     /**
-     * @param budget of the first mode; a fast stop without one waits for ever
+     * @param budget of the first mode; without one, a fast stop lasts while it makes progress
      * @param progress hears of the clean shutdown, at most once
      * @return cancelled leaves a server that is told to stop alone
      */
@@ -55,12 +58,15 @@ public final class Stopper {
             Optional<Duration> budget,
             Consumer<ActionProgress> progress,
             Cancellation cancellation) {
-        if (instance.postmaster().isEmpty()) {
+        Optional<ServerProcess> postmaster = instance.postmaster();
+        if (postmaster.isEmpty()) {
             killer.killAll(); // orphans of a dead postmaster
             return ended();
         }
         boolean starting = instance.state().isStarting();
+        ShutdownBlockers blockers = new ShutdownBlockers(instance, postmaster.get());
         if (checkpointFirst && mode == StopMode.FAST && !starting) {
+            blockers.beforeCheckpoint();
             checkpoint();
         }
         if (instance.state() != MemberState.RESTARTING) {
@@ -68,8 +74,10 @@ public final class Stopper {
         }
         beforeStop(cancellation);
         if (mode == StopMode.FAST) {
+            blockers.beforeSignal(checkpointFirst && !starting, cancellation);
             Optional<Boolean> fast =
-                    signalAndWait("INT", budget, Optional.of(progress), cancellation);
+                    signalAndWait(
+                            "INT", budget, Optional.of(progress), blockers::check, cancellation);
             if (cancellation.cancelled()) {
                 return new ActionResult.Cancelled();
             }
@@ -82,7 +90,8 @@ public final class Stopper {
             Duration limit =
                     budget.filter(b -> b.compareTo(IMMEDIATE_LIMIT) < 0).orElse(IMMEDIATE_LIMIT);
             Optional<Boolean> immediate =
-                    signalAndWait("QUIT", Optional.of(limit), Optional.empty(), cancellation);
+                    signalAndWait(
+                            "QUIT", Optional.of(limit), Optional.empty(), () -> true, cancellation);
             if (cancellation.cancelled()) {
                 return new ActionResult.Cancelled();
             }
@@ -142,11 +151,13 @@ public final class Stopper {
      * Present = it has ended.
      *
      * @param progress if the control file is to be watched
+     * @param worthWaiting is called while the server runs; false ends the wait
      */
     private Optional<Boolean> signalAndWait(
             String signal,
             Optional<Duration> limit,
             Optional<Consumer<ActionProgress>> progress,
+            BooleanSupplier worthWaiting,
             Cancellation cancellation) {
         Optional<ServerProcess> server = instance.postmaster();
         if (server.isEmpty()) {
@@ -172,7 +183,7 @@ public final class Stopper {
                 return killer.anyLeft() ? Optional.empty() : Optional.of(true);
             }
             boolean late = limit.filter(l -> System.nanoTime() - start > l.toNanos()).isPresent();
-            if (late || !cancellation.tick()) {
+            if (late || !worthWaiting.getAsBoolean() || !cancellation.tick()) {
                 return Optional.empty();
             }
         }
@@ -190,6 +201,9 @@ public final class Stopper {
     }
 
     private void checkpoint() {
+        CompletableFuture<Void> slow = new CompletableFuture<>();
+        slow.completeOnTimeout(null, ShutdownBlockers.REPORT_INTERVAL.toSeconds(), TimeUnit.SECONDS)
+                .thenRunAsync(() -> logNotBegun("a CHECKPOINT"));
         try (Connection connection =
                         Sql.unhurried(
                                 Addresses.local(instance.config(), instance.config().superuser()));
@@ -197,7 +211,24 @@ public final class Stopper {
             statement.execute("CHECKPOINT");
         } catch (SQLException e) {
             log.warn("CHECKPOINT before shutdown failed: {}", e.getMessage());
+        } finally {
+            slow.cancel(false);
         }
+    }
+
+    private static void logNotBegun(String awaited) {
+        log.warn("the shutdown of PostgreSQL has not begun; waiting for {}", awaited);
+    }
+
+    /** Logs at intervals what the shutdown is waiting for. */
+    private static Runnable reminder(String what) {
+        AtomicLong loggedAt = new AtomicLong(System.nanoTime());
+        return () -> {
+            if (System.nanoTime() - loggedAt.get() >= ShutdownBlockers.REPORT_INTERVAL.toNanos()) {
+                loggedAt.set(System.nanoTime());
+                logNotBegun(what);
+            }
+        };
     }
 
     private void beforeStop(Cancellation cancellation) {
@@ -212,7 +243,8 @@ public final class Stopper {
                                                         ShellWords.split(command),
                                                         Map.of(),
                                                         Duration.ofDays(1),
-                                                        cancellation);
+                                                        cancellation,
+                                                        reminder("the before_stop script"));
                                 log.info("before_stop script exit code={}", result.code());
                             } catch (IOException | IllegalArgumentException e) {
                                 log.error("before_stop script failed: {}", ErrorText.of(e));

@@ -1,0 +1,257 @@
+package io.matriarch.postgres.lifecycle;
+
+import io.matriarch.engine.model.MemberState;
+import io.matriarch.postgres.lifecycle.PostmasterChild.Kind;
+import io.matriarch.postgres.lifecycle.ReplicationClients.Client;
+import io.matriarch.postgres.os.Cancellation;
+import io.matriarch.postgres.os.ProcFs;
+import io.matriarch.postgres.os.ServerProcess;
+import io.matriarch.postgres.server.ControlFile;
+import io.matriarch.postgres.server.Instance;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds the processes that block one fast shutdown, logs them and terminates them.
+ *
+ * <p>PostgreSQL waits, in this order, for:
+ *
+ * <ol>
+ *   <li>the backends to exit;
+ *   <li>logical consumers to confirm all WAL, and WAL senders with a full socket to empty it;
+ *   <li>the shutdown checkpoint;
+ *   <li>physical standbys to confirm that checkpoint, and the archiver to finish.
+ * </ol>
+ *
+ * <p>Only a process that blocks one of these steps is terminated, so standbys that respond still
+ * receive the shutdown checkpoint. No server process gets SIGKILL: the postmaster would treat that
+ * as a crash and skip the checkpoint.
+ */
+final class ShutdownBlockers {
+    private static final Logger log = LoggerFactory.getLogger(ShutdownBlockers.class);
+
+    private static final Duration INTERVAL = Duration.ofMillis(250);
+    private static final Duration LIMIT = Duration.ofSeconds(5);
+
+    /** For a replication client that had stalled before the shutdown. */
+    private static final Duration STALLED_LIMIT = Duration.ofSeconds(1);
+
+    /** For one segment, which may be uploaded over a slow network. */
+    private static final Duration ARCHIVER_LIMIT = Duration.ofSeconds(15);
+
+    /** A process that blocks for this long despite SIGTERM needs an immediate shutdown. */
+    private static final Duration FINAL_LIMIT = Duration.ofSeconds(30);
+
+    static final Duration REPORT_INTERVAL = Duration.ofSeconds(10);
+
+    private final Instance instance;
+    private final ServerProcess postmaster;
+    private final Map<ServerProcess, Wait> waits = new HashMap<>();
+    private final Set<ServerProcess> terminated = new HashSet<>();
+    private Map<Long, Client> clients = Map.of();
+    private long checkedAt;
+    private long reportedAt;
+
+    /** Since when PostgreSQL has waited for a process that shows the same progress. */
+    private record Wait(String progress, long since) {}
+
+    ShutdownBlockers(Instance instance, ServerProcess postmaster) {
+        this.instance = instance;
+        this.postmaster = postmaster;
+    }
+
+    /** A suspended process can hold a lock that the CHECKPOINT before the shutdown needs. */
+    void beforeCheckpoint() {
+        guarded(
+                () -> {
+                    if (!PostmasterChild.isSuspended(postmaster)) {
+                        PostmasterChild.of(postmaster).stream()
+                                .filter(child -> child.kind() != Kind.WAL_SENDER)
+                                .forEach(child -> resume(child.process()));
+                    }
+                });
+    }
+
+    /**
+     * Call this last before the signal, while the server still accepts connections.
+     *
+     * @param planned whether there is time to observe the replication clients
+     */
+    void beforeSignal(boolean planned, Cancellation cancellation) {
+        guarded(
+                () -> {
+                    if (planned
+                            && PostmasterChild.of(postmaster).stream()
+                                    .anyMatch(child -> child.kind() == Kind.WAL_SENDER)) {
+                        clients = ReplicationClients.find(instance, cancellation);
+                    }
+                });
+        checkedAt = System.nanoTime();
+        reportedAt = checkedAt;
+    }
+
+    /**
+     * Call this often while the server shuts down.
+     *
+     * @return false if only an immediate shutdown can stop the server
+     */
+    boolean check() {
+        long now = System.nanoTime();
+        if (now - checkedAt < INTERVAL.toNanos()) {
+            return true;
+        }
+        checkedAt = now;
+        guarded(() -> check(now));
+        for (ServerProcess process : terminated) {
+            if (waited(process, now).compareTo(FINAL_LIMIT) > 0) {
+                log.error(
+                        "could not terminate process {}, which blocks the shutdown; falling back"
+                                + " to an immediate shutdown",
+                        process.pid());
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private void check(long now) {
+        List<PostmasterChild> children = PostmasterChild.of(postmaster);
+        List<PostmasterChild> blockers = blockers(children);
+        waits.keySet().retainAll(blockers.stream().map(PostmasterChild::process).toList());
+        for (PostmasterChild child : blockers) {
+            String progress = mayFinish(child) ? child.progress() : "";
+            waits.merge(
+                    child.process(),
+                    new Wait(progress, now),
+                    (old, next) -> old.progress().equals(progress) ? old : next);
+        }
+        if (PostmasterChild.isSuspended(postmaster)) {
+            // The children have not been told to exit yet.
+            waits.clear();
+            resume(postmaster);
+        }
+        for (PostmasterChild child : children) {
+            if (waited(child.process(), now).compareTo(limit(child)) >= 0) {
+                terminate(child);
+            } else if (child.kind() != Kind.WAL_SENDER) {
+                resume(child.process());
+            }
+        }
+        if (now - reportedAt >= REPORT_INTERVAL.toNanos()) {
+            reportedAt = now;
+            log.warn(
+                    "PostgreSQL is still shutting down; waiting for {}",
+                    blockers.isEmpty()
+                            ? "the shutdown checkpoint"
+                            : blockers.stream().map(this::name).collect(Collectors.joining(", ")));
+        }
+    }
+
+    /** The processes that PostgreSQL is waiting for now. Empty while it writes the checkpoint. */
+    private List<PostmasterChild> blockers(List<PostmasterChild> children) {
+        Optional<ControlFile.State> state = ControlFile.head(instance).map(ControlFile.Head::state);
+        if (state.equals(Optional.of(ControlFile.State.SHUTTING_DOWN))) {
+            return List.of();
+        }
+        if (state.filter(ControlFile.State::isEnding).isPresent()) {
+            return children.stream()
+                    .filter(c -> c.kind() != Kind.CHECKPOINTER && c.kind() != Kind.SERVICE)
+                    .toList();
+        }
+        return children.stream().filter(this::blocksCheckpoint).toList();
+    }
+
+    private boolean blocksCheckpoint(PostmasterChild child) {
+        if (child.kind() != Kind.WAL_SENDER) {
+            return child.kind() == Kind.BACKEND;
+        }
+        return isLogical(child)
+                || PostmasterChild.isSuspended(child.process())
+                || child.isBlockedOnWrite();
+    }
+
+    private boolean isLogical(PostmasterChild sender) {
+        return client(sender)
+                .map(Client::logical)
+                .orElseGet(() -> !sender.title().contains(" streaming "));
+    }
+
+    /**
+     * Whether the process gets more time while it makes progress. A logical consumer does not: the
+     * cluster has no primary meanwhile, and its slot lets it continue later. After a restart, the
+     * archiver continues too.
+     */
+    private boolean mayFinish(PostmasterChild child) {
+        return switch (child.kind()) {
+            case WAL_SENDER -> !isLogical(child);
+            case ARCHIVER -> instance.state() != MemberState.RESTARTING;
+            default -> false;
+        };
+    }
+
+    private Duration limit(PostmasterChild child) {
+        if (child.kind() == Kind.ARCHIVER) {
+            return ARCHIVER_LIMIT;
+        }
+        return client(child).filter(Client::stalled).isPresent() && isLogical(child)
+                ? STALLED_LIMIT
+                : LIMIT;
+    }
+
+    private Duration waited(ServerProcess process, long now) {
+        return Duration.ofNanos(waits.containsKey(process) ? now - waits.get(process).since() : 0);
+    }
+
+    /**
+     * Is repeated: a process that blocks while it sends the error message needs a second signal.
+     */
+    private void terminate(PostmasterChild child) {
+        if (terminated.add(child.process())) {
+            log.warn(
+                    "terminating {}, which has blocked the shutdown for {} s",
+                    name(child),
+                    limit(child).toSeconds());
+        }
+        instance.commands().signal("TERM", child.pid());
+        child.commands().forEach(ServerProcess::kill);
+        resume(child.process());
+    }
+
+    private void resume(ServerProcess process) {
+        if (PostmasterChild.isSuspended(process)
+                && instance.commands().signal("CONT", process.pid())) {
+            log.warn(
+                    "resumed suspended process {} ({}), which would block the shutdown",
+                    process.pid(),
+                    ProcFs.title(process.pid()));
+        }
+    }
+
+    private Optional<Client> client(PostmasterChild child) {
+        return Optional.ofNullable(clients.get(child.pid()));
+    }
+
+    private String name(PostmasterChild child) {
+        return client(child)
+                .map(client -> "the WAL sender of " + client.name())
+                .orElse("process " + child.pid() + " (" + child.title() + ")");
+    }
+
+    /** The shutdown goes on without this class if /proc cannot be read. */
+    private static void guarded(Runnable step) {
+        try {
+            step.run();
+        } catch (UncheckedIOException e) {
+            log.warn("could not check what blocks the shutdown: {}", e.getMessage());
+        }
+    }
+}
