@@ -84,6 +84,14 @@ public final class Node implements AutoCloseable {
     /** That its cluster follows. */
     public Optional<OtherSite> site = Optional.empty();
 
+    /** The settings postgresql.pg_hba and postgresql.pg_ident. */
+    public List<String> hba = List.of();
+
+    public List<String> ident = List.of();
+
+    public List<String> initdbOptions =
+            List.of("--encoding=UTF8", "--auth=scram-sha-256", "--no-sync");
+
     /** Role to its lines of pg_hba.conf. */
     public Map<String, List<String>> roleRules = Map.of();
 
@@ -98,7 +106,7 @@ public final class Node implements AutoCloseable {
 
     public List<String> prefix = PREFIX;
     public Optional<String> prePromote = Optional.empty();
-    Optional<String> postBootstrap = Optional.empty();
+    public Optional<String> postBootstrap = Optional.empty();
 
     public List<String> rules =
             List.of(
@@ -120,10 +128,15 @@ public final class Node implements AutoCloseable {
     public LocalPostgres postgres;
 
     public Node(Path base, String name) throws IOException {
+        this(base, name, name);
+    }
+
+    /** For a name that is not usable in a path. */
+    public Node(Path base, String name, String directory) throws IOException {
         this.name = name;
         this.port = LoopbackPorts.free(1).get(0);
         this.listen = port;
-        this.home = Files.createDirectories(base.resolve(name));
+        this.home = Files.createDirectories(base.resolve(directory));
         if (!PREFIX.isEmpty()) {
             var users = home.getFileSystem().getUserPrincipalLookupService();
             Files.setOwner(base, users.lookupPrincipalByName("postgres"));
@@ -196,7 +209,7 @@ public final class Node implements AutoCloseable {
                 Map.of(),
                 method.isEmpty() ? "initdb" : "pitr",
                 method,
-                List.of("--encoding=UTF8", "--auth=scram-sha-256", "--no-sync"),
+                initdbOptions,
                 rules,
                 postBootstrap);
     }
@@ -219,8 +232,8 @@ public final class Node implements AutoCloseable {
                 new Credentials(Map.of("username", "rewinder", "password", "rewind")),
                 Map.copyOf(parameters),
                 Map.of(),
-                List.of(),
-                List.of(),
+                hba,
+                ident,
                 Optional.empty(),
                 recoveryConf,
                 Map.copyOf(callbacks),

@@ -3,6 +3,7 @@ package io.matriarch.postgres.clone;
 import io.matriarch.postgres.os.Commands;
 import io.matriarch.postgres.server.CopySource;
 import io.matriarch.postgres.server.DataDirectory;
+import io.matriarch.postgres.server.ExternalDirectories;
 import io.matriarch.postgres.server.Instance;
 import io.matriarch.postgres.sql.ConnInfo;
 import java.io.IOException;
@@ -41,11 +42,16 @@ final class BaseBackup {
      * @return why it failed; empty if the copy is whole
      */
     Optional<String> make() throws IOException {
-        List<String> words = words();
+        ExternalDirectories external = instance.unfinished().external();
+        List<String> options = external.withWalDirectory(instance.config().basebackupOptions());
+        List<String> words = words(options);
         // An existing directory is not given up for what cannot work.
         Optional<String> obstacle = Commands.missing(words.get(0));
         if (obstacle.isEmpty() && (!instance.vacant() || instance.unfinished().keeps())) {
             obstacle = source.unreachable();
+        }
+        if (obstacle.isEmpty() && !instance.vacant()) {
+            obstacle = external.obstacle(options, tablespaces());
         }
         if (obstacle.isPresent()) {
             return obstacle;
@@ -55,7 +61,11 @@ final class BaseBackup {
             if (i > 0 && !target.cancellation().pause(BETWEEN_ATTEMPTS)) {
                 break;
             }
-            target.empty(tablespaces());
+            List<Path> tablespaces = tablespaces();
+            target.empty();
+            external.emptyFormer();
+            external.makeEmpty(options, tablespaces);
+            instance.unfinished().outside(tablespaces);
             Commands.Result result = target.run(PROGRAM, words, source);
             failure = CopyTarget.failure(result, reason(result.output()));
             if (failure.isEmpty()) {
@@ -65,7 +75,7 @@ final class BaseBackup {
         return failure;
     }
 
-    private List<String> words() {
+    private List<String> words(List<String> options) {
         Map<String, String> keys = new LinkedHashMap<>(source.connection());
         // A base backup is a replication connection: it has no database.
         keys.remove("dbname");
@@ -79,7 +89,7 @@ final class BaseBackup {
         // What it removes by itself is not all of a broken copy: it leaves the tablespaces, and
         // takes away the token by which they are known.
         words.add("--no-clean");
-        words.addAll(instance.config().basebackupOptions());
+        words.addAll(options);
         return words;
     }
 

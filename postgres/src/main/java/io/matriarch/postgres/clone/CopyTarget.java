@@ -55,12 +55,11 @@ public final class CopyTarget {
     }
 
     /** For a method that wants to begin with nothing. */
-    void empty(List<Path> tablespaces) throws IOException {
+    void empty() throws IOException {
         begun = true;
         kept = false;
         instance.unfinished().begin(UnfinishedCopy.Work.COPY);
         instance.unfinished().clear();
-        instance.unfinished().outside(tablespaces);
     }
 
     /** For a method that makes use of what is there. */

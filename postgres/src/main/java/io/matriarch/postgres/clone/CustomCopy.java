@@ -1,10 +1,12 @@
 package io.matriarch.postgres.clone;
 
 import io.matriarch.engine.config.PostgresConfig;
+import io.matriarch.engine.port.LocalState;
 import io.matriarch.postgres.os.Commands;
 import io.matriarch.postgres.os.ShellWords;
 import io.matriarch.postgres.server.CopySource;
 import io.matriarch.postgres.server.DataDirectory;
+import io.matriarch.postgres.server.ExternalDirectories;
 import io.matriarch.postgres.server.Instance;
 import io.matriarch.postgres.sql.ConnInfo;
 import java.io.IOException;
@@ -40,9 +42,17 @@ final class CustomCopy {
         if (config.methodFlag(method, PostgresConfig.KEEP_DATA)) {
             target.keep();
         } else {
-            target.empty(source.tablespaces());
+            target.empty();
+        }
+        ExternalDirectories external = instance.unfinished().external();
+        if (instance.directory().look().kind() == LocalState.DataDirectory.EMPTY) {
+            external.emptyFormer();
+            instance.unfinished().outside(source.tablespaces());
         }
         Commands.Result result = target.run(method, words, source);
+        if (result.ok()) {
+            external.restoreWalLink();
+        }
         return CopyTarget.failure(result, result.output().isBlank() ? "" : result.lastLine());
     }
 

@@ -28,7 +28,7 @@ public record DataDirectory(Path path) {
     /** Begins the name of a file in the directory that {@link UnfinishedCopy} puts there. */
     public static final String TOKEN = "matriarch.unfinished.";
 
-    private static final String LOST_AND_FOUND = "lost+found";
+    static final String LOST_AND_FOUND = "lost+found";
 
     /** Before it, a primary that crashed during a backup had a backup_label too. */
     private static final int NO_EXCLUSIVE_BACKUP_SINCE = 15;
@@ -37,6 +37,8 @@ public record DataDirectory(Path path) {
     private static final int LINKS = 40;
 
     static final int OLDEST_MAJOR = 12;
+
+    /** The newest version that is tested. Newer ones run with a warning. */
     public static final int NEWEST_MAJOR = 18;
 
     /** What lies there, and why it cannot be told if so. */
@@ -244,16 +246,15 @@ public record DataDirectory(Path path) {
     }
 
     public static boolean supported(int major) {
-        return major >= OLDEST_MAJOR && major <= NEWEST_MAJOR;
+        return major >= OLDEST_MAJOR;
     }
 
     public static String unsupported(int major) {
         return "PostgreSQL "
                 + major
-                + " is not supported; use a version from "
+                + " is not supported; use version "
                 + OLDEST_MAJOR
-                + " to "
-                + NEWEST_MAJOR;
+                + " or later";
     }
 
     public boolean standbyConfigured() {
@@ -270,15 +271,12 @@ public record DataDirectory(Path path) {
     }
 
     /**
-     * Removes everything, also what lies behind the links of pg_wal and of the tablespaces. Where
-     * the directory itself is a link, the place to which it leads stays: the next data belong there
+     * Removes everything but what lies behind links; see {@link ExternalDirectories}. Where the
+     * directory itself is a link, the place to which it leads stays: the next data belong there
      * too.
      */
     void remove() throws IOException {
         log.info("Removing data directory: {}", path);
-        for (Path link : outsideLinks()) {
-            deleteTree(link.toRealPath());
-        }
         for (Path entry : entries()) {
             if (!isToken(entry)) {
                 deleteTree(entry);
@@ -290,7 +288,7 @@ public record DataDirectory(Path path) {
         }
     }
 
-    private List<Path> entries() throws IOException {
+    List<Path> entries() throws IOException {
         if (!Files.isDirectory(path)) {
             return List.of();
         }
@@ -320,14 +318,8 @@ public record DataDirectory(Path path) {
         }
     }
 
-    /** Renames everything to {@code .failed}, for people to look at. One failed copy is kept. */
+    /** Renames the directory to {@code .failed}, for people to look at. One failed copy is kept. */
     public void moveAside() throws IOException {
-        for (Path link : outsideLinks()) {
-            Path target = link.toRealPath();
-            Path aside = moveAside(target);
-            Files.delete(link);
-            Files.createSymbolicLink(link, aside);
-        }
         boolean link = Files.isSymbolicLink(path);
         Path real = link ? path.toRealPath() : path;
         log.info("Renamed data directory to {}", moveAside(real));
@@ -340,8 +332,13 @@ public record DataDirectory(Path path) {
         }
     }
 
+    /** The name under which a directory of a failed bootstrap is kept. */
+    static Path failed(Path directory) {
+        return directory.resolveSibling(directory.getFileName() + ".failed");
+    }
+
     private static Path moveAside(Path from) throws IOException {
-        Path to = from.resolveSibling(from.getFileName() + ".failed");
+        Path to = failed(from);
         deleteTree(to);
         return Files.move(from, to);
     }
@@ -362,7 +359,7 @@ public record DataDirectory(Path path) {
         return links;
     }
 
-    static void deleteTree(Path root) throws IOException {
+    public static void deleteTree(Path root) throws IOException {
         if (Files.notExists(root, java.nio.file.LinkOption.NOFOLLOW_LINKS)) {
             return;
         }

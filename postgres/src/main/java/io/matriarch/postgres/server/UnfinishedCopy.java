@@ -51,11 +51,18 @@ public final class UnfinishedCopy {
     private static final String KEPT = "kept=true";
 
     private final Instance instance;
+    private final ExternalDirectories external;
     private volatile Optional<Mark> current = Optional.empty();
     private boolean told;
 
     UnfinishedCopy(Instance instance) {
         this.instance = instance;
+        this.external = new ExternalDirectories(instance);
+    }
+
+    /** The WAL directory and the tablespace locations. */
+    public ExternalDirectories external() {
+        return external;
     }
 
     /** What is being made. */
@@ -149,7 +156,7 @@ public final class UnfinishedCopy {
     }
 
     private Optional<String> ownSystemId() {
-        return ControlFile.head(instance.dataPath()).map(ControlFile.Head::systemId);
+        return ControlFile.head(instance).map(ControlFile.Head::systemId);
     }
 
     /**
@@ -298,6 +305,7 @@ public final class UnfinishedCopy {
 
     /** Called again and again while the copy is made: puts the token into what has begun. */
     public void witness() {
+        external.claimUnowned();
         if (current.isEmpty()
                 || Files.exists(token(current.get()))
                 || instance.directory().empty()) {
@@ -331,6 +339,7 @@ public final class UnfinishedCopy {
             }
         }
         if (!instance.directory().empty()) {
+            external.deleteLinked();
             instance.directory().remove();
         } else {
             makeRoom();

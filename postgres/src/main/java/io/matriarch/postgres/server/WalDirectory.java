@@ -24,6 +24,9 @@ public final class WalDirectory {
     private static final Pattern HISTORY = Pattern.compile("[0-7][0-9A-F]{7}\\.history");
     private static final int TIMELINE_DIGITS = 8;
 
+    /** The subdirectory with segments that a former primary has yet to archive. */
+    public static final String UNARCHIVED = "matriarch_unarchived";
+
     /** Offsets in XLogLongPageHeaderData. */
     private static final int SEGMENT_SIZE = 32;
 

@@ -328,7 +328,7 @@ class SettingsTest {
             assertThat(a.run(new PostgresAction.StartPrimary(LIMIT)))
                     .isEqualTo(
                             new ActionResult.Failed(
-                                    "PostgreSQL 11 is not supported; use a version from 12 to 18"));
+                                    "PostgreSQL 11 is not supported; use version 12 or later"));
             assertThat(a.observe().state().text()).isEqualTo("start failed");
             assertThat(a.observe().problem()).startsWith("PostgreSQL 11");
         }
