@@ -29,7 +29,9 @@ import io.matriarch.postgres.rewind.CrashRecoverer;
 import io.matriarch.postgres.rewind.Divergence;
 import io.matriarch.postgres.rewind.ReadyWal;
 import io.matriarch.postgres.rewind.Rewinder;
+import io.matriarch.postgres.rewind.UnarchivedWal;
 import io.matriarch.postgres.server.Callbacks;
+import io.matriarch.postgres.server.DataDirectory;
 import io.matriarch.postgres.server.Instance;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
@@ -60,6 +62,8 @@ final class Actions {
     private final CrashRecoverer recoverer;
     private final Adoption adoption;
     private final OutsideServer outside;
+    private final UnarchivedWal unarchived;
+    private int warnedOfMajor;
 
     Actions(
             Instance instance,
@@ -90,6 +94,25 @@ final class Actions {
         this.adoption = new Adoption(instance, files, starter, reloader, outside);
         this.outside = outside;
         this.recoverer = new CrashRecoverer(instance, starter, readyWal);
+        this.unarchived = new UnarchivedWal(instance, settings, threads);
+        unarchived.archiveInBackground();
+        warnIfUntested();
+    }
+
+    void close() {
+        unarchived.close();
+    }
+
+    private void warnIfUntested() {
+        int major = instance.directory().major();
+        if (major > DataDirectory.NEWEST_MAJOR && major != warnedOfMajor) {
+            warnedOfMajor = major;
+            log.warn(
+                    "PostgreSQL {} is untested: this release of Matriarch was tested up to version"
+                            + " {}; upgrade Matriarch, or test a failover before you rely on it",
+                    major,
+                    DataDirectory.NEWEST_MAJOR);
+        }
     }
 
     ActionResult run(
@@ -104,11 +127,18 @@ final class Actions {
             instance.termFile().suspend();
         }
         try {
-            return notYetOurs(action, cancellation)
-                    .orElseGet(() -> carryOut(action, progress, cancellation));
+            ActionResult result =
+                    notYetOurs(action, cancellation)
+                            .orElseGet(() -> carryOut(action, progress, cancellation));
+            // pg_rewind copies the owner files of its source.
+            if (action instanceof PostgresAction.Rewind || replacesData && result.succeeded()) {
+                instance.unfinished().external().claim();
+            }
+            return result;
         } finally {
             if (replacesData) {
                 instance.termFile().restore();
+                warnIfUntested();
             }
         }
     }
@@ -189,7 +219,7 @@ final class Actions {
             }
             return result;
         } else if (action instanceof PostgresAction.StartStandby it) {
-            return follower.startStandby(it.upstream(), it.timeout(), cancellation);
+            return startStandby(it, cancellation);
         } else if (action instanceof PostgresAction.Stop it) {
             return stop(it, progress, cancellation);
         } else if (action instanceof PostgresAction.Restart it) {
@@ -207,6 +237,16 @@ final class Actions {
             return recoverer.recover(cancellation);
         }
         throw new IllegalArgumentException("unknown action " + action);
+    }
+
+    private ActionResult startStandby(PostgresAction.StartStandby it, Cancellation cancellation) {
+        unarchived.save(cancellation);
+        if (cancellation.cancelled()) {
+            return new ActionResult.Cancelled();
+        }
+        ActionResult result = follower.startStandby(it.upstream(), it.timeout(), cancellation);
+        unarchived.archiveInBackground();
+        return result;
     }
 
     /** A primary that does not come back after a crash: what led clients to it has to go. */
