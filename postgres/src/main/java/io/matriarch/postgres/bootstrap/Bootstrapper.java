@@ -16,6 +16,7 @@ import io.matriarch.postgres.os.Commands;
 import io.matriarch.postgres.os.ShellWords;
 import io.matriarch.postgres.server.CopySource;
 import io.matriarch.postgres.server.DataDirectory;
+import io.matriarch.postgres.server.ExternalDirectories;
 import io.matriarch.postgres.server.Instance;
 import io.matriarch.postgres.server.UnfinishedCopy;
 import io.matriarch.postgres.sql.Addresses;
@@ -91,6 +92,11 @@ public final class Bootstrapper {
             instance.unfinished().begin(UnfinishedCopy.Work.BOOTSTRAP);
             instance.unfinished().clear();
             create(config.get(), cancellation);
+            // There is no previous file to keep, and that of initdb may trust local users.
+            List<String> invalid = files.invalidRules(Optional.empty(), instance.configured());
+            if (!invalid.isEmpty()) {
+                throw new BootstrapFailure(String.join("; ", invalid));
+            }
             ActionResult started =
                     starter.start(Role.PRIMARY, Recovery.NONE, FIRST_START, cancellation);
             if (!started.succeeded()) {
@@ -137,8 +143,10 @@ public final class Bootstrapper {
 
     private void create(BootstrapConfig config, Cancellation cancellation)
             throws IOException, BootstrapFailure {
+        ExternalDirectories external = instance.unfinished().external();
         if (config.custom()) {
             instance.enter(MemberState.CUSTOM_BOOTSTRAP);
+            external.emptyFormer();
             Commands.Result result =
                     new CopyTarget(instance, "a backup", cancellation, threads)
                             .run(
@@ -146,10 +154,13 @@ public final class Bootstrapper {
                                     custom.words(config),
                                     new CopySource(instance.config(), Map.of()));
             check(result, MemberState.CUSTOM_BOOTSTRAP_FAILED, cancellation);
+            external.restoreWalLink();
             custom.complete(config, cancellation);
         } else {
             instance.enter(MemberState.INITDB);
-            check(initdb(config, cancellation), MemberState.INITDB_FAILED, cancellation);
+            List<String> options = external.withWalDirectory(config.initdb());
+            external.makeEmpty(options, List.of());
+            check(initdb(options, cancellation), MemberState.INITDB_FAILED, cancellation);
             files.appendHba(config.pgHba());
         }
     }
@@ -169,12 +180,12 @@ public final class Bootstrapper {
         }
     }
 
-    private Commands.Result initdb(BootstrapConfig config, Cancellation cancellation)
+    private Commands.Result initdb(List<String> options, Cancellation cancellation)
             throws IOException {
         PostgresConfig postgres = instance.config();
         List<String> words = new ArrayList<>();
         words.add(instance.tool("initdb"));
-        words.addAll(config.initdb());
+        words.addAll(options);
         postgres.superuser().username().ifPresent(name -> words.add("--username=" + name));
         Optional<String> password = postgres.superuser().password().filter(p -> !p.isEmpty());
         Path passwordFile =
@@ -245,6 +256,7 @@ public final class Bootstrapper {
                 StopMode.IMMEDIATE, false, Optional.empty(), progress -> {}, new Cancellation());
         try {
             if (Files.exists(instance.dataPath())) {
+                instance.unfinished().external().moveAside();
                 instance.directory().moveAside();
             }
             instance.unfinished().finished();

@@ -48,11 +48,13 @@ public final class ConfigFiles {
     private final Instance instance;
     private final RecoveryParameters recoveryParameters;
     private final UsableParameters usable;
+    private final AuthRules authRules;
 
     public ConfigFiles(Instance instance) {
         this.instance = instance;
         this.recoveryParameters = new RecoveryParameters(instance);
         this.usable = new UsableParameters(instance);
+        this.authRules = new AuthRules(instance);
     }
 
     private PostgresConfig config() {
@@ -110,6 +112,11 @@ public final class ConfigFiles {
                             });
         }
         return usable.refusals(news);
+    }
+
+    /** Why PostgreSQL would reject the pg_hba and pg_ident rules that are new in {@code after}. */
+    public List<String> invalidRules(Optional<PostgresConfig> before, PostgresConfig after) {
+        return authRules.problems(before, after);
     }
 
     private Map<String, String> forRole(PostgresConfig config, Role role) {
@@ -271,11 +278,12 @@ public final class ConfigFiles {
         List<String> names = config().pgIdent(role);
         boolean changed = false;
         if (!rules.isEmpty() && !values.containsKey("hba_file")) {
-            changed = instance.files().update(hba(), list(rules));
+            changed = authRules.write(AuthFile.HBA, rules);
         }
         if (!names.isEmpty() && !values.containsKey("ident_file")) {
-            changed |= instance.files().update(ident(), list(names));
-        } else if (!Files.exists(ident()) && !values.containsKey("ident_file")) {
+            changed |= authRules.write(AuthFile.IDENT, names);
+        }
+        if (!Files.exists(ident()) && !values.containsKey("ident_file")) {
             instance.files().write(ident(), "");
         }
         return changed;

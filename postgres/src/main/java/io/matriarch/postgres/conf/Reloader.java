@@ -9,6 +9,7 @@ import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.Commands;
 import io.matriarch.postgres.server.ControlFile;
 import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.PostmasterFile;
 import io.matriarch.postgres.sql.Addresses;
 import io.matriarch.postgres.sql.Sql;
 import io.matriarch.spi.ErrorText;
@@ -80,9 +81,15 @@ public final class Reloader {
         return files.managed()
                 || view.filter(seen -> seen.leader().isPresent())
                         .flatMap(ClusterView::systemId)
-                        .equals(
-                                ControlFile.head(instance.dataPath())
-                                        .map(ControlFile.Head::systemId));
+                        .equals(ControlFile.head(instance).map(ControlFile.Head::systemId));
+    }
+
+    /** Whether a server that a member has set up accepts connections. Needs no connection. */
+    public boolean isOwnServerReady() throws IOException {
+        return files.managed()
+                && PostmasterFile.read(instance.dataPath())
+                        .filter(PostmasterFile::ready)
+                        .isPresent();
     }
 
     /**
