@@ -44,6 +44,7 @@ final class Applier {
     private final StalledReplay replay;
     private final StalledReceiver receiver;
     private final BooleanSupplier busy;
+    private final Runnable wakeUp;
     private final AtomicBoolean asked = new AtomicBoolean();
     private final AtomicReference<Optional<Wish>> wish = new AtomicReference<>(Optional.empty());
 
@@ -60,7 +61,8 @@ final class Applier {
     /**
      * @param exits tells that a standby has lost its upstream
      * @param busy whether an action runs, which nothing here may disturb
-     * @param streams hears that the standby has found its upstream
+     * @param streams wakes the HA loop when the standby has found its upstream, or may restart for
+     *     its slots
      */
     Applier(
             Instance instance,
@@ -81,6 +83,7 @@ final class Applier {
         this.replay = new StalledReplay(instance);
         this.receiver = new StalledReceiver(instance);
         this.busy = busy;
+        this.wakeUp = streams;
         this.unheard = instance.postmaster();
     }
 
@@ -137,14 +140,18 @@ final class Applier {
     private void apply(Wish next) throws IOException {
         Map<String, Object> document = next.settings().document();
         configure(document);
-        boolean open = instance.postmaster().isPresent() && instance.state() == MemberState.RUNNING;
-        if (!open || !reloader.mayWrite(next.view())) {
+        if (instance.postmaster().isEmpty() || !reloader.mayWrite(next.view())) {
+            return;
+        }
+        if (instance.state() != MemberState.RUNNING) {
+            reloadWithoutSql();
             return;
         }
         if (asked.get()) {
             database.tryAgain();
         }
         database.follow();
+        instance.unfinished().external().claim();
         if (!document.equals(cached) && DynamicCache.write(instance, document)) {
             cached = document;
         }
@@ -156,7 +163,26 @@ final class Applier {
         reloadIfChanged();
         replay.letGo(next.settings());
         receiver.end(reconnector.receiver().filter(ServerProcess::alive), next.settings());
-        next.view().ifPresent(view -> slots.keep(next.settings(), view));
+        next.view().ifPresent(view -> slots.keep(next.settings(), view, wakeUp));
+    }
+
+    /**
+     * For a server that accepts connections, but has never answered this daemon. Its configuration
+     * may be what locks the daemon out.
+     */
+    private void reloadWithoutSql() throws IOException {
+        if (!reloader.isOwnServerReady()) {
+            return;
+        }
+        boolean requested = asked.getAndSet(false);
+        if (reloader.write() || requested) {
+            log.info("Reloading PostgreSQL configuration.");
+            unheard = instance.postmaster();
+            loaded = Optional.empty();
+            if (reloader.signal()) {
+                callbacks.call(Callbacks.Event.ON_RELOAD, instance.role());
+            }
+        }
     }
 
     private boolean hasOtherLeader(Optional<ClusterView> view) {

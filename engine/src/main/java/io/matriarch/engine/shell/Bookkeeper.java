@@ -144,7 +144,8 @@ final class Bookkeeper {
         boolean idle = entry.action().isEmpty() && !s.fencing();
         Optional<ClusterView> view = told.isEmpty() ? s.view() : s.view().or(s::lastView);
         // While something may be missing here PostgreSQL is left as it was set up to follow.
-        if (idle && view.isPresent() && s.local().status().isPresent() && !s.leavesOtherSite()) {
+        // A server that refuses the daemon's connection needs the corrected configuration too.
+        if (idle && view.isPresent() && s.local().postmasterAlive() && !s.leavesOtherSite()) {
             Optional<ClusterView> shown = view.map(seen -> retained.shownTo(s.me().name(), seen));
             postgres.apply(configuration.settings(), shown.map(this::withTold));
         }

@@ -52,6 +52,7 @@ public final class SlotCopies {
     private final Map<String, Attempt> attempts = new HashMap<>();
     private Map<String, LeaderSlots.Saved> fetched = Map.of();
     private long fetchedAt;
+    private boolean myTurn;
 
     private record Attempt(int number, long at) {
         boolean isOver(long now) {
@@ -64,8 +65,21 @@ public final class SlotCopies {
         this.troubles = troubles;
     }
 
-    /** Slots that would be there after a restart. */
+    /** Slots that would be there after a restart; empty until it is this standby's turn. */
     public synchronized Set<String> waiting() {
+        return myTurn ? fresh() : Set.of();
+    }
+
+    /** Slots that are fetched, and wait for {@link #beginTurn}. */
+    synchronized Set<String> awaitingTurn() {
+        return myTurn ? Set.of() : fresh();
+    }
+
+    synchronized void beginTurn() {
+        myTurn = !fetched.isEmpty();
+    }
+
+    private Set<String> fresh() {
         return fetched.isEmpty() || System.nanoTime() - fetchedAt > FRESH.toNanos()
                 ? Set.of()
                 : new TreeSet<>(fetched.keySet());
@@ -95,6 +109,7 @@ public final class SlotCopies {
         }
         synchronized (this) {
             fetched = usable;
+            myTurn &= !usable.isEmpty();
             fetchedAt = System.nanoTime();
         }
     }
@@ -196,7 +211,8 @@ public final class SlotCopies {
     }
 
     private synchronized Map<String, LeaderSlots.Saved> take() {
-        Map<String, LeaderSlots.Saved> taken = waiting().isEmpty() ? Map.of() : fetched;
+        Map<String, LeaderSlots.Saved> taken = fresh().isEmpty() ? Map.of() : fetched;
+        myTurn = false;
         fetched = Map.of();
         for (String name : taken.keySet()) {
             int number = attempts.containsKey(name) ? attempts.get(name).number() + 1 : 1;

@@ -16,10 +16,13 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.Executor;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,6 +33,10 @@ public final class SlotKeeper {
             new SlotTroubles.Subject(
                     "could not maintain replication slots",
                     "replication slot maintenance has recovered");
+    private static final SlotTroubles.Subject NAMES =
+            new SlotTroubles.Subject(
+                    "cannot give each member its own replication slot",
+                    "each member now has its own replication slot");
     private static final String CREATE =
             "SELECT pg_catalog.pg_create_%s WHERE NOT EXISTS (SELECT FROM"
                     + " pg_catalog.pg_replication_slots WHERE slot_name = %s)";
@@ -67,8 +74,13 @@ public final class SlotKeeper {
         this.standby = new StandbySlots(instance, background, jobs, copies, readiness);
     }
 
-    /** Failures are logged; the next call starts anew. */
-    public void keep(Settings settings, ClusterView view) {
+    /**
+     * Failures are logged; the next call starts anew.
+     *
+     * @param wakeUp is called, on any thread, when this standby may restart to load copied slots
+     */
+    public void keep(Settings settings, ClusterView view, Runnable wakeUp) {
+        warnOfSharedNames(view);
         Optional<ServerProcess> running = instance.postmaster();
         if (!running.equals(server)) {
             close();
@@ -82,12 +94,33 @@ public final class SlotKeeper {
                                         Addresses.local(
                                                 instance.config(), instance.config().superuser())));
             }
-            keep(connection.get(), settings, view);
+            keep(connection.get(), settings, view, wakeUp);
             troubles.over(ALL);
         } catch (SQLException e) {
             troubles.failed(ALL, e);
             close();
         }
+    }
+
+    /**
+     * Slot names are truncated and have fewer characters than member names, so they can collide.
+     */
+    private void warnOfSharedNames(ClusterView view) {
+        Map<String, List<String>> members =
+                view.members().keySet().stream()
+                        .collect(
+                                Collectors.groupingBy(
+                                        SlotName::of, TreeMap::new, Collectors.toList()));
+        members.values().removeIf(names -> names.size() == 1);
+        if (members.isEmpty() || !instance.config().useSlots()) {
+            troubles.over(NAMES);
+            return;
+        }
+        Map.Entry<String, List<String>> first = members.entrySet().iterator().next();
+        troubles.tell(
+                NAMES,
+                "members %s share slot \"%s\", which only one standby can use; rename a member"
+                        .formatted(String.join(" and ", first.getValue()), first.getKey()));
     }
 
     public void close() {
@@ -103,7 +136,8 @@ public final class SlotKeeper {
                 });
     }
 
-    private void keep(Connection sql, Settings settings, ClusterView view) throws SQLException {
+    private void keep(Connection sql, Settings settings, ClusterView view, Runnable wakeUp)
+            throws SQLException {
         Role role = instance.role();
         Map<String, Wanted> wanted =
                 instance.config().useSlots()
@@ -134,7 +168,7 @@ public final class SlotKeeper {
             hadAsPrimary.addAll(present.keySet());
         } else {
             hadAsPrimary.clear();
-            standby.keep(wanted, present, view);
+            standby.keep(wanted, present, view, wakeUp);
         }
     }
 

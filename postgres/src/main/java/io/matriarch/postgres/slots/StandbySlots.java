@@ -11,6 +11,7 @@ import io.matriarch.postgres.sql.Sql;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -53,8 +54,13 @@ final class StandbySlots {
     /**
      * @param wanted all slots that this standby shall have
      * @param present all that it has
+     * @param wakeUp is called when this standby may restart to load copied slots
      */
-    void keep(Map<String, Wanted> wanted, Map<String, Slot> present, ClusterView view) {
+    void keep(
+            Map<String, Wanted> wanted,
+            Map<String, Slot> present,
+            ClusterView view,
+            Runnable wakeUp) {
         Optional<ServerProcess> running = instance.postmaster();
         if (!running.equals(server) || !view.leader().equals(leads)) {
             readiness.beginAnew();
@@ -86,10 +92,20 @@ final class StandbySlots {
                         try {
                             copies.fetch(leader.get(), missing);
                             readiness.look(leader.get(), link, horizons);
+                            awaitTurn(view, wakeUp);
                         } finally {
                             asking.set(false);
                         }
                     });
+        }
+    }
+
+    private void awaitTurn(ClusterView view, Runnable wakeUp) {
+        Set<String> slots = copies.awaitingTurn();
+        if (!slots.isEmpty()) {
+            new RestartTurn(instance).await(view, slots);
+            copies.beginTurn();
+            wakeUp.run();
         }
     }
 
