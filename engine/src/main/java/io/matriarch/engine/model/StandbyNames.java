@@ -10,6 +10,7 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The value of {@code synchronous_standby_names}: how many of which standbys must have a commit
@@ -86,9 +87,16 @@ public record StandbyNames(Kind kind, int count, SortedSet<String> names) {
         return voters.stream().anyMatch(name::equalsIgnoreCase);
     }
 
-    /** As PostgreSQL reads it. */
+    /**
+     * As PostgreSQL reads it. A member with an {@linkplain ApplicationName alias} is listed under
+     * both names: PostgreSQL matches only the alias, and {@link #parse} needs the name.
+     */
     public String text() {
-        String list = names.stream().map(StandbyNames::quoted).collect(Collectors.joining(","));
+        String list =
+                names.stream()
+                        .flatMap(name -> Stream.of(name, ApplicationName.of(name)).distinct())
+                        .map(StandbyNames::quoted)
+                        .collect(Collectors.joining(","));
         return switch (kind) {
             case OFF -> "";
             case FIRST -> count == 1 && names.size() == 1 ? list : count + " (" + list + ")";
@@ -130,7 +138,11 @@ public record StandbyNames(Kind kind, int count, SortedSet<String> names) {
         if (names.isEmpty()) {
             return OFF;
         }
-        return new StandbyNames(kind, open > 0 ? number(words.get(open - 1)) : 1, names);
+        List<String> members = new ArrayList<>(names);
+        names.stream()
+                .filter(name -> !ApplicationName.of(name).equals(name))
+                .forEach(name -> members.remove(ApplicationName.of(name)));
+        return new StandbyNames(kind, open > 0 ? number(words.get(open - 1)) : 1, members);
     }
 
     private static int number(String word) {
