@@ -433,6 +433,7 @@ public final class LocalPostgres implements PostgresPort {
                                 problems.add(
                                         "postgresql.parameters.%s is invalid: %s"
                                                 .formatted(name, why)));
+        problems.addAll(files.invalidRules(Optional.of(old), next));
         if (!next.database().equals(old.database()) && instance.postmaster().isPresent()) {
             new OwnDatabase(instance).refusal(next.database()).ifPresent(problems::add);
         }
@@ -521,6 +522,7 @@ public final class LocalPostgres implements PostgresPort {
     public void close() {
         running.forEach(Cancellation::cancel);
         applier.close();
+        actions.close();
         // Whoever hears of an end does the rest on a lane.
         exits.close();
         lanes.close();

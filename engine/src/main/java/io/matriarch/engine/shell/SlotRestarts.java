@@ -3,9 +3,7 @@ package io.matriarch.engine.shell;
 import io.matriarch.engine.decide.rules.SlotRestart;
 import io.matriarch.engine.decide.state.Order;
 import io.matriarch.engine.decide.state.Situation;
-import java.time.Duration;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -21,7 +19,6 @@ final class SlotRestarts {
 
     private final Orders orders;
     private Optional<Order> mine = Optional.empty();
-    private OptionalLong since = OptionalLong.empty();
 
     SlotRestarts(Orders orders) {
         this.orders = orders;
@@ -40,16 +37,7 @@ final class SlotRestarts {
             orders.answer(503, "postponed");
             mine = Optional.empty();
         }
-        if (waiting.isEmpty()) {
-            since = OptionalLong.empty();
-            return;
-        }
-        if (!orders.free()) {
-            return;
-        }
-        Situation s = situation.get();
-        since = OptionalLong.of(since.orElse(s.now()));
-        if (SlotRestart.mayBegin(s, Duration.ofNanos(s.now() - since.getAsLong()))) {
+        if (!waiting.isEmpty() && orders.free() && SlotRestart.mayBegin(situation.get())) {
             LOG.info(
                     "restarting PostgreSQL to load copied logical replication slots: {}",
                     String.join(", ", waiting));

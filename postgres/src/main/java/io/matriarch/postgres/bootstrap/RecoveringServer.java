@@ -97,7 +97,7 @@ final class RecoveringServer {
                     "recovery made no progress and was aborted; check whether restore_command hangs"
                             + said.command());
         }
-        if (!watch.recovered || !ControlFile.is(instance.dataPath(), ControlFile.State.SHUT_DOWN)) {
+        if (!watch.recovered || !ControlFile.is(instance, ControlFile.State.SHUT_DOWN)) {
             log.debug("the recovering server exited with code {}", result.code());
             throw new BootstrapFailure(
                     "PostgreSQL could not recover the backup: "
@@ -156,7 +156,7 @@ final class RecoveringServer {
 
     /** Recovery has ended, and with it the work of the process that does it. */
     private boolean open() {
-        return ControlFile.is(instance.dataPath(), ControlFile.State.IN_PRODUCTION)
+        return ControlFile.is(instance, ControlFile.State.IN_PRODUCTION)
                 && PostmasterFile.read(instance.dataPath())
                         .filter(PostmasterFile::ready)
                         .isPresent();

@@ -137,7 +137,7 @@ public final class Observer {
         return new LocalState(
                 look.kind(),
                 look.problem().isEmpty() ? instance.problem() : look.problem(),
-                ControlFile.head(instance.dataPath())
+                ControlFile.head(instance)
                         .filter(head -> look.kind() != LocalState.DataDirectory.EMPTY)
                         .map(ControlFile.Head::systemId),
                 alive,
@@ -183,9 +183,7 @@ public final class Observer {
      * while, in the very moment in which a successor is waited for.
      */
     private boolean hasDismissedClients() {
-        return ControlFile.head(instance.dataPath())
-                .filter(head -> head.state().isEnding())
-                .isPresent();
+        return ControlFile.head(instance).filter(head -> head.state().isEnding()).isPresent();
     }
 
     private void notOpen() {

@@ -110,7 +110,7 @@ public final class Divergence {
         // Before version 16, pg_rewind takes the timeline from the last checkpoint.
         boolean visible =
                 local.timeline() != there.timeline()
-                        && ControlFile.head(instance.dataPath())
+                        && ControlFile.head(instance)
                                 .filter(head -> CLEAN.contains(head.state()))
                                 .filter(head -> head.timeline() == local.timeline())
                                 .isPresent();

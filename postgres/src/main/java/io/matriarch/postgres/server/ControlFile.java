@@ -66,15 +66,6 @@ public final class ControlFile {
                 .flatMap(bytes -> parse(bytes).or(() -> headOf(instance.control())));
     }
 
-    /** Reads known formats only. */
-    public static Optional<Head> head(Path dataDirectory) {
-        return firstBytes(dataDirectory).flatMap(ControlFile::parse);
-    }
-
-    public static boolean is(Path dataDirectory, State state) {
-        return head(dataDirectory).filter(head -> head.state() == state).isPresent();
-    }
-
     public static boolean is(Instance instance, State state) {
         return head(instance).filter(head -> head.state() == state).isPresent();
     }

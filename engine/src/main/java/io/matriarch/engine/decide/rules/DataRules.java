@@ -183,7 +183,8 @@ final class DataRules {
         return Move.say(
                 s,
                 "data dir for the cluster is not empty, but system ID is invalid;"
-                        + " consider doing reinitialize");
+                        + " check postgresql.data_dir and postgresql.bin_dir, and run"
+                        + " pg_controldata");
     }
 
     private static Move releaseAsForeign(Situation s) {

@@ -6,7 +6,6 @@ import io.matriarch.engine.model.FailoverRequest;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.port.PostgresStatus;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 
@@ -15,9 +14,6 @@ import java.util.Set;
  * only so: while nobody needs it. That commits do not wait for it is seen to by the restart itself.
  */
 public final class SlotRestart {
-    /** A restart takes a second or two; the next member begins when it is over. */
-    private static final Duration TURN = Duration.ofSeconds(10);
-
     private static final Set<String> ON_THE_WAY =
             Set.of(
                     MemberState.RESTARTING.text(),
@@ -26,14 +22,9 @@ public final class SlotRestart {
 
     private SlotRestart() {}
 
-    /**
-     * @param waited since when slots have waited for it
-     */
-    public static boolean mayBegin(Situation s, Duration waited) {
-        return follows(s)
-                && s.order().isEmpty()
-                && waited.compareTo(TURN.multipliedBy(before(s))) >= 0
-                && mayGoOn(s);
+    /** The slots wait only once it is this standby's turn, so that is not checked here. */
+    public static boolean mayBegin(Situation s) {
+        return s.order().isEmpty() && mayGoOn(s);
     }
 
     /** Whether one that was ordered and has not begun is still harmless. */
@@ -65,14 +56,5 @@ public final class SlotRestart {
                         .scheduledAt()
                         .filter(at -> at.toInstant().isAfter(s.wall().plus(s.settings().ttl())))
                         .isEmpty();
-    }
-
-    /** How many standbys have their turn before this one. */
-    private static int before(Situation s) {
-        return (int)
-                s.cluster().members().keySet().stream()
-                        .filter(name -> name.compareTo(s.me().name()) < 0)
-                        .filter(name -> !s.cluster().isLeader(name))
-                        .count();
     }
 }
