@@ -178,15 +178,14 @@ class PemTest {
                 .hasMessage(file + " contains an encrypted key; store it without a passphrase");
     }
 
-    /** Its first lines hold hyphens, which no other key does. */
     @Test
-    void aKeySealedTheOldWayIsToldFromNoKey() throws Exception {
+    void anUnsupportedCipherIsReported() throws Exception {
         Path file =
                 file(
                         """
                         -----BEGIN EC PRIVATE KEY-----
                         Proc-Type: 4,ENCRYPTED
-                        DEK-Info: AES-128-CBC,1AEAAC15DBC97FAC
+                        DEK-Info: CAMELLIA-128-CBC,1AEAAC15DBC97FAC
 
                         AAAA
                         -----END EC PRIVATE KEY-----
@@ -197,6 +196,19 @@ class PemTest {
         assertThatThrownBy(() -> Pem.key(file))
                 .isInstanceOf(GeneralSecurityException.class)
                 .hasMessageContaining("store it without a passphrase");
+    }
+
+    @Test
+    void aTruncatedDerKeyIsRefusedAtEveryLength() throws Exception {
+        byte[] der = oldForm(ec());
+        Path file = Files.write(folder.resolve("key.der"), der);
+        assertThat(Pem.key(file).getAlgorithm()).isEqualTo("EC");
+        for (int length = 0; length < der.length; length++) {
+            Files.write(file, Arrays.copyOf(der, length));
+            assertThatThrownBy(() -> Pem.key(file))
+                    .isInstanceOf(GeneralSecurityException.class)
+                    .hasMessageContaining(file.toString());
+        }
     }
 
     @Test
