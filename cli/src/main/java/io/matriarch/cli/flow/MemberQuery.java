@@ -105,6 +105,9 @@ public final class MemberQuery {
         variable("PGSSLROOTCERT").ifPresent(source::setSslRootCert);
         variable("PGSSLCERT").ifPresent(source::setSslCert);
         variable("PGSSLKEY").ifPresent(source::setSslKey);
+        source.setSslfactory(ClientKeyFactory.class.getName());
+        // The session has the role's settings, as in psql, and PGOPTIONS overrides them.
+        variable("PGOPTIONS").ifPresent(source::setOptions);
         return source.getConnection();
     }
 
@@ -112,9 +115,15 @@ public final class MemberQuery {
         if (!IN_RECOVERY.containsKey(role)) {
             return true;
         }
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery("SELECT pg_catalog.pg_is_in_recovery()")) {
-            return row.next() && row.getBoolean(1) == IN_RECOVERY.get(role);
+        try (Statement statement = connection.createStatement()) {
+            // The default may be serializable, which a standby refuses.
+            statement.execute("BEGIN ISOLATION LEVEL READ COMMITTED");
+            boolean confirmed;
+            try (ResultSet row = statement.executeQuery("SELECT pg_catalog.pg_is_in_recovery()")) {
+                confirmed = row.next() && row.getBoolean(1) == IN_RECOVERY.get(role);
+            }
+            statement.execute("ROLLBACK");
+            return confirmed;
         }
     }
 

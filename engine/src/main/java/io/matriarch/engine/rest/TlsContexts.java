@@ -41,12 +41,13 @@ public final class TlsContexts {
                                                         "restapi.certfile is not set")));
         KeyManager[] keys =
                 keys(
-                        Pem.keyStore(
+                        KeyFiles.keyStore(
                                 cert,
                                 config.keyFile().map(Path::of).orElse(cert),
+                                "keyfile_password",
                                 config.keyFilePassword()));
         TrustManager[] trust =
-                config.caFile().map(file -> trust(Pem.trustStore(Path.of(file)))).orElse(null);
+                config.caFile().map(file -> trust(KeyFiles.trustStore(Path.of(file)))).orElse(null);
         return context(keys, trust);
     }
 
@@ -79,20 +80,28 @@ public final class TlsContexts {
         return context(clientKeys(config), new TrustManager[] {new NamedServer(chain, server)});
     }
 
+    /** For a client with this key. Servers are verified only with a CA file, and not by name. */
+    static SSLContext withKey(KeyStore key, Optional<Path> caFile) {
+        Optional<X509TrustManager> chain =
+                caFile.map(file -> (X509TrustManager) trust(KeyFiles.trustStore(file))[0]);
+        return context(keys(key), new TrustManager[] {new NoName(chain)});
+    }
+
     private static KeyManager[] clientKeys(CtlConfig config) {
         return config.certFile()
                 .map(
                         file ->
                                 keys(
-                                        Pem.keyStore(
+                                        KeyFiles.keyStore(
                                                 Path.of(file),
                                                 Path.of(config.keyFile().orElse(file)),
+                                                "keyfile_password",
                                                 config.keyFilePassword())))
                 .orElse(null);
     }
 
     private static Optional<TrustManager[]> authorities(CtlConfig config) {
-        return config.caCert().map(file -> trust(Pem.trustStore(Path.of(file))));
+        return config.caCert().map(file -> trust(KeyFiles.trustStore(Path.of(file))));
     }
 
     private static KeyManager[] keys(KeyStore store) {

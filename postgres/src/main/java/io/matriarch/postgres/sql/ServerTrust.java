@@ -1,5 +1,6 @@
 package io.matriarch.postgres.sql;
 
+import io.matriarch.engine.rest.LibpqTls;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.io.InputStream;
@@ -40,7 +41,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Whom a connection trusts, as libpq decides it where the JDBC driver does otherwise: lists of
  * revoked certificates, the system's authorities, and {@code sslmode=require} with an authority.
- * Public only because the driver creates it by name.
+ * Also presents client keys that the driver cannot read. Public only because the driver creates it
+ * by name.
  */
 public final class ServerTrust extends LibPQFactory {
     private static final Logger LOG = LoggerFactory.getLogger(ServerTrust.class);
@@ -63,6 +65,7 @@ public final class ServerTrust extends LibPQFactory {
                     "/etc/ssl/cert.pem");
 
     private static final Set<Path> TOLD = ConcurrentHashMap.newKeySet();
+    private static final Set<String> KEY_ERRORS = ConcurrentHashMap.newKeySet();
 
     private final Properties properties;
     private Optional<SSLSocket> socket = Optional.empty();
@@ -74,10 +77,20 @@ public final class ServerTrust extends LibPQFactory {
     public ServerTrust(Properties properties) throws PSQLException {
         super(properties);
         this.properties = properties;
+        try {
+            LibpqTls.socketFactory(properties).ifPresent(withKey -> factory = withKey);
+        } catch (IllegalArgumentException e) {
+            // The connection still works if the server needs no certificate.
+            if (KEY_ERRORS.add(e.getMessage())) {
+                LOG.warn(
+                        "could not load the client certificate for PostgreSQL: {}", e.getMessage());
+            }
+        }
     }
 
     /** Sets what libpq would do with these keys. */
     static void set(Properties properties, Map<String, String> keys) {
+        PGProperty.SSL_FACTORY.set(properties, ServerTrust.class.getName());
         String root = keys.get("sslrootcert");
         String mode = keys.getOrDefault("sslmode", "prefer");
         if ("system".equals(root)) {
@@ -95,7 +108,6 @@ public final class ServerTrust extends LibPQFactory {
         }
         boolean listed = keys.containsKey(FILE) || keys.containsKey(FOLDER);
         if (known && mode.startsWith("verify-") && (listed || Files.isReadable(DEFAULT_LIST))) {
-            PGProperty.SSL_FACTORY.set(properties, ServerTrust.class.getName());
             properties.setProperty(
                     FILE, keys.getOrDefault(FILE, listed ? "" : DEFAULT_LIST.toString()));
             properties.setProperty(FOLDER, keys.getOrDefault(FOLDER, ""));
@@ -121,7 +133,7 @@ public final class ServerTrust extends LibPQFactory {
     @Override
     public void throwKeyManagerException() throws PSQLException {
         super.throwKeyManagerException();
-        if (socket.isEmpty()) {
+        if (socket.isEmpty() || properties.getProperty(FILE) == null) {
             return;
         }
         try {

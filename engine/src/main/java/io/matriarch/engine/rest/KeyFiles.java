@@ -1,0 +1,81 @@
+package io.matriarch.engine.rest;
+
+import io.matriarch.engine.codec.FileErrors;
+import io.matriarch.spi.tls.Pem;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Loads certificate and key files into in-memory key stores. Every failure is an {@link
+ * IllegalArgumentException} whose message names the file.
+ */
+final class KeyFiles {
+    private KeyFiles() {}
+
+    /**
+     * A key store with one key and its certificate chain.
+     *
+     * @param setting the name of the setting that holds the password
+     */
+    static KeyStore keyStore(
+            Path certFile, Path keyFile, String setting, Optional<String> password) {
+        PrivateKey key = read(keyFile, file -> Pem.key(file, setting, password));
+        List<X509Certificate> chain = read(certFile, Pem::certificates);
+        try {
+            KeyStore store = empty();
+            store.setKeyEntry("key", key, new char[0], chain.toArray(X509Certificate[]::new));
+            return store;
+        } catch (GeneralSecurityException | IOException e) {
+            throw new IllegalArgumentException(
+                    "the private key in "
+                            + keyFile
+                            + " cannot be used with the certificate in "
+                            + certFile,
+                    e);
+        }
+    }
+
+    /** A key store with CA certificates. */
+    static KeyStore trustStore(Path file) {
+        List<X509Certificate> certificates = read(file, Pem::certificates);
+        try {
+            KeyStore store = empty();
+            for (X509Certificate certificate : certificates) {
+                store.setCertificateEntry("ca-" + store.size(), certificate);
+            }
+            return store;
+        } catch (GeneralSecurityException | IOException e) {
+            throw new IllegalArgumentException(
+                    "the certificates in " + file + " cannot be used as CA certificates", e);
+        }
+    }
+
+    private static KeyStore empty() throws GeneralSecurityException, IOException {
+        KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+        store.load(null, null);
+        return store;
+    }
+
+    private interface Reader<T> {
+        T read(Path file) throws IOException, GeneralSecurityException;
+    }
+
+    private static <T> T read(Path file, Reader<T> reader) {
+        try {
+            return reader.read(file);
+        } catch (IOException e) {
+            throw new IllegalArgumentException(
+                    "could not read " + file + ": " + FileErrors.reason(e), e);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("could not read " + file + ": " + e.getMessage(), e);
+        } catch (GeneralSecurityException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
+    }
+}
