@@ -38,6 +38,10 @@ final class Accounts {
                     + " -c log_min_error_statement=panic -c lc_messages=C"
                     + " -c pg_stat_statements.track_utility=off -c pgaudit.log=none";
 
+    /** The server's own configuration must not make the statements fail. */
+    private static final String UNRESTRICTED =
+            " -c default_transaction_read_only=off -c statement_timeout=0 -c lock_timeout=0";
+
     /** How single-user mode shows a value. */
     private static final Pattern VALUE = Pattern.compile("(?m)^\\s*1: (\\w+) = \"([^\"]*)\"");
 
@@ -158,6 +162,7 @@ final class Accounts {
                                             + " exec \"$0\" --single -D \"$1\""
                                             + " --config-file=\"$3\""
                                             + QUIET
+                                            + UNRESTRICTED
                                             + " postgres",
                                     instance.tool("postgres"),
                                     instance.config().dataDir(),

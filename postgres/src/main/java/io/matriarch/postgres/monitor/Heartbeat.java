@@ -10,6 +10,7 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -21,9 +22,14 @@ public final class Heartbeat {
     private static final String ALWAYS_THERE = "postgres";
     private static final String NO_SUCH_DATABASE = "3D000";
 
+    /** How long a WAL sender is used before a regular connection is tried again. */
+    private static final Duration WAL_SENDER_LIMIT = Duration.ofSeconds(1);
+
     private final Instance instance;
     private volatile Optional<StatusQuery> query = Optional.empty();
     private Map<String, String> connectedWith = Map.of();
+    private long connectedAt;
+    private boolean usedWalSender;
     private Lsn timelineAt = Lsn.ZERO;
     private int timeline;
 
@@ -36,7 +42,7 @@ public final class Heartbeat {
         boolean fresh = query.isEmpty();
         long start = System.nanoTime();
         try {
-            return complete(open().ask());
+            return askOnce();
         } catch (SQLException e) {
             boolean quick = System.nanoTime() - start < 500_000_000L;
             if (Sql.connectionLost(e) || query.isEmpty()) {
@@ -46,7 +52,24 @@ public final class Heartbeat {
                 throw e;
             }
         }
-        return complete(open().ask());
+        return askOnce();
+    }
+
+    private StatusQuery.Answer askOnce() throws SQLException {
+        StatusQuery open = open();
+        StatusQuery.Answer answer = open.ask();
+        boolean walSender = open.usesWalSender();
+        if (walSender && !usedWalSender) {
+            log.warn(
+                    "PostgreSQL has no free connection slot, not even for superusers; using a"
+                            + " replication connection until one is free");
+        }
+        usedWalSender = walSender;
+        // Closing after the query leaves the WAL sender free for a standby until the next one.
+        if (walSender && System.nanoTime() - connectedAt > WAL_SENDER_LIMIT.toNanos()) {
+            close();
+        }
+        return complete(answer);
     }
 
     private StatusQuery open() throws SQLException {
@@ -58,6 +81,7 @@ public final class Heartbeat {
         if (query.isEmpty()) {
             query = Optional.of(new StatusQuery(connect(keys)));
             connectedWith = keys;
+            connectedAt = System.nanoTime();
         }
         return query.get();
     }

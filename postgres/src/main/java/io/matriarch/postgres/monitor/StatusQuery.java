@@ -6,6 +6,7 @@ import io.matriarch.engine.model.StandbyNames;
 import io.matriarch.engine.port.PostgresStatus;
 import io.matriarch.engine.port.SynchronousStandbys;
 import io.matriarch.engine.port.SynchronousStandbys.Standby;
+import io.matriarch.postgres.sql.Sql;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -73,7 +74,8 @@ final class StatusQuery {
                     'sync_state', ws.sync_state, 'sync_priority', ws.sync_priority))
              FROM pg_catalog.pg_stat_get_wal_senders() ws
              JOIN LATERAL pg_catalog.pg_stat_get_activity(ws.pid) a ON true
-             LEFT JOIN pg_catalog.pg_roles r ON r.oid = a.usesysid),
+             LEFT JOIN pg_catalog.pg_roles r ON r.oid = a.usesysid
+            WHERE a.application_name IS DISTINCT FROM %s),
           (SELECT pg_catalog.json_object_agg(s.slot_name,
                     CASE s.slot_type WHEN 'physical' THEN s.restart_lsn
                                      ELSE s.confirmed_flush_lsn END::text)
@@ -95,7 +97,7 @@ final class StatusQuery {
             WHERE ws.state = 'streaming')
         FROM st CROSS JOIN pg_catalog.pg_stat_get_wal_receiver() wr
         """
-                .formatted(written);
+                .formatted(written, Sql.literal(Sql.WAL_SENDER_SESSION));
     }
 
     Answer ask() throws SQLException {
@@ -117,6 +119,10 @@ final class StatusQuery {
     private int version() throws SQLException {
         return connection.getMetaData().getDatabaseMajorVersion() * 10000
                 + connection.getMetaData().getDatabaseMinorVersion();
+    }
+
+    boolean usesWalSender() throws SQLException {
+        return Sql.usesWalSender(connection);
     }
 
     /** Closes the socket, without a word to the server. */

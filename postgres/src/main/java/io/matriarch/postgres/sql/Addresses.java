@@ -87,6 +87,7 @@ public final class Addresses {
         if (values.get("host").contains(",")) {
             // Of several only the one is meant that takes writes at the time.
             values.put("target_session_attrs", "read-write");
+            values.put("options", SessionSettings.READ_WRITE);
         }
         config.krbsrvname().ifPresent(name -> values.put("krbsrvname", name));
         values.putAll(authentication(credentials));

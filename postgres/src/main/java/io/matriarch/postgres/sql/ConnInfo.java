@@ -33,10 +33,22 @@ public final class ConnInfo {
                     "gssencmode",
                     "channel_binding",
                     "target_session_attrs",
-                    "sslnegotiation");
+                    "sslnegotiation",
+                    "options",
+                    "service");
 
     private static final Map<String, Integer> SINCE =
-            Map.of("channel_binding", 13, "sslpassword", 13, "sslcrldir", 14, "sslnegotiation", 17);
+            Map.of(
+                    "channel_binding",
+                    13,
+                    "sslpassword",
+                    13,
+                    "service",
+                    13,
+                    "sslcrldir",
+                    14,
+                    "sslnegotiation",
+                    17);
 
     private static final Pattern URL =
             Pattern.compile("postgres(?:ql)?://(?:[^@/]*@)?([^/?]+)(?:/([^?]*))?(?:\\?.*)?");

@@ -6,38 +6,101 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
 import org.postgresql.Driver;
+import org.postgresql.PGConnection;
 import org.postgresql.PGProperty;
 
 /** Opens JDBC connections from libpq keys, and quotes what cannot be a parameter. */
 public final class Sql {
+    /** The application name of a connection that {@link #usesWalSender}. */
+    public static final String WAL_SENDER_SESSION = "Patroni (no free connection slot)";
+
     private static final Duration CONNECT = Duration.ofSeconds(3);
     private static final String HEARTBEAT = "Patroni heartbeat";
     private static final Set<String> CONNECTION_CLASSES = Set.of("08", "57");
     private static final String CANNOT_CONNECT_NOW = "57P03";
+    private static final String TOO_MANY_CONNECTIONS = "53300";
     private static final String DIRECT = "direct";
 
     private Sql() {}
 
-    /** Statements end after 2 s and no answer is awaited for more than 3 s. */
+    /**
+     * Statements end after 2 s and no answer is awaited for more than 3 s. A superuser needs no
+     * free connection slot: see {@link #usesWalSender}.
+     */
     public static Connection monitor(Map<String, String> keys) throws SQLException {
-        Properties properties = properties(keys, HEARTBEAT);
-        PGProperty.OPTIONS.set(properties, "-c statement_timeout=2000 -c search_path=pg_catalog");
-        PGProperty.SOCKET_TIMEOUT.set(properties, (int) CONNECT.toSeconds());
-        return connect(keys, properties);
+        return sessionOrWalSender(keys, monitorProperties(keys));
     }
 
-    /** For CHECKPOINT, roles and the like: may take as long as it takes. */
+    /** Like {@link #monitor}, but fails without a free connection slot, as pg_rewind would. */
+    public static Connection regularMonitor(Map<String, String> keys) throws SQLException {
+        return session(keys, monitorProperties(keys));
+    }
+
+    private static Properties monitorProperties(Map<String, String> keys) {
+        Properties properties = properties(keys, HEARTBEAT);
+        PGProperty.OPTIONS.set(
+                properties, SessionSettings.options(List.of("statement_timeout=2000")));
+        PGProperty.SOCKET_TIMEOUT.set(properties, (int) CONNECT.toSeconds());
+        return properties;
+    }
+
+    /** Like {@link #monitor}, for CHECKPOINT, roles and the like: statements have no time limit. */
     public static Connection unhurried(Map<String, String> keys) throws SQLException {
         Properties properties = properties(keys, "Patroni");
         PGProperty.OPTIONS.set(
-                properties,
-                "-c statement_timeout=0 -c synchronous_commit=local -c search_path=pg_catalog");
-        return connect(keys, properties);
+                properties, SessionSettings.options(List.of("synchronous_commit=local")));
+        return sessionOrWalSender(keys, properties);
+    }
+
+    /**
+     * Whether the connection slots were used up, so that this is a logical replication connection.
+     * That runs SQL under the same pg_hba.conf rules and at any {@code wal_level}, but counts
+     * against {@code max_wal_senders}. Close it soon: a standby may need the WAL sender.
+     */
+    public static boolean usesWalSender(Connection connection) throws SQLException {
+        return WAL_SENDER_SESSION.equals(
+                connection.unwrap(PGConnection.class).getParameterStatus("application_name"));
+    }
+
+    private static Connection sessionOrWalSender(Map<String, String> keys, Properties properties)
+            throws SQLException {
+        try {
+            return session(keys, properties);
+        } catch (SQLException refusal) {
+            if (!tooManyConnections(refusal)) {
+                throw refusal;
+            }
+            PGProperty.REPLICATION.set(properties, "database");
+            PGProperty.APPLICATION_NAME.set(properties, WAL_SENDER_SESSION);
+            try {
+                return session(keys, properties);
+            } catch (SQLException e) {
+                refusal.addSuppressed(e);
+                throw refusal;
+            }
+        }
+    }
+
+    private static Connection session(Map<String, String> keys, Properties properties)
+            throws SQLException {
+        Connection connection = connect(keys, properties);
+        try {
+            // An unhurried connection must not wait for ever before its first statement either.
+            int timeout = connection.getNetworkTimeout();
+            connection.setNetworkTimeout(Runnable::run, (int) CONNECT.toMillis());
+            SessionSettings.complete(connection);
+            connection.setNetworkTimeout(Runnable::run, timeout);
+            return connection;
+        } catch (SQLException e) {
+            connection.abort(Runnable::run);
+            throw e;
+        }
     }
 
     /** A connection that speaks the replication commands; of several hosts to one that writes. */
@@ -82,23 +145,17 @@ public final class Sql {
 
     /** Asks one server over a physical replication connection, which cannot call functions. */
     public static boolean inRecovery(Map<String, String> keys) throws SQLException {
-        Properties properties = replicationProperties(keys);
-        // Otherwise a primary whose transactions are read-only by default looks like a standby.
-        PGProperty.OPTIONS.set(properties, "-c default_transaction_read_only=off");
-        try (Connection connection = connect(keys, properties)) {
+        try (Connection connection = singleReplication(keys)) {
             return !takesWrites(connection);
         }
     }
 
     private static Connection singleReplication(Map<String, String> keys) throws SQLException {
-        return connect(keys, replicationProperties(keys));
-    }
-
-    private static Properties replicationProperties(Map<String, String> keys) {
         Properties properties = properties(keys, "Patroni");
         PGProperty.REPLICATION.set(properties, "true");
+        PGProperty.OPTIONS.set(properties, SessionSettings.READ_WRITE);
         PGProperty.SOCKET_TIMEOUT.set(properties, (int) CONNECT.toSeconds());
-        return properties;
+        return connect(keys, properties);
     }
 
     private static Connection connect(Map<String, String> keys, Properties properties)
@@ -193,6 +250,11 @@ public final class Sql {
                 && state.length() == 5
                 && CONNECTION_CLASSES.contains(state.substring(0, 2).toUpperCase(Locale.ROOT))
                 && !state.equals("57014");
+    }
+
+    /** The server responds, but has no connection slot for this role. */
+    public static boolean tooManyConnections(SQLException failure) {
+        return TOO_MANY_CONNECTIONS.equals(failure.getSQLState());
     }
 
     /** The server is there but starts, stops or recovers. */
