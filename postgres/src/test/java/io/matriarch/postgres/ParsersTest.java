@@ -250,5 +250,7 @@ class ParsersTest {
                                 "PG_MALLOC_ARENA_MAX", "1"));
         Commands.clean(environment);
         assertThat(environment).isEqualTo(Map.of("PATH", "/bin", "MALLOC_ARENA_MAX", "1"));
+        Commands.clean(environment);
+        assertThat(environment).as("without PG_MALLOC_ARENA_MAX").containsOnlyKeys("PATH");
     }
 }

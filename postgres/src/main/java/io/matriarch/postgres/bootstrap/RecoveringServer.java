@@ -8,6 +8,7 @@ import io.matriarch.postgres.os.ProcFs;
 import io.matriarch.postgres.server.ControlFile;
 import io.matriarch.postgres.server.Instance;
 import io.matriarch.postgres.server.PostmasterFile;
+import io.matriarch.postgres.server.RuntimeDirectories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -84,6 +85,7 @@ final class RecoveringServer {
     void recover(Optional<Recovery> archive, Cancellation cancellation)
             throws IOException, BootstrapFailure {
         instance.files().write(rules(), "local all all reject\n");
+        RuntimeDirectories.create(instance);
         RecoveryLog said = new RecoveryLog(output());
         Watch watch = new Watch(said, cancellation);
         Commands.Result result =

@@ -6,12 +6,9 @@ import io.matriarch.engine.model.OtherSite;
 import io.matriarch.engine.model.SlotName;
 import io.matriarch.engine.port.Upstream;
 import io.matriarch.postgres.server.Instance;
-import io.matriarch.postgres.server.ServerFiles;
 import io.matriarch.postgres.sql.Addresses;
 import io.matriarch.postgres.sql.ConnInfo;
-import io.matriarch.postgres.sql.PasswordFile;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -122,16 +119,7 @@ public final class RecoveryParameters {
         keys.putIfAbsent("sslmode", "prefer");
         keys.putIfAbsent("gssencmode", "prefer");
         keys.putIfAbsent("channel_binding", "prefer");
-        if (keys.containsKey("password")) {
-            Path file = Path.of(config.pgpass());
-            String lines = PasswordFile.lines(keys);
-            if (ServerFiles.read(file).filter(lines::equals).isEmpty()) {
-                instance.files().writePrivate(file, lines);
-            }
-            keys.put("passfile", config.pgpass());
-            keys.remove("password");
-        }
-        return ConnInfo.write(keys, major);
+        return ConnInfo.write(instance.passwords().forServer(keys), major);
     }
 
     /**

@@ -10,7 +10,9 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -97,7 +99,9 @@ public final class Launcher {
     private Process shell(List<String> words) throws IOException {
         List<String> all = new ArrayList<>(List.of("/bin/sh", "-c", SCRIPT, "sh"));
         all.addAll(words);
-        ProcessBuilder builder = instance.commands().builder(all, instance.staleOwner());
+        Map<String, String> environment = new HashMap<>(instance.staleOwner());
+        environment.putAll(instance.passwords().serverEnvironment());
+        ProcessBuilder builder = instance.commands().builder(all, environment);
         builder.redirectError(instance.setup().serverOutput());
         return builder.start();
     }

@@ -18,6 +18,7 @@ import io.matriarch.postgres.server.HalfRewound;
 import io.matriarch.postgres.server.Instance;
 import io.matriarch.postgres.server.PostmasterFile;
 import io.matriarch.postgres.server.PromoteRequest;
+import io.matriarch.postgres.server.RuntimeDirectories;
 import io.matriarch.postgres.server.TimelinePlaceholders;
 import io.matriarch.postgres.slots.SlotCopies;
 import io.matriarch.spi.ErrorText;
@@ -88,6 +89,7 @@ public final class Starter {
             instance.termFile().restore();
             new TimelinePlaceholders(instance).removeUnused();
             instance.walFetch().removeTemporaryFiles();
+            RuntimeDirectories.create(instance);
             files.writeSignals(recovery);
             files.write(role, recovery);
             if (recovery.standby()) {

@@ -34,6 +34,9 @@ public final class Commands {
     private static final Duration SIGNAL_LIMIT = Duration.ofSeconds(1);
     private static final int KEPT_OUTPUT = 1 << 20;
 
+    /** As a value in a child's environment: the variable is not inherited. */
+    public static final String UNSET = "";
+
     private final List<String> prefix;
     private final Executor readers;
     private volatile Messenger messenger = (name, pid) -> false;
@@ -155,22 +158,33 @@ public final class Commands {
         all.addAll(words);
         ProcessBuilder builder = new ProcessBuilder(all);
         clean(builder.environment());
-        builder.environment().putAll(environment);
+        environment.forEach(
+                (name, value) -> {
+                    if (value.equals(UNSET)) {
+                        builder.environment().remove(name);
+                    } else {
+                        builder.environment().put(name, value);
+                    }
+                });
         return builder;
     }
 
-    /** Children never see the daemon's settings, which hold passwords, nor its notify socket. */
+    /**
+     * Children do not inherit the daemon's settings, which hold passwords, its notify socket, or
+     * the limit on malloc arenas that the launcher sets for the JVM.
+     */
     public static void clean(Map<String, String> environment) {
         environment
                 .keySet()
                 .removeIf(
                         name ->
                                 name.equals("NOTIFY_SOCKET")
+                                        || name.equals("MALLOC_ARENA_MAX")
                                         || name.startsWith("PATRONI_")
                                         || name.startsWith("MATRIARCH_")
                                         || name.startsWith("KUBERNETES_"));
         String arenas = environment.remove("PG_MALLOC_ARENA_MAX");
-        if (arenas != null) {
+        if (arenas != null && !arenas.isEmpty()) {
             environment.put("MALLOC_ARENA_MAX", arenas);
         }
     }

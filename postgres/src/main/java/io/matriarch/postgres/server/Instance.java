@@ -43,6 +43,7 @@ public final class Instance {
     private final ServerFiles files;
     private final UnfinishedCopy unfinished = new UnfinishedCopy(this);
     private final WalFetchState walFetch = new WalFetchState(this);
+    private final PasswordFiles passwords = new PasswordFiles(this);
     private final MemberNote agreement = new MemberNote(this, FailsafeNotes.AGREEMENT);
 
     private volatile PostgresConfig configured;
@@ -115,6 +116,10 @@ public final class Instance {
 
     public ServerFiles files() {
         return files;
+    }
+
+    public PasswordFiles passwords() {
+        return passwords;
     }
 
     /** In force: the running server is reached as it was started. */

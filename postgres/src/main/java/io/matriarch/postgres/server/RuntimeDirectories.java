@@ -1,0 +1,43 @@
+package io.matriarch.postgres.server;
+
+import io.matriarch.spi.ErrorText;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Directories that PostgreSQL needs but does not create. Those in /run vanish at each boot. */
+public final class RuntimeDirectories {
+    private static final Logger log = LoggerFactory.getLogger(RuntimeDirectories.class);
+    private static final String SOCKETS = "unix_socket_directories";
+    private static final String STATISTICS = "stats_temp_directory";
+    private static final int LAST_WITH_STATISTICS_DIRECTORY = 14;
+
+    private RuntimeDirectories() {}
+
+    /** Call before a start. A failure is only logged: PostgreSQL decides whether it can run. */
+    public static void create(Instance instance) {
+        Map<String, String> parameters = instance.configured().parameters();
+        for (String entry : parameters.getOrDefault(SOCKETS, "").split(",")) {
+            create(instance, SOCKETS, entry.strip().replaceAll("^\"|\"$", ""));
+        }
+        if (instance.directory().major() <= LAST_WITH_STATISTICS_DIRECTORY) {
+            create(instance, STATISTICS, parameters.getOrDefault(STATISTICS, ""));
+        }
+    }
+
+    private static void create(Instance instance, String parameter, String directory) {
+        try {
+            if (directory.startsWith("/")) {
+                instance.files().createDirectory(Path.of(directory));
+            }
+        } catch (IOException e) {
+            log.warn(
+                    "could not create directory \"{}\" of {}: {}",
+                    directory,
+                    parameter,
+                    ErrorText.of(e));
+        }
+    }
+}
