@@ -1,5 +1,6 @@
 package io.matriarch.postgres.rewind;
 
+import io.matriarch.engine.config.Credentials;
 import io.matriarch.engine.config.PostgresConfig;
 import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.Member;
@@ -33,12 +34,33 @@ public final class LeaderProbe {
     /**
      * @param writable it is not in recovery
      * @param checkpointed its control file shows the current timeline, so that pg_rewind can use it
+     * @param login the role that got a connection slot, and that pg_rewind should therefore use
      */
-    record Readiness(boolean writable, boolean checkpointed) {}
+    record Readiness(boolean writable, boolean checkpointed, Credentials login) {}
 
+    /**
+     * pg_rewind cannot use a replication connection, so it needs a connection slot on the leader.
+     * If the rewind role gets none, the superuser may get a reserved one.
+     */
     Readiness readiness() throws SQLException {
-        try (Connection connection =
-                        Sql.monitor(Addresses.remote(config, connUrl, Addresses.rewind(config)));
+        Credentials rewind = Addresses.rewind(config);
+        try {
+            return readiness(rewind);
+        } catch (SQLException refusal) {
+            if (!Sql.tooManyConnections(refusal) || rewind.equals(config.superuser())) {
+                throw refusal;
+            }
+            try {
+                return readiness(config.superuser());
+            } catch (SQLException e) {
+                refusal.addSuppressed(e);
+                throw refusal;
+            }
+        }
+    }
+
+    private Readiness readiness(Credentials login) throws SQLException {
+        try (Connection connection = Sql.regularMonitor(Addresses.remote(config, connUrl, login));
                 Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery(CHECKPOINTED)) {
             if (!row.next()) {
@@ -49,19 +71,19 @@ public final class LeaderProbe {
                     file != null,
                     file != null
                             && Integer.parseUnsignedInt(file.substring(0, TIMELINE_DIGITS), 16)
-                                    == row.getInt(1));
+                                    == row.getInt(1),
+                    login);
         }
     }
 
     /**
-     * Whether the leader has left recovery. Asks over a replication connection first, because
-     * pg_hba.conf admits that one even in a cluster that does not use pg_rewind.
+     * Whether the leader has left recovery. Asks over a replication connection, because pg_hba.conf
+     * admits that one even in a cluster that does not use pg_rewind.
      */
     boolean isPrimary() throws SQLException {
         try (Connection connection =
                 Sql.replication(Addresses.remote(config, connUrl, config.replication()))) {
-            // With default_transaction_read_only, a primary is read-only too.
-            return Sql.takesWrites(connection) || readiness().writable();
+            return Sql.takesWrites(connection);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.matriarch.postgres.rewind;
 
+import io.matriarch.engine.config.Credentials;
 import io.matriarch.engine.config.PostgresConfig;
 import io.matriarch.engine.model.Member;
 import io.matriarch.postgres.conf.ConfigFiles;
@@ -10,9 +11,8 @@ import io.matriarch.postgres.server.HalfRewound;
 import io.matriarch.postgres.server.Instance;
 import io.matriarch.postgres.sql.Addresses;
 import io.matriarch.postgres.sql.ConnInfo;
-import io.matriarch.postgres.sql.PasswordFile;
+import io.matriarch.postgres.sql.SessionSettings;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -55,22 +55,20 @@ final class PgRewind {
         this.missingWal = new MissingWal(instance);
     }
 
-    Commands.Result run(Member leader, Cancellation cancellation) throws IOException {
+    Commands.Result run(Member leader, Credentials login, Cancellation cancellation)
+            throws IOException {
         PostgresConfig config = instance.config();
         Map<String, String> keys =
-                Addresses.remote(config, leader.connUrl().orElseThrow(), Addresses.rewind(config));
+                instance.passwords()
+                        .forCommandLine(
+                                Addresses.remote(config, leader.connUrl().orElseThrow(), login));
         keys.put("target_session_attrs", "read-write");
-        Path passwords = Path.of(config.pgpass());
-        if (keys.containsKey("password")) {
-            instance.files().writePrivate(passwords, PasswordFile.lines(keys));
-            keys.remove("password");
-        }
+        keys.put("options", SessionSettings.forVersion(instance.directory().major()));
         Map<String, String> environment = new HashMap<>(instance.staleOwner());
+        environment.putAll(instance.passwords().environment(keys));
         environment.putAll(halfRewound.environment());
         environment.put("LANG", "C");
         environment.put("LC_ALL", "C");
-        environment.put("PGPASSFILE", passwords.toString());
-        environment.put("PGOPTIONS", "-c statement_timeout=0");
         Optional<String> restoreCommand = settings.known("restore_command");
         boolean fetches = restoreCommand.isPresent() && fetchesItself();
         List<String> words = words(config, keys, fetches);

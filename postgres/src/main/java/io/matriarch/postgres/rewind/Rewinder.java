@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.sql.SQLException;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,6 +30,12 @@ public final class Rewinder {
     private static final String SAME_NUMBER = "are on the same timeline";
 
     private static final String NOT_REQUIRED = "no rewind required";
+
+    /** libpq's own text, which the source's lc_messages does not translate. */
+    private static final Pattern NOT_CONNECTED =
+            Pattern.compile(
+                    "(?m)^pg_rewind: (error|fatal): (connection to server|could not connect to server"
+                            + "|FATAL: )");
 
     private final Instance instance;
     private final ConfigFiles files;
@@ -68,12 +75,13 @@ public final class Rewinder {
         if (!halfRewound.present()) {
             readyWal.archive(cancellation);
         }
-        Optional<String> wait = notReady(leader);
-        if (wait.isPresent()) {
-            log.info("{}", wait.get());
-            return new ActionResult.NotYet(wait.get());
-        }
         try {
+            LeaderProbe.Readiness readiness =
+                    new LeaderProbe(instance.config(), leader).readiness();
+            // Before its checkpoint a new primary's control file still shows the old timeline.
+            if (!readiness.writable() || !readiness.checkpointed()) {
+                return postponed("Waiting for checkpoint on " + leader.name() + " before rewind");
+            }
             // A former primary's file lacks restore_command, which pg_rewind looks for there.
             files.write(
                     Role.REPLICA,
@@ -85,21 +93,24 @@ public final class Rewinder {
                 return unprepared.get();
             }
             boolean marked = halfRewound.present();
-            Commands.Result result = pgRewind.run(leader, cancellation);
+            Commands.Result result = pgRewind.run(leader, readiness.login(), cancellation);
             log.info("pg_rewind exit code={}", result.code());
             log.info(" output={}", result.output().strip());
             if (result.ok()) {
                 return outcome(leader, result, marked);
             }
-            return cancellation.cancelled()
-                    ? new ActionResult.Cancelled()
+            if (cancellation.cancelled()) {
+                return new ActionResult.Cancelled();
+            }
+            // A failed rewind may lead to the removal of the data directory.
+            return NOT_CONNECTED.matcher(result.output()).find()
+                    ? postponed("pg_rewind could not connect to " + leader.name() + "; retrying")
                     : failure(leader, result.lastLine());
         } catch (HalfRewound.Unmarked e) {
             log.error("{}", e.getMessage());
             return new ActionResult.NotYet(e.getMessage());
         } catch (SQLException e) {
-            return new ActionResult.NotYet(
-                    "could not query " + leader.name() + ": " + e.getMessage());
+            return postponed("could not query " + leader.name() + ": " + e.getMessage());
         } catch (IOException | UncheckedIOException | IllegalArgumentException e) {
             return new ActionResult.Failed("could not run pg_rewind: " + ErrorText.of(e));
         }
@@ -163,17 +174,9 @@ public final class Rewinder {
                 : new ActionResult.Succeeded();
     }
 
-    /** Before its checkpoint a new primary's control file still shows the old timeline. */
-    private Optional<String> notReady(Member leader) {
-        try {
-            LeaderProbe.Readiness readiness =
-                    new LeaderProbe(instance.config(), leader).readiness();
-            return readiness.writable() && readiness.checkpointed()
-                    ? Optional.empty()
-                    : Optional.of("Waiting for checkpoint on " + leader.name() + " before rewind");
-        } catch (SQLException e) {
-            return Optional.of("could not query " + leader.name() + ": " + e.getMessage());
-        }
+    private static ActionResult postponed(String reason) {
+        log.info("{}", reason);
+        return new ActionResult.NotYet(reason);
     }
 
     private ActionResult failure(Member leader, String reason) {
