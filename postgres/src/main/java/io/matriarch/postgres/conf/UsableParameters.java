@@ -5,7 +5,6 @@ import io.matriarch.postgres.server.Instance;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -14,8 +13,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,10 +24,6 @@ import org.slf4j.LoggerFactory;
  */
 final class UsableParameters {
     private static final Logger log = LoggerFactory.getLogger(UsableParameters.class);
-
-    /** How it ends a refusal; what stands before is a time and a process. */
-    private static final Pattern REFUSAL =
-            Pattern.compile("FATAL: +(.*)(?:\\R.*(?:HINT|DETAIL): +(.*))?");
 
     private final Instance instance;
     private String program = "";
@@ -109,29 +102,10 @@ final class UsableParameters {
         return noText;
     }
 
-    /**
-     * Why the program refuses one of these; empty text if it takes all, nothing if it is silent.
-     */
+    /** Why PostgreSQL refuses one of these; empty text if it accepts all, nothing if unknown. */
     private Optional<String> verdict(Map<String, String> values) {
-        List<String> words =
-                new ArrayList<>(
-                        List.of("-D", instance.config().dataDir(), "--config-file=/dev/null"));
-        values.forEach((name, value) -> words.addAll(List.of("-c", name + "=" + value)));
-        words.addAll(List.of("-C", "port"));
         try {
-            Commands.Result result = instance.runTool("postgres", words);
-            if (result.ok()) {
-                return Optional.of("");
-            }
-            Matcher said = REFUSAL.matcher(result.output());
-            // A refusal names its parameter. Else it was not asked about that: no directory yet.
-            return said.find() && said.group(1).contains("parameter")
-                    ? Optional.of(
-                            said.group(1)
-                                    + Optional.ofNullable(said.group(2))
-                                            .map(more -> "; " + more)
-                                            .orElse(""))
-                    : Optional.empty();
+            return ParameterTrial.refusal(instance, values).or(() -> Optional.of(""));
         } catch (IOException e) {
             log.warn("could not validate the PostgreSQL parameters: {}", ErrorText.of(e));
             return Optional.empty();

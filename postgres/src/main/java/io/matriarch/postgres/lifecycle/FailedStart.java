@@ -6,7 +6,6 @@ import io.matriarch.postgres.server.DataDirectory;
 import io.matriarch.postgres.server.Instance;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
-import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -26,6 +25,7 @@ import org.slf4j.LoggerFactory;
  */
 final class FailedStart {
     private static final Logger log = LoggerFactory.getLogger(FailedStart.class);
+    private static final int LAST_PRIVILEGED_PORT = 1023;
     private static final Duration LIMIT = Duration.ofSeconds(5);
 
     /** No server starts with less, which is what is left of a disk that is full. */
@@ -148,20 +148,25 @@ final class FailedStart {
                                         .formatted(listen.port(), host));
     }
 
+    /**
+     * The exception's text is in the language of the daemon's locale. If another port of the same
+     * address can be bound, the address is not the cause; nor are privileges, above port 1023.
+     */
     private static boolean busy(String host, int port) {
+        return port > LAST_PRIVILEGED_PORT && !canBind(host, port) && canBind(host, 0);
+    }
+
+    private static boolean canBind(String host, int port) {
         try (ServerSocket socket = new ServerSocket()) {
             socket.setReuseAddress(true);
-            InetSocketAddress address =
+            socket.bind(
                     host.equals("*")
                             ? new InetSocketAddress(port)
-                            : new InetSocketAddress(host, port);
-            socket.bind(address);
-            return false;
-        } catch (BindException e) {
-            // "Cannot assign requested address" is another mistake, which the server's log tells.
-            return e.getMessage().contains("in use");
+                            : new InetSocketAddress(host, port));
+            return true;
         } catch (IOException e) {
-            return false; // an unknown host: likewise
+            log.debug("could not bind to port {} on {}: {}", port, host, ErrorText.of(e));
+            return false;
         }
     }
 

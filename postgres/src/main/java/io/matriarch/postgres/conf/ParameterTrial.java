@@ -1,0 +1,86 @@
+package io.matriarch.postgres.conf;
+
+import io.matriarch.postgres.os.Commands;
+import io.matriarch.postgres.server.Instance;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Has {@code postgres -C} check parameter values. They may contain secrets, so they are passed in a
+ * private temporary configuration file and not on the command line.
+ */
+final class ParameterTrial {
+    /**
+     * The values under test must not translate or hide the error message. PostgreSQL still checks a
+     * value in the file if the command line overrides it.
+     */
+    private static final List<String> PLAIN_MESSAGES =
+            List.of(
+                    "--lc_messages=C",
+                    "--log_destination=stderr",
+                    "--log_line_prefix=",
+                    "--log_min_messages=error",
+                    "--log_error_verbosity=default");
+
+    private static final Pattern REFUSAL =
+            Pattern.compile("(?m)^(?:LOG|FATAL): +(.*)(?:\\R(?:HINT|DETAIL): +(.*))?");
+
+    private ParameterTrial() {}
+
+    /**
+     * Why PostgreSQL refuses one of the values; empty if it accepts all.
+     *
+     * @throws IOException if the values could not be checked
+     */
+    static Optional<String> refusal(Instance instance, Map<String, String> values)
+            throws IOException {
+        Path directory = temporaryDirectory(instance);
+        Path file = directory.resolve("postgresql.conf");
+        try {
+            StringBuilder text = new StringBuilder();
+            values.forEach((name, value) -> text.append(ConfigLine.write(name, value)));
+            instance.files().writePrivate(file, text.toString());
+            List<String> words = new ArrayList<>(List.of("-D", directory.toString()));
+            words.addAll(PLAIN_MESSAGES);
+            words.addAll(List.of("-C", "port"));
+            return refusal(instance.runTool("postgres", words));
+        } finally {
+            Files.deleteIfExists(file);
+            Files.deleteIfExists(directory.resolve("postgresql.conf.new"));
+            Files.deleteIfExists(directory);
+        }
+    }
+
+    private static Optional<String> refusal(Commands.Result result) throws IOException {
+        if (result.ok()) {
+            return Optional.empty();
+        }
+        Matcher error = REFUSAL.matcher(result.output());
+        if (!error.find()
+                || !(result.output().contains("contains errors")
+                        || error.group(1).contains("parameter"))) {
+            throw new IOException(result.lastLine());
+        }
+        return Optional.of(error.group(1) + (error.group(2) == null ? "" : "; " + error.group(2)));
+    }
+
+    /** Beside the password file if possible, because a container may have no writable /tmp. */
+    private static Path temporaryDirectory(Instance instance) throws IOException {
+        Path parent = Path.of(instance.config().pgpass()).toAbsolutePath().getParent();
+        Path directory =
+                Files.isWritable(parent)
+                        ? Files.createTempDirectory(parent, ".matriarch-")
+                        : Files.createTempDirectory("matriarch-");
+        if (instance.commands().hasPrefix()) {
+            Files.setOwner(directory, Files.getOwner(directory.getParent()));
+        }
+        return directory;
+    }
+}
