@@ -230,6 +230,7 @@ public final class LocalPostgres implements PostgresPort {
 
     @Override
     public void observe(Consumer<LocalState> to) {
+        lanes.applying().execute(instance.passwords()::restore);
         observations.ask(state -> scheduler.execute(() -> to.accept(state)));
     }
 

@@ -243,7 +243,7 @@ class TlsTest {
         settings.key = Optional.of(certificates.file("other.key").toString());
         assertThatThrownBy(() -> new Api(settings.config()))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("no keyfile_password is configured");
+                .hasMessageContaining("contains an encrypted key; set keyfile_password");
     }
 
     private static String url(Api api) {

@@ -21,7 +21,6 @@ import io.matriarch.postgres.server.Instance;
 import io.matriarch.postgres.server.UnfinishedCopy;
 import io.matriarch.postgres.sql.Addresses;
 import io.matriarch.postgres.sql.ConnInfo;
-import io.matriarch.postgres.sql.PasswordFile;
 import io.matriarch.postgres.sql.Sql;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
@@ -226,23 +225,17 @@ public final class Bootstrapper {
             return;
         }
         Map<String, String> keys =
-                Addresses.local(instance.config(), instance.config().superuser());
-        Path passwords = Path.of(instance.config().pgpass());
-        instance.files().writePrivate(passwords, PasswordFile.lines(keys));
-        keys.remove("password");
+                instance.passwords()
+                        .forCommandLine(
+                                Addresses.local(instance.config(), instance.config().superuser()));
         List<String> words = new ArrayList<>(ShellWords.split(config.postBootstrap().get()));
         words.add(ConnInfo.write(keys, instance.directory().major()));
-        Commands.Result result =
-                instance.commands()
-                        .run(
-                                words,
-                                Map.of(
-                                        "PGPASSFILE",
-                                        passwords.toString(),
-                                        "PGOPTIONS",
-                                        "-c synchronous_commit=local -c statement_timeout=0"),
-                                LIMIT,
-                                cancellation);
+        Map<String, String> environment = instance.passwords().environment(keys);
+        environment.put(
+                "PGOPTIONS",
+                "-c synchronous_commit=local -c statement_timeout=0"
+                        + " -c default_transaction_read_only=off");
+        Commands.Result result = instance.commands().run(words, environment, LIMIT, cancellation);
         log.info("post_bootstrap: {}", result.output().strip());
         if (!result.ok()) {
             throw new BootstrapFailure(

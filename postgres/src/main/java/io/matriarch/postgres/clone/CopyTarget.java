@@ -8,7 +8,6 @@ import io.matriarch.postgres.server.CopySource;
 import io.matriarch.postgres.server.Instance;
 import io.matriarch.postgres.server.UnfinishedCopy;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -76,9 +75,9 @@ public final class CopyTarget {
     public Commands.Result run(String method, List<String> words, CopySource source)
             throws IOException {
         Map<String, String> environment = new HashMap<>(instance.unfinished().environment());
-        Path file = Path.of(instance.config().pgpass());
-        if (Files.exists(file)) {
-            environment.put("PGPASSFILE", file.toString());
+        environment.putAll(instance.passwords().environment(source.connection()));
+        if (words.get(0).equals(instance.tool("pg_basebackup"))) {
+            environment.put("LC_ALL", "C"); // The reason of a failure is taken from its output.
         }
         try (CopyMeter meter = meter(method, source)) {
             instance.copying(Optional.of(meter));

@@ -14,11 +14,9 @@ import io.matriarch.postgres.server.FailsafeNotes;
 import io.matriarch.postgres.server.Instance;
 import io.matriarch.postgres.server.LeaseNote;
 import io.matriarch.postgres.sql.Addresses;
-import io.matriarch.postgres.sql.PasswordFile;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -128,12 +126,8 @@ public final class ReplicaCreator {
             return Map.of();
         }
         PostgresConfig config = instance.config();
-        Map<String, String> keys = Addresses.remote(config, url.get(), config.replication());
-        if (keys.containsKey("password")) {
-            instance.files().writePrivate(Path.of(config.pgpass()), PasswordFile.lines(keys));
-            keys.remove("password");
-        }
-        return keys;
+        return instance.passwords()
+                .forCommandLine(Addresses.remote(config, url.get(), config.replication()));
     }
 
     /** Booleans look to scripts as they always have. */

@@ -1,6 +1,7 @@
 package io.matriarch.postgres.conf;
 
 import io.matriarch.engine.config.PostgresConfig;
+import io.matriarch.engine.model.ApplicationName;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.OtherSite;
 import io.matriarch.engine.model.SlotName;
@@ -115,7 +116,7 @@ public final class RecoveryParameters {
             throws IOException {
         Map<String, String> keys =
                 Addresses.remote(config, upstream.connUrl(), config.replication());
-        keys.put("application_name", instance.setup().memberName());
+        keys.put("application_name", ApplicationName.of(instance.setup().memberName()));
         keys.putIfAbsent("sslmode", "prefer");
         keys.putIfAbsent("gssencmode", "prefer");
         keys.putIfAbsent("channel_binding", "prefer");

@@ -13,6 +13,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,7 +58,7 @@ public final class Heartbeat {
 
     private StatusQuery.Answer askOnce() throws SQLException {
         StatusQuery open = open();
-        StatusQuery.Answer answer = open.ask();
+        StatusQuery.Answer answer = open.ask(members());
         boolean walSender = open.usesWalSender();
         if (walSender && !usedWalSender) {
             log.warn(
@@ -70,6 +71,10 @@ public final class Heartbeat {
             close();
         }
         return complete(answer);
+    }
+
+    private Set<String> members() {
+        return instance.view().map(view -> view.members().keySet()).orElse(Set.of());
     }
 
     private StatusQuery open() throws SQLException {
@@ -143,6 +148,6 @@ public final class Heartbeat {
     }
 
     private int controlTimeline() {
-        return ControlFile.head(instance.dataPath()).map(ControlFile.Head::timeline).orElse(0);
+        return ControlFile.head(instance).map(ControlFile.Head::timeline).orElse(0);
     }
 }

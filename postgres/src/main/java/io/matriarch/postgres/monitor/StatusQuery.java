@@ -1,6 +1,7 @@
 package io.matriarch.postgres.monitor;
 
 import io.matriarch.engine.codec.Json;
+import io.matriarch.engine.model.ApplicationName;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.StandbyNames;
 import io.matriarch.engine.port.PostgresStatus;
@@ -11,9 +12,12 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -100,7 +104,10 @@ final class StatusQuery {
                 .formatted(written, Sql.literal(Sql.WAL_SENDER_SESSION));
     }
 
-    Answer ask() throws SQLException {
+    /**
+     * @param members names of the cluster's members, which replace their aliases in the answer
+     */
+    Answer ask(Set<String> members) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             if (!prepared) {
                 statement.execute("PREPARE " + NAME + " AS " + text(version()));
@@ -110,7 +117,7 @@ final class StatusQuery {
                 if (!row.next()) {
                     throw new SQLException("the status query returned no rows");
                 }
-                return read(row);
+                return read(row, members);
             }
         }
     }
@@ -130,7 +137,7 @@ final class StatusQuery {
         connection.abort(Runnable::run);
     }
 
-    private static Answer read(ResultSet row) throws SQLException {
+    private static Answer read(ResultSet row, Set<String> members) throws SQLException {
         boolean recovery = row.getBoolean(1);
         Lsn replayed = lsn(row, 6);
         PostgresStatus status =
@@ -147,9 +154,10 @@ final class StatusQuery {
                         "streaming".equals(row.getString(10)),
                         lsn(row, 11),
                         !Optional.ofNullable(row.getString(12)).orElse("").isEmpty(),
-                        rows(row.getString(17)),
+                        senders(row.getString(17), members),
                         new SynchronousStandbys(
-                                StandbyNames.parse(row.getString(21)), standbys(row.getString(22))),
+                                StandbyNames.parse(row.getString(21)),
+                                standbys(row.getString(22), members)),
                         slots(row.getString(18)),
                         row.getString(15),
                         row.getInt(16),
@@ -179,12 +187,24 @@ final class StatusQuery {
         return json == null ? List.of() : Json.objects(json);
     }
 
-    private static List<Standby> standbys(String json) {
+    private static List<Map<String, Object>> senders(String json, Set<String> members) {
+        List<Map<String, Object>> senders = new ArrayList<>();
+        for (Map<String, Object> row : rows(json)) {
+            Map<String, Object> sender = new LinkedHashMap<>(row);
+            sender.computeIfPresent(
+                    "application_name",
+                    (key, name) -> ApplicationName.member((String) name, members));
+            senders.add(sender);
+        }
+        return senders;
+    }
+
+    private static List<Standby> standbys(String json, Set<String> members) {
         return rows(json).stream()
                 .map(
                         row ->
                                 new Standby(
-                                        (String) row.get("name"),
+                                        ApplicationName.member((String) row.get("name"), members),
                                         (String) row.get("state"),
                                         lsn(row.get("lsn"))))
                 .toList();

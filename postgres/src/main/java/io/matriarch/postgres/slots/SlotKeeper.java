@@ -96,6 +96,9 @@ public final class SlotKeeper {
             }
             keep(connection.get(), settings, view, wakeUp);
             troubles.over(ALL);
+            if (Sql.usesWalSender(connection.get())) {
+                close();
+            }
         } catch (SQLException e) {
             troubles.failed(ALL, e);
             close();

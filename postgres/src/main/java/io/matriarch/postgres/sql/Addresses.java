@@ -32,7 +32,9 @@ public final class Addresses {
         List<String> hosts = config.listen().hosts();
         boolean loopback = hosts.stream().anyMatch(LOCAL::contains);
         Map<String, String> values = new LinkedHashMap<>();
-        String tcp = loopback ? "localhost" : hosts.get(0);
+        // Java takes "::" for the IPv4 address of this host, where PostgreSQL does not listen.
+        String first = hosts.get(0).equals("::") ? "::1" : hosts.get(0);
+        String tcp = loopback ? "localhost" : first;
         values.put("host", bySocket ? socketDirectory(config).orElse(tcp) : tcp);
         values.put("port", Integer.toString(config.listen().port()));
         values.put("dbname", config.database());
