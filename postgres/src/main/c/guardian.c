@@ -11,7 +11,6 @@
  * the server, or a pipe that nobody reads, may hang. What it has to say it says afterwards.
  */
 #define _GNU_SOURCE
-#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <linux/watchdog.h>
@@ -20,34 +19,21 @@
 #include <signal.h>
 #include <stdbool.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
 #include <sys/mman.h>
 #include <sys/resource.h>
-#include <sys/syscall.h>
 #include <sys/timerfd.h>
 #include <time.h>
 #include <unistd.h>
+
+#include "server.h"
 
 #define SECOND INT64_C(1000000000)
 #define MILLISECOND INT64_C(1000000)
 /* No lease is this long: a date beyond is a mistake. */
 #define FARTHEST (INT64_C(86400) * SECOND)
-#define MOST_PROCESSES 8192
 #define NOTHING INT64_MAX
-
-struct process {
-    pid_t pid;
-    pid_t parent;
-};
-
-/* Of the server's processes, as the last look found them. */
-static struct process found[MOST_PROCESSES];
-static int found_count;
-
-static const char *directory;
-static const char *program = "postgres";
 
 /* The server is asked to stop at the first date and killed at the second; at the third none of its processes may be left. */
 static int64_t stop_at = NOTHING;
@@ -57,9 +43,13 @@ static int64_t end_at = NOTHING;
 static bool stopping;
 static bool daemon_gone;
 
+/* A postmaster that the daemon has named and that the guardian does not recognize, or 0. */
+static pid_t unrecognized;
+
 /* The device that resets the machine unless it is fed in time; -1 if none is used. */
 static int watchdog = -1;
 static int64_t watchdog_patience;
+static char watchdog_path[512];
 
 /* The clock that goes on while the machine sleeps: so does the lease in its store. */
 static int64_t now(void) {
@@ -102,96 +92,31 @@ static void leave_watchdog(void) {
 
 static void disarm(void) {
     arm(NOTHING, NOTHING);
+    unrecognized = 0;
     leave_watchdog();
 }
 
 /* The timeout that the device has in the end, or a negative error number. A device that cannot be set keeps its own. */
 static int use_watchdog(const char *device, int seconds, bool stand_in) {
-    leave_watchdog();
-    watchdog = open(device, O_WRONLY | O_CLOEXEC);
-    if (watchdog < 0) return -errno;
+    if (watchdog < 0 || strcmp(device, watchdog_path) != 0) {
+        leave_watchdog();
+        watchdog = open(device, O_WRONLY | O_CLOEXEC | (stand_in ? O_APPEND : 0));
+        if (watchdog < 0) return -errno;
+        snprintf(watchdog_path, sizeof watchdog_path, "%s", device);
+    }
     int timeout = seconds;
-    if (!stand_in && ioctl(watchdog, WDIOC_SETTIMEOUT, &timeout) < 0 && ioctl(watchdog, WDIOC_GETTIMEOUT, &timeout) < 0) {
+    /* The format is that of Patroni's testing driver. */
+    char command[32];
+    int length = snprintf(command, sizeof command, "Ctimeout=%d\n", seconds);
+    bool failed = stand_in ? write(watchdog, command, length) < 0
+                           : ioctl(watchdog, WDIOC_SETTIMEOUT, &timeout) < 0 && ioctl(watchdog, WDIOC_GETTIMEOUT, &timeout) < 0;
+    if (failed) {
         int why = errno;
         leave_watchdog();
         return -why;
     }
     watchdog_patience = timeout * SECOND;
     return timeout;
-}
-
-/* Where a link in /proc leads, without the mark of a file that was removed meanwhile. */
-static bool read_link(pid_t pid, const char *name, char *target, size_t size) {
-    static const char deleted[] = " (deleted)";
-    char path[64];
-    snprintf(path, sizeof path, "/proc/%d/%s", (int)pid, name);
-    ssize_t length = readlink(path, target, size - 1);
-    if (length < 0) return false;
-    target[length] = '\0';
-    size_t mark = sizeof deleted - 1;
-    if ((size_t)length > mark && strcmp(target + length - mark, deleted) == 0) target[length - mark] = '\0';
-    return true;
-}
-
-/* A process of a PostgreSQL program that works in the data directory; a zombie has neither program nor directory. */
-static bool is_of_server(pid_t pid) {
-    static char target[4096];
-    if (!read_link(pid, "cwd", target, sizeof target) || strcmp(target, directory) != 0) return false;
-    if (!read_link(pid, "exe", target, sizeof target)) return false;
-    const char *slash = strrchr(target, '/');
-    const char *name = slash ? slash + 1 : target;
-    return strcmp(name, "postgres") == 0 || strcmp(name, "postmaster") == 0 || strcmp(name, program) == 0;
-}
-
-static pid_t parent_of(pid_t pid) {
-    char path[64], text[512];
-    snprintf(path, sizeof path, "/proc/%d/stat", (int)pid);
-    int file = open(path, O_RDONLY | O_CLOEXEC);
-    if (file < 0) return 0;
-    ssize_t length = read(file, text, sizeof text - 1);
-    close(file);
-    if (length <= 0) return 0;
-    text[length] = '\0';
-    /* The name of the program may hold anything, also a bracket. */
-    const char *after = strrchr(text, ')');
-    return after && strlen(after) > 4 ? (pid_t)atoi(after + 4) : 0;
-}
-
-/* Lists the server's processes. By the system call: opendir allocates. False: it could not look, and knows what it knew. */
-static bool look(void) {
-    static char entries[16384] __attribute__((aligned(8)));
-    int proc = open("/proc", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    if (proc < 0) return false;
-    found_count = 0;
-    long length;
-    while ((length = syscall(SYS_getdents64, proc, entries, sizeof entries)) > 0) {
-        for (long at = 0; at < length;) {
-            struct dirent64 *entry = (struct dirent64 *)(entries + at);
-            at += entry->d_reclen;
-            pid_t pid = (pid_t)atoi(entry->d_name);
-            if (pid > 0 && found_count < MOST_PROCESSES && is_of_server(pid)) {
-                found[found_count].pid = pid;
-                found[found_count].parent = parent_of(pid);
-                found_count++;
-            }
-        }
-    }
-    close(proc);
-    return length == 0;
-}
-
-static bool is_child(int which) {
-    for (int i = 0; i < found_count; i++) {
-        if (found[i].pid == found[which].parent) return true;
-    }
-    return false;
-}
-
-/* The postmaster, which is nobody's child here, and whoever has lost it. */
-static void signal_parents(int signal) {
-    for (int i = 0; i < found_count; i++) {
-        if (!is_child(i)) kill(found[i].pid, signal);
-    }
 }
 
 static void pause_for(int64_t nanoseconds) {
@@ -205,14 +130,12 @@ static void tell(int file, const char *text) {
     if (poll(&ready, 1, 0) == 1 && (ready.revents & POLLOUT) && write(file, text, strlen(text)) < 0) return;
 }
 
-/* The postmaster first, so that it starts nothing more; then all others, until a look finds none. */
+/* Repeats the kill until no process is left. Returns the largest number of processes that it found. */
 static int kill_all(void) {
     int most = 0;
     int64_t next_look = MILLISECOND;
-    while (!look() || found_count > 0) {
-        most = found_count > most ? found_count : most;
-        signal_parents(SIGKILL);
-        for (int i = 0; i < found_count; i++) kill(found[i].pid, SIGKILL);
+    for (int count; (count = server_signal_all(SIGKILL)) != 0;) {
+        most = count > most ? count : most;
         pause_for(next_look);
         /* One that hangs in its disk ends when that lets it go. */
         if (next_look < 50 * MILLISECOND) next_look += MILLISECOND;
@@ -220,11 +143,19 @@ static int kill_all(void) {
     return most;
 }
 
+/* Only the watchdog can stop a server that was not found. The device must stay open, because closing it restarts its timer. */
+static void leave_to_watchdog(void) {
+    if (unrecognized == 0 || !process_is_running(unrecognized)) return;
+    tell(STDERR_FILENO, "matriarch-guardian: the leader lease was not renewed in time: could not find the PostgreSQL processes to stop them\n");
+    while (watchdog >= 0 && process_is_running(unrecognized)) pause_for(50 * MILLISECOND);
+}
+
 static void end_server(void) {
     int64_t due = end_at;
     bool asked = stopping;
     int killed = kill_all();
     int64_t left = (due - now()) / MILLISECOND;
+    leave_to_watchdog();
     disarm();
     char text[256];
     if (killed > 0) {
@@ -241,13 +172,12 @@ static void end_server(void) {
 /* What is due. */
 static void act(void) {
     if (!is_armed()) return;
-    if (now() >= kill_at || (stopping && look() && found_count == 0)) {
+    if (now() >= kill_at || (stopping && server_signal_all(0) == 0)) {
         end_server();
     } else if (now() >= stop_at) {
         stop_at = NOTHING;
-        stopping = look() && found_count > 0;
         /* A fast shutdown, which still sends the standbys all that was acknowledged. */
-        signal_parents(SIGINT);
+        stopping = server_request_shutdown();
     }
 }
 
@@ -271,9 +201,17 @@ static int pass_on(const char *name, pid_t pid) {
         int number;
     } known[] = {{"HUP", SIGHUP}, {"INT", SIGINT}, {"QUIT", SIGQUIT}, {"TERM", SIGTERM}, {"USR1", SIGUSR1}};
     for (size_t i = 0; i < sizeof known / sizeof *known; i++) {
-        if (strcmp(known[i].name, name) == 0 && pid > 0 && is_of_server(pid)) return kill(pid, known[i].number);
+        if (strcmp(known[i].name, name) == 0 && pid > 0 && server_has_process(pid)) return kill(pid, known[i].number);
     }
     return -1;
+}
+
+/* Whether the guardian would stop the postmaster that the daemon names. */
+static bool confirm(pid_t pid) {
+    server_find_postmaster();
+    bool found = server_has_process(pid) && kill(pid, 0) == 0;
+    unrecognized = found ? 0 : pid;
+    return found;
 }
 
 /* A whole message, without its end of line. Anything else than what the daemon says changes nothing. */
@@ -288,11 +226,20 @@ static void heed(const char *message) {
         if (sound) {
             arm(stop, end);
             feed_by_proof();
+            /* The postmaster may be dead by the deadline, and its children alive. */
+            server_find_postmaster();
         }
         snprintf(answer, sizeof answer, "%s %" PRIu64 " %" PRId64 "\n", sound ? "armed" : "refused", number, time);
     } else if (sscanf(message, "off %" SCNu64 "%n", &number, &length) == 1 && !message[length]) {
         disarm();
         snprintf(answer, sizeof answer, "off %" PRIu64 "\n", number);
+    } else if (sscanf(message, "find %" SCNu64 " %d%n", &number, &pid, &length) == 2 && !message[length] && pid > 0) {
+        snprintf(answer, sizeof answer, "%s %" PRIu64 "\n", confirm(pid) ? "found" : "missing", number);
+    } else if (sscanf(message, "priority %" SCNu64 "%n", &number, &length) == 1 && !message[length]) {
+        snprintf(answer, sizeof answer, "priority %" PRIu64 " %d\n", number, getpriority(PRIO_PROCESS, 0));
+    } else if (sscanf(message, "unwatch %" SCNu64 "%n", &number, &length) == 1 && !message[length]) {
+        leave_watchdog();
+        snprintf(answer, sizeof answer, "unwatch %" PRIu64 "\n", number);
     } else if (sscanf(message, "signal %" SCNu64 " %8[A-Z0-9] %d%n", &number, kind, &pid, &length) == 3 && !message[length]) {
         snprintf(answer, sizeof answer, "signal %" PRIu64 " %d\n", number, pass_on(kind, pid));
     } else if (sscanf(message, "watchdog %" SCNu64 " %d %8[a-z-] /%n", &number, &seconds, kind, &length) == 3 && length > 0 &&
@@ -344,14 +291,29 @@ static void stand_apart(void) {
     if (chdir("/") != 0) tell(STDERR_FILENO, "matriarch-guardian: could not change directory to /\n");
 }
 
+static void write_setting(const char *path, const char *value) {
+    int file = open(path, O_WRONLY | O_CLOEXEC);
+    if (file < 0) return;
+    tell(file, value);
+    close(file);
+}
+
+/* Takes the lowest nice value that RLIMIT_NICE allows. The daemon asks for the result. */
+static void raise_priority(void) {
+    for (int nice = -20; nice < 0; nice++) {
+        if (setpriority(PRIO_PROCESS, 0, nice) != 0) continue;
+        /* With autogroup scheduling, a nice value counts only within a session, and each backend is a session of its own. */
+        char value[16];
+        snprintf(value, sizeof value, "%d", nice);
+        write_setting("/proc/self/autogroup", value);
+        return;
+    }
+}
+
 /* As far as the system allows: without these it is later on a machine that is short of memory or time. */
 static bool claim_resources(void) {
-    setpriority(PRIO_PROCESS, 0, -20);
-    int file = open("/proc/self/oom_score_adj", O_WRONLY | O_CLOEXEC);
-    if (file >= 0) {
-        tell(file, "-1000");
-        close(file);
-    }
+    raise_priority();
+    write_setting("/proc/self/oom_score_adj", "-1000");
     return mlockall(MCL_CURRENT | MCL_FUTURE) == 0;
 }
 
@@ -360,8 +322,7 @@ int main(int count, char **words) {
         fputs("usage: matriarch-guardian DATA_DIRECTORY [PROGRAM]\nThe matriarch daemon starts this program. Do not run it manually.\n", stderr);
         return 2;
     }
-    directory = words[1];
-    if (count == 3) program = words[2];
+    server_init(words[1], count == 3 ? words[2] : "postgres");
     stand_apart();
     int timer = timerfd_create(CLOCK_BOOTTIME, TFD_CLOEXEC);
     if (timer < 0) {

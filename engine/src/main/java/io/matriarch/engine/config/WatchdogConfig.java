@@ -26,19 +26,24 @@ public record WatchdogConfig(Mode mode, String device, int safetyMargin, boolean
     }
 
     /** Seconds after which the device is to act, if it was not fed. */
-    public int timeout(Settings settings) {
-        int ttl = Math.toIntExact(settings.ttl().toSeconds());
-        return safetyMargin < 0 ? ttl / 2 : ttl - safetyMargin;
+    public int timeout(Duration lease) {
+        int seconds = Math.toIntExact(lease.toSeconds());
+        return safetyMargin < 0 ? seconds / 2 : seconds - safetyMargin;
     }
 
     /**
      * Whether a proof of the lease comes before the device acts, with a second to spare. Half a
      * second before that the server is ended, if there is none.
      */
-    public boolean fits(Settings settings) {
-        Duration third = settings.ttl().dividedBy(3);
-        Duration between = third.compareTo(settings.loopWait()) < 0 ? third : settings.loopWait();
-        return Duration.ofSeconds(timeout(settings)).compareTo(between.plusMillis(1500)) >= 0;
+    public boolean fits(Duration lease, Duration loopWait) {
+        Duration least = renewalInterval(lease, loopWait).plusMillis(1500);
+        return Duration.ofSeconds(timeout(lease)).compareTo(least) >= 0;
+    }
+
+    /** The longest time between two renewals while the DCS responds. */
+    public static Duration renewalInterval(Duration lease, Duration loopWait) {
+        Duration third = lease.dividedBy(3);
+        return third.compareTo(loopWait) < 0 ? third : loopWait;
     }
 
     /**
@@ -61,7 +66,7 @@ public record WatchdogConfig(Mode mode, String device, int safetyMargin, boolean
             return Optional.empty();
         }
         String written = "watchdog.mode: required";
-        if (!fits(settings)) {
+        if (!fits(settings.ttl(), settings.loopWait())) {
             return Optional.of(
                     "%s (a lease of %d s is too short for a safety_margin of %d s)"
                             .formatted(written, settings.ttl().toSeconds(), safetyMargin));

@@ -1,7 +1,5 @@
 package io.matriarch.postgres.lifecycle;
 
-import io.matriarch.engine.config.WatchdogConfig;
-import io.matriarch.engine.config.WatchdogConfig.Mode;
 import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.Settings;
@@ -18,8 +16,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,8 +32,6 @@ public final class Guardian {
     /** It answers within a fraction of a millisecond. */
     private static final Duration PATIENCE = Duration.ofSeconds(1);
 
-    private static final Pattern TIMEOUT = Pattern.compile("watchdog (-?\\d+)");
-
     /** As long as a shell would take on a busy machine. */
     private static final Duration QUICK = Duration.ofMillis(50);
 
@@ -47,6 +41,7 @@ public final class Guardian {
     private final Instance instance;
     private final Optional<Path> program;
     private final Executor lane;
+    private final WatchdogDevice watchdog = new WatchdogDevice(this::ask);
     private volatile Optional<GuardianProcess> process = Optional.empty();
     private volatile Optional<Proof> proof = Optional.empty();
 
@@ -55,11 +50,10 @@ public final class Guardian {
 
     private volatile boolean closed;
     private volatile Settings settings = Settings.defaults();
-    private volatile Optional<String> objection = Optional.empty();
+    private volatile Optional<Boolean> protects = Optional.empty();
 
     // Of the lane.
     private boolean armed;
-    private Optional<Watch> watching = Optional.empty();
     private boolean alone;
     private boolean missed;
     private long startedAt;
@@ -70,15 +64,9 @@ public final class Guardian {
      *
      * @param stopAt the server is asked to stop
      * @param endAt none of its processes is left
+     * @param lease the length of the lease that the DCS has granted
      */
-    private record Proof(long stopAt, long endAt) {}
-
-    /**
-     * What was last asked of the watchdog device.
-     *
-     * @param timeout seconds
-     */
-    private record Watch(WatchdogConfig device, int timeout) {}
+    private record Proof(long stopAt, long endAt, Duration lease) {}
 
     /**
      * @param lane runs one task after the other
@@ -93,12 +81,26 @@ public final class Guardian {
 
     /** The lease is proven until then. */
     public void proven(long stopAt, long endAt) {
-        proof = Optional.of(new Proof(stopAt + (endAt - stopAt) / HEAD_START, endAt));
+        long stop = stopAt + (endAt - stopAt) / HEAD_START;
+        proof = Optional.of(new Proof(stop, endAt, grantedLease(endAt)));
         process.ifPresent(p -> p.endIfSilent(PATIENCE));
         if (engaged || takesWrites()) {
             engaged = true;
             lane.execute(this::arm);
         }
+    }
+
+    /** A new deadline is 1% and a fraction of a second before the end of the lease. */
+    private static Duration grantedLease(long deadline) {
+        return Duration.ofSeconds((long) Math.ceil((deadline - System.nanoTime()) * 1.01 / 1e9));
+    }
+
+    /**
+     * Whether the guardian is armed and has found the primary, as of the last renewal. Empty while
+     * there is no primary to guard.
+     */
+    public Optional<Boolean> protects() {
+        return protects;
     }
 
     private boolean takesWrites() {
@@ -120,7 +122,7 @@ public final class Guardian {
     public Optional<String> engage() {
         engaged = true;
         await(this::arm);
-        return objection;
+        return watchdog.objection();
     }
 
     /** The server has written its last, or maintenance mode leaves it to the operator. */
@@ -183,31 +185,73 @@ public final class Guardian {
     }
 
     private void arm() {
-        if (!engaged || proof.isEmpty() || running().isEmpty()) {
+        if (!engaged || proof.isEmpty()) {
+            return;
+        }
+        if (running().isEmpty()) {
+            protects = Optional.of(false);
             return;
         }
         armed = true;
-        if (tell(proof.get())) {
+        Proof last = proof.get();
+        if (tell(last)) {
             standAlone();
-            if (watch()) {
-                tell(proof.get()); // which feeds the device
+            if (watchdog.configure(
+                    instance.setup().watchdog().get(), last.lease(), settings.loopWait())) {
+                tell(last); // which feeds the device
             }
+            confirm();
         }
     }
 
     private boolean tell(Proof last) {
         long ahead = running().map(GuardianProcess::ahead).orElse(0L);
-        String dates = (last.stopAt() + ahead) + " " + (last.endAt() + ahead);
+        long stopAt = watchdog.shutdownTime(last.stopAt(), last.endAt());
+        String dates = (stopAt + ahead) + " " + (last.endAt() + ahead);
         return ask("arm", dates).filter("armed"::equals).isPresent();
+    }
+
+    /** Checks that the guardian recognizes the running postmaster. */
+    private void confirm() {
+        Optional<ServerProcess> postmaster = instance.lastSeen();
+        if (postmaster.isEmpty() || isStartingOrStopping()) {
+            return;
+        }
+        long pid = postmaster.get().pid();
+        boolean found = ask("find", Long.toString(pid)).filter("found"::equals).isPresent();
+        if (!found && (!postmaster.get().alive() || isStartingOrStopping())) {
+            return;
+        }
+        if (!found && protects.orElse(true)) {
+            log.warn(
+                    "the guardian could not find PostgreSQL (PID {}) in \"{}\": if this daemon"
+                            + " freezes or is killed, split-brain is possible; check that the daemon's"
+                            + " user can read the link /proc/{}/cwd and that it leads to that directory",
+                    pid,
+                    instance.processes().knownPath(),
+                    pid);
+        } else if (found && !protects.orElse(true)) {
+            log.info("the guardian has found PostgreSQL (PID {})", pid);
+        }
+        protects = Optional.of(found);
+    }
+
+    /** The process is then not yet, or no longer, in the data directory. */
+    private boolean isStartingOrStopping() {
+        MemberState state = instance.state();
+        return state.isStarting()
+                || state == MemberState.STOPPING
+                || state == MemberState.RESTARTING;
     }
 
     private void disarm() {
         if (engaged) {
             return; // there is another server by now
         }
+        protects = Optional.empty();
         if (armed) {
             armed = ask("off", "").isEmpty();
-            watching = Optional.empty();
+            watchdog.closed();
         }
         standAlone();
     }
@@ -226,53 +270,6 @@ public final class Guardian {
             }
             alone = true;
         }
-    }
-
-    /**
-     * Opens the device when the server is to take writes, and anew when its time changes; it is
-     * closed after the last write.
-     *
-     * @return whether it was opened now
-     */
-    private boolean watch() {
-        WatchdogConfig device = instance.setup().watchdog().get();
-        int wanted = device.timeout(settings);
-        Optional<Watch> wish = Optional.of(new Watch(device, wanted));
-        if (watching.equals(wish)) {
-            return false;
-        }
-        watching = wish;
-        objection = Optional.empty();
-        if (device.mode() == Mode.OFF) {
-            return false;
-        }
-        int timeout = device.fits(settings) ? open(device, wanted) : 0;
-        if (timeout > 0 && timeout <= wanted) {
-            log.info(
-                    "{} activated with {} second timeout, timing slack {} seconds",
-                    device.device(),
-                    timeout,
-                    timeout - settings.loopWait().toSeconds());
-        } else if (device.mode() == Mode.REQUIRED) {
-            objection =
-                    Optional.of(
-                            "Configuration requires watchdog, but watchdog could not be activated: "
-                                    + device.problem(timeout, wanted));
-            log.error("{}", objection.get());
-        } else {
-            log.debug("not using a watchdog: {}", device.problem(timeout, wanted));
-        }
-        return timeout > 0;
-    }
-
-    /** The timeout that it has, or a negative error number; 0 if nobody could open it. */
-    private int open(WatchdogConfig device, int timeout) {
-        String kind = device.standIn() ? "stand-in" : "device";
-        return ask("watchdog", timeout + " " + kind + " " + device.device())
-                .map(TIMEOUT::matcher)
-                .filter(Matcher::matches)
-                .map(answer -> Integer.parseInt(answer.group(1)))
-                .orElse(0);
     }
 
     /**
@@ -302,7 +299,7 @@ public final class Guardian {
             return process;
         }
         process.ifPresent(GuardianProcess::leave);
-        watching = Optional.empty();
+        watchdog.closed();
         process = start();
         process.ifPresent(p -> p.ended().thenRun(() -> lane.execute(this::replace)));
         return process;
@@ -323,8 +320,14 @@ public final class Guardian {
         }
         try {
             startedAt = System.nanoTime();
-            return Optional.of(
-                    GuardianProcess.start(there.get(), instance, instance.setup().serverOutput()));
+            GuardianProcess started =
+                    GuardianProcess.start(
+                            there.get(),
+                            instance.processes().knownPath(),
+                            Path.of(instance.tool("postgres")).getFileName().toString(),
+                            instance.setup().serverOutput());
+            started.logMissingResources();
+            return Optional.of(started);
         } catch (IOException e) {
             log.error("could not start {}: {}", there.get(), ErrorText.of(e));
             return Optional.empty();

@@ -3,7 +3,6 @@ package io.matriarch.postgres.lifecycle;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.ProcFs;
 import io.matriarch.postgres.os.ServerProcess;
-import io.matriarch.postgres.server.Instance;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -35,6 +34,7 @@ public final class GuardianProcess {
     private final BufferedReader answers;
     private volatile Optional<Long> askedAt = Optional.empty();
     private volatile long ahead = Long.MIN_VALUE;
+    private boolean memoryLocked;
 
     private GuardianProcess(Path directory, Process process) {
         this.directory = directory;
@@ -48,25 +48,34 @@ public final class GuardianProcess {
     /**
      * Starts it and waits until it is ready.
      *
+     * @param directory the data directory, without symbolic links
+     * @param executable the configured name of the postgres executable
      * @param errors where it says what it did
      */
-    static GuardianProcess start(Path program, Instance instance, ProcessBuilder.Redirect errors)
+    static GuardianProcess start(
+            Path program, Path directory, String executable, ProcessBuilder.Redirect errors)
             throws IOException {
-        Path directory = instance.processes().knownPath();
         ProcessBuilder builder =
-                new ProcessBuilder(
-                        program.toString(),
-                        directory.toString(),
-                        Path.of(instance.tool("postgres")).getFileName().toString());
+                new ProcessBuilder(program.toString(), directory.toString(), executable);
         builder.environment().clear();
         GuardianProcess guardian =
                 new GuardianProcess(directory, builder.redirectError(errors).start());
-        String ready = guardian.answer();
-        if (ready.equals("ready unlocked")) {
-            log.info("could not lock the memory of {}; raise 'ulimit -l' to 2 MB", PROGRAM);
-        }
+        guardian.memoryLocked = guardian.answer().equals("ready locked");
         log.debug("started {} with PID {}", PROGRAM, guardian.process.pid());
         return guardian;
+    }
+
+    /** Logs the limits that can make the guardian late on an overloaded machine. */
+    void logMissingResources() throws IOException {
+        if (!memoryLocked) {
+            log.info("could not lock the memory of {}; raise 'ulimit -l' to 2 MB", PROGRAM);
+        }
+        if (!ask("priority 0").startsWith("priority 0 -")) {
+            log.info(
+                    "could not raise the CPU priority of {}: it can be late on an overloaded node;"
+                            + " set LimitNICE=-20 in the systemd unit, or raise 'ulimit -e' to 40",
+                    PROGRAM);
+        }
     }
 
     /**
@@ -76,9 +85,14 @@ public final class GuardianProcess {
      * @throws IOException if it has ended
      */
     String ask(String message) throws IOException {
+        send(message);
+        return answer();
+    }
+
+    /** Sends a request without waiting for the response. Nothing may be asked afterwards. */
+    void send(String message) throws IOException {
         words.write((message + "\n").getBytes(StandardCharsets.US_ASCII));
         words.flush();
-        return answer();
     }
 
     private String answer() throws IOException {

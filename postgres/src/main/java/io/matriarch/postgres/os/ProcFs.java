@@ -13,6 +13,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * What Linux says about processes. Everything is read at the moment of the call; a process that
@@ -27,6 +29,10 @@ public final class ProcFs {
 
     /** Ends the name of a file that has been removed since. */
     private static final String DELETED = " (deleted)";
+
+    /** The columns key, shmid, perms, size, cpid, lpid and nattch, which is not 0. */
+    private static final Pattern ATTACHED_SEGMENT =
+            Pattern.compile(" *+(?:\\S++ ++){4}(\\d++) ++\\d++ ++[1-9]");
 
     private ProcFs() {}
 
@@ -173,6 +179,21 @@ public final class ProcFs {
             throw new UncheckedIOException("could not list the processes in /proc", e);
         } catch (DirectoryIteratorException e) {
             throw new UncheckedIOException("could not list the processes in /proc", e.getCause());
+        }
+        return pids;
+    }
+
+    /**
+     * The processes that created the System V shared memory segments that are in use. Every
+     * postmaster is among them.
+     */
+    public static List<Long> sharedMemoryCreators() {
+        List<Long> pids = new ArrayList<>();
+        for (String line : text(PROC.resolve("sysvipc/shm")).orElse("").split("\n")) {
+            Matcher segment = ATTACHED_SEGMENT.matcher(line);
+            if (segment.lookingAt()) {
+                pids.add(Long.parseLong(segment.group(1)));
+            }
         }
         return pids;
     }

@@ -18,6 +18,9 @@ public final class ServerProcesses {
     /** The data directory without symbolic links, as the kernel names it. */
     private volatile Path realPath;
 
+    /** The name of the server's executable, which a link or a wrapper script can hide. */
+    private volatile String executable = "postgres";
+
     ServerProcesses(Supplier<PostgresConfig> config) {
         this.config = config;
         find();
@@ -59,12 +62,36 @@ public final class ServerProcesses {
 
     /** The start time can differ after a change of the clock; program and directory do not. */
     private boolean looksLikeServer(long pid) {
+        learnExecutable();
         boolean program = ProcFs.executable(pid).filter(this::isServerProgram).isPresent();
         return program && ProcFs.directory(pid).map(realPath::equals).orElse(true);
     }
 
+    /** The guardian finds the postmaster in the same way; see {@code server.c}. */
+    private void learnExecutable() {
+        for (long pid : ProcFs.sharedMemoryCreators()) {
+            if (worksInDirectory(pid)) {
+                executable = ProcFs.executable(pid).orElse(executable);
+            }
+        }
+    }
+
+    /** For children whose postmaster is dead. Reading a title can block while a disk hangs. */
+    private void learnExecutableFromTitle(long pid) {
+        // The name is read first: a child that starts a shell command loses its title.
+        ProcFs.executable(pid)
+                .filter(name -> !isServerProgram(name))
+                .filter(name -> ProcFs.title(pid).startsWith("postgres: "))
+                .ifPresent(name -> executable = name);
+    }
+
+    private boolean worksInDirectory(long pid) {
+        return ProcFs.directory(pid).filter(realPath::equals).isPresent();
+    }
+
     boolean isServerProgram(String name) {
-        return name.equals("postgres")
+        return name.equals(executable)
+                || name.equals("postgres")
                 || name.equals("postmaster")
                 || name.equals(config.get().binNames().getOrDefault("postgres", "postgres"));
     }
@@ -72,13 +99,25 @@ public final class ServerProcesses {
     /** Every process of a PostgreSQL program that works in the data directory. */
     public List<ServerProcess> inDirectory() {
         find();
-        return remains();
+        List<Long> pids = workingInDirectory();
+        pids.forEach(this::learnExecutableFromTitle);
+        return ofServer(pids);
     }
 
     /** Likewise, in the directory as it was last seen: nothing is read from its disk. */
     public List<ServerProcess> remains() {
-        return ProcFs.all().stream()
-                .filter(pid -> ProcFs.directory(pid).filter(realPath::equals).isPresent())
+        return ofServer(workingInDirectory());
+    }
+
+    private List<Long> workingInDirectory() {
+        return ProcFs.all().stream().filter(this::worksInDirectory).toList();
+    }
+
+    private List<ServerProcess> ofServer(List<Long> pids) {
+        if (!pids.isEmpty()) {
+            learnExecutable();
+        }
+        return pids.stream()
                 .filter(pid -> ProcFs.executable(pid).filter(this::isServerProgram).isPresent())
                 .flatMap(pid -> ServerProcess.of(pid).stream())
                 .toList();

@@ -1,0 +1,139 @@
+/*
+ * A process belongs to the server if its working directory is the data directory and it runs the postmaster's executable.
+ *
+ * That executable can have any name: bin/postgres may be a link or a wrapper script, and an upgrade may rename the file. But every
+ * postmaster creates a System V shared memory segment, and the kernel records the creator. The process title would also identify
+ * PostgreSQL, but reading it can block on a process that waits for its disk.
+ */
+#define _GNU_SOURCE
+#include "server.h"
+
+#include <dirent.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+static const char *data_directory;
+static const char *configured_name;
+
+static pid_t postmaster;
+static char postmaster_name[NAME_MAX + 1];
+
+void server_init(const char *directory, const char *program) {
+    data_directory = directory;
+    configured_name = program;
+}
+
+/* The target of a link in /proc/PID without the suffix of a deleted file, or NULL. It is valid until the next call. */
+static const char *read_link(pid_t pid, const char *name) {
+    static const char deleted[] = " (deleted)";
+    static char target[PATH_MAX + sizeof deleted];
+    char path[64];
+    snprintf(path, sizeof path, "/proc/%d/%s", (int)pid, name);
+    ssize_t length = readlink(path, target, sizeof target - 1);
+    if (length < 0) return NULL;
+    target[length] = '\0';
+    size_t suffix = sizeof deleted - 1;
+    if ((size_t)length > suffix && strcmp(target + length - suffix, deleted) == 0) target[length - suffix] = '\0';
+    return target;
+}
+
+/* The name of the executable of a process that works in the data directory. NULL for all other processes, including zombies. */
+static const char *executable_in_directory(pid_t pid) {
+    const char *directory = read_link(pid, "cwd");
+    if (!directory || strcmp(directory, data_directory) != 0) return NULL;
+    const char *path = read_link(pid, "exe");
+    const char *slash = path ? strrchr(path, '/') : NULL;
+    return slash ? slash + 1 : NULL;
+}
+
+bool server_has_process(pid_t pid) {
+    const char *name = executable_in_directory(pid);
+    return name && (strcmp(name, postmaster_name) == 0 || strcmp(name, configured_name) == 0 || strcmp(name, "postgres") == 0 ||
+                    strcmp(name, "postmaster") == 0);
+}
+
+/* The columns are key, shmid, perms, size, cpid, lpid and nattch. A killed postmaster leaves a segment with nattch 0. */
+static void check_segment(const char *line) {
+    int creator;
+    unsigned long attached;
+    if (sscanf(line, "%*s %*s %*s %*s %d %*s %lu", &creator, &attached) != 2 || attached == 0) return;
+    const char *name = executable_in_directory(creator);
+    if (!name) return;
+    postmaster = creator;
+    snprintf(postmaster_name, sizeof postmaster_name, "%.*s", NAME_MAX, name);
+}
+
+pid_t server_find_postmaster(void) {
+    if (postmaster > 0 && server_has_process(postmaster)) return postmaster;
+    postmaster = 0;
+    int file = open("/proc/sysvipc/shm", O_RDONLY | O_CLOEXEC);
+    if (file < 0) return 0;
+    static char bytes[4096];
+    char line[256];
+    size_t length = 0;
+    ssize_t count;
+    while (postmaster == 0 && (count = read(file, bytes, sizeof bytes)) > 0) {
+        for (ssize_t i = 0; i < count; i++) {
+            if (bytes[i] == '\n') {
+                line[length] = '\0';
+                length = 0;
+                check_segment(line);
+            } else if (length < sizeof line - 1) {
+                line[length++] = bytes[i];
+            }
+        }
+    }
+    close(file);
+    return postmaster;
+}
+
+/* Each process is signaled as soon as it is found: on a busy machine the scan takes time. It avoids opendir, which allocates. */
+int server_signal_all(int signal) {
+    static char entries[16384] __attribute__((aligned(8)));
+    /* The postmaster comes first, so that it starts no more processes. */
+    bool has_postmaster = server_find_postmaster() > 0 && kill(postmaster, signal) == 0;
+    int proc = open("/proc", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    if (proc < 0) return -1;
+    int count = has_postmaster ? 1 : 0;
+    long length;
+    while ((length = syscall(SYS_getdents64, proc, entries, sizeof entries)) > 0) {
+        for (long at = 0; at < length;) {
+            struct dirent64 *entry = (struct dirent64 *)(entries + at);
+            at += entry->d_reclen;
+            pid_t pid = (pid_t)atoi(entry->d_name);
+            if (pid > 0 && !(has_postmaster && pid == postmaster) && server_has_process(pid)) {
+                kill(pid, signal);
+                count++;
+            }
+        }
+    }
+    close(proc);
+    return length == 0 ? count : -1;
+}
+
+/* No postmaster is known while it starts or after it has died. For a backend, SIGINT cancels the running statement. */
+bool server_request_shutdown(void) {
+    if (server_find_postmaster() > 0) return kill(postmaster, SIGINT) == 0;
+    return server_signal_all(SIGINT) > 0;
+}
+
+bool process_is_running(pid_t pid) {
+    char path[64], text[512];
+    snprintf(path, sizeof path, "/proc/%d/stat", (int)pid);
+    int file = open(path, O_RDONLY | O_CLOEXEC);
+    /* The mount option hidepid can hide a process that exists. */
+    if (file < 0) return kill(pid, 0) == 0;
+    ssize_t length = read(file, text, sizeof text - 1);
+    close(file);
+    if (length <= 0) return false;
+    text[length] = '\0';
+    /* The state follows the command name, which can itself contain a parenthesis. */
+    const char *name_end = strrchr(text, ')');
+    return name_end && strncmp(name_end, ") Z", 3) != 0;
+}

@@ -1,0 +1,29 @@
+/*
+ * Finds and signals the processes of the PostgreSQL server in one data directory.
+ *
+ * These functions allocate no memory and read only /proc, so they work while the server's disk hangs.
+ */
+#ifndef MATRIARCH_SERVER_H
+#define MATRIARCH_SERVER_H
+
+#include <stdbool.h>
+#include <sys/types.h>
+
+/* The directory has no symbolic links. The program is the configured name of the postgres executable. */
+void server_init(const char *directory, const char *program);
+
+/* Returns the postmaster's process ID, or 0. Remembers the name of its executable, which identifies its children after it has died. */
+pid_t server_find_postmaster(void);
+
+bool server_has_process(pid_t pid);
+
+/* Sends a signal to all processes of the server, and returns their number, or -1 if /proc could not be listed. Signal 0 only counts. */
+int server_signal_all(int signal);
+
+/* Requests a fast shutdown. Returns false if no process was found. */
+bool server_request_shutdown(void);
+
+/* False for a zombie. The process can be any process. */
+bool process_is_running(pid_t pid);
+
+#endif
