@@ -4,6 +4,7 @@ import io.matriarch.daemon.check.MachineCheck;
 import io.matriarch.daemon.check.Validation;
 import io.matriarch.daemon.generate.Generation;
 import io.matriarch.daemon.logging.Logs;
+import io.matriarch.daemon.wiring.DataDirectoryCandidates;
 import io.matriarch.daemon.wiring.LocalFile;
 import io.matriarch.daemon.wiring.MemberProcess;
 import io.matriarch.daemon.wiring.Signals;
@@ -17,6 +18,7 @@ import io.matriarch.engine.config.load.ConfigLoader;
 import io.matriarch.engine.config.value.ConfigException;
 import io.matriarch.engine.config.value.Problem;
 import io.matriarch.engine.plugin.DcsProviders;
+import io.matriarch.postgres.lifecycle.StartupGuard;
 import io.matriarch.postgres.server.DirectoryLock;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.ErrorText;
@@ -128,27 +130,61 @@ public final class Main implements Callable<Integer> {
     }
 
     private static int member(Arguments given) throws StartFailure {
-        // Never closed: threads of a store's library may still load classes while they end.
-        DcsProviders providers = DcsProviders.find(home());
         if (given.generate || given.generateSample) {
-            return generate(given, providers.plugIns());
+            return generate(given, DcsProviders.find(home()).plugIns());
         }
         if (given.validate || given.validateDynamic) {
+            DcsProviders providers = DcsProviders.find(home());
             return given.format == Arguments.Format.json
                     ? validateForTools(given, providers)
                     : validate(given, providers);
         }
-        LocalFile local = configuration(given, providers.plugIns());
-        providers.keepOnly(local.config().dcs().name());
+        DcsProviders providers;
+        LocalFile local;
+        Path dataDirectory;
+        try {
+            // Never closed: threads of a store's library may still load classes while they end.
+            providers = DcsProviders.find(home());
+            local = configuration(given, providers.plugIns());
+            providers.keepOnly(local.config().dcs().name());
+            dataDirectory = Path.of(PostgresSettings.effective(local.config(), Map.of()).dataDir());
+        } catch (RuntimeException | Error e) {
+            guardWithoutConfiguration(given.file);
+            throw e;
+        }
         refuseRoot();
         Logs.neverWait();
         // Before the first file is touched, the log's included: another daemon may use them.
-        DirectoryLock lock = lock(local);
-        try {
-            return run(local, providers);
-        } finally {
-            lock.close();
+        DirectoryLock lock = lock(dataDirectory, local.config().name());
+        try (lock) {
+            StartupGuard guard = StartupGuard.arm(dataDirectory, programs());
+            try (guard) {
+                return run(local, providers);
+            }
         }
+    }
+
+    /** The daemon cannot start, but a primary whose guardian was killed must still be fenced. */
+    private static void guardWithoutConfiguration(Optional<Path> file) {
+        for (Path directory : DataDirectoryCandidates.find(file, System.getenv())) {
+            if (StartupGuard.isNeeded(directory)) {
+                try {
+                    // Root would leave a lock file that the real daemon cannot open.
+                    refuseRoot();
+                    DirectoryLock lock = lock(directory, "unknown");
+                    try (lock) {
+                        StartupGuard.arm(directory, programs()).close();
+                    }
+                } catch (StartFailure e) {
+                    LoggerFactory.getLogger(Main.class)
+                            .warn("not guarding \"{}\": {}", directory, e.getMessage());
+                }
+            }
+        }
+    }
+
+    private static Optional<Path> programs() {
+        return home().map(home -> home.resolve("bin"));
     }
 
     private static int generate(Arguments given, PlugIns plugIns) {
@@ -225,11 +261,9 @@ public final class Main implements Callable<Integer> {
         }
     }
 
-    private static DirectoryLock lock(LocalFile local) throws StartFailure {
+    private static DirectoryLock lock(Path dataDirectory, String member) throws StartFailure {
         try {
-            return DirectoryLock.take(
-                    Path.of(PostgresSettings.effective(local.config(), Map.of()).dataDir()),
-                    local.config().name());
+            return DirectoryLock.take(dataDirectory, member);
         } catch (DirectoryLock.Occupied e) {
             throw new StartFailure(e.getMessage(), e);
         }
@@ -279,8 +313,7 @@ public final class Main implements Callable<Integer> {
     private static int run(LocalFile local, DcsProviders providers) throws StartFailure {
         Logs.apply(local.config().log());
         local.warnings().forEach(LoggerFactory.getLogger(Main.class)::warn);
-        MemberProcess process =
-                new MemberProcess(local, providers, home().map(h -> h.resolve("bin")));
+        MemberProcess process = new MemberProcess(local, providers, programs());
         handleEnd(process::stop);
         Signals.handle("HUP", process::reload);
         return process.run();

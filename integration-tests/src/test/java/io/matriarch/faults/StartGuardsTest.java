@@ -61,13 +61,13 @@ class StartGuardsTest {
     }
 
     @Test
-    @DisplayName("a daemon that cannot start does not stop the server that an earlier one left")
+    @DisplayName("a daemon that cannot start does not stop a server that ran under no lease")
     void failedStart() throws Exception {
         bench.initdb();
-        bench.startServer();
         Path data = bench.dataDirectory();
-        List<String> server = Files.readAllLines(data.resolve("postmaster.pid"));
         leaseThatHasEnded(data.resolve("matriarch.lease"));
+        bench.startServer();
+        List<String> server = Files.readAllLines(data.resolve("postmaster.pid"));
         Daemon unreadable =
                 bench.run(bench.scratch().write("torn.yml", "scope: [demo", "rw-------"));
         assertThat(unreadable.exitCode()).isEqualTo(1);

@@ -18,6 +18,7 @@ import io.matriarch.engine.rest.RestClient;
 import io.matriarch.engine.shell.Ended;
 import io.matriarch.engine.shell.HaMember;
 import io.matriarch.postgres.LocalPostgres;
+import io.matriarch.postgres.lifecycle.StartupGuard;
 import io.matriarch.postgres.server.LocalPostgresSetup;
 import io.matriarch.spi.Dcs;
 import io.matriarch.spi.DcsConfig;
@@ -91,6 +92,10 @@ public final class MemberProcess {
      * @throws DcsException.Misconfigured one sentence, likewise
      */
     public int run() throws StartFailure {
+        // Checked before this daemon starts a guardian of its own.
+        boolean guarded =
+                serverRuns()
+                        && StartupGuard.hasGuardian(Path.of(local.postgresql(Map.of()).dataDir()));
         try {
             return runOpened();
         } catch (IllegalArgumentException e) {
@@ -98,7 +103,9 @@ public final class MemberProcess {
             throw new StartFailure(e.getMessage(), e);
         } finally {
             close();
-            tellOfServer();
+            if (!guarded) {
+                tellOfServer();
+            }
         }
     }
 

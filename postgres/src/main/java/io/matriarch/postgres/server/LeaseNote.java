@@ -50,6 +50,20 @@ public final class LeaseNote {
         this.inherited = read();
     }
 
+    /**
+     * The deadline that any member has saved in this directory since the machine was started, in
+     * nanoseconds of {@link BootClock}.
+     *
+     * @throws NumberFormatException if the file is damaged
+     */
+    public static OptionalLong deadline(Path dataDirectory) throws IOException {
+        List<String> lines =
+                ServerFiles.read(dataDirectory.resolve(NAME)).orElse("").lines().toList();
+        return lines.size() < 3 || !lines.get(1).equals(BootClock.boot())
+                ? OptionalLong.empty()
+                : OptionalLong.of(Long.parseLong(lines.get(2)));
+    }
+
     /** In nanoseconds of {@link System#nanoTime()}; empty after {@link #gone()}. */
     public OptionalLong inherited() {
         return inherited;
