@@ -200,6 +200,7 @@ static int pass_on(const char *name, pid_t pid) {
         const char *name;
         int number;
     } known[] = {{"HUP", SIGHUP}, {"INT", SIGINT}, {"QUIT", SIGQUIT}, {"TERM", SIGTERM}, {"USR1", SIGUSR1}};
+    server_find_postmaster();
     for (size_t i = 0; i < sizeof known / sizeof *known; i++) {
         if (strcmp(known[i].name, name) == 0 && pid > 0 && server_has_process(pid)) return kill(pid, known[i].number);
     }

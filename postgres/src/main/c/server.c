@@ -93,21 +93,48 @@ pid_t server_find_postmaster(void) {
     return postmaster;
 }
 
+/* Returns false if the process cannot be inspected. */
+static bool read_stat(pid_t pid, char *state, int *parent) {
+    char path[64], text[512];
+    snprintf(path, sizeof path, "/proc/%d/stat", (int)pid);
+    int file = open(path, O_RDONLY | O_CLOEXEC);
+    if (file < 0) return false;
+    ssize_t length = read(file, text, sizeof text - 1);
+    close(file);
+    if (length <= 0) return false;
+    text[length] = '\0';
+    /* These fields follow the command name, which can itself contain a parenthesis. */
+    const char *name_end = strrchr(text, ')');
+    return name_end && sscanf(name_end, ") %c %d", state, parent) == 2;
+}
+
+bool process_is_running(pid_t pid) {
+    char state;
+    int parent;
+    /* The mount option hidepid can hide a process that exists. */
+    return read_stat(pid, &state, &parent) ? state != 'Z' : kill(pid, 0) == 0;
+}
+
+/* The postmaster, or a child that has outlived it. */
+static bool is_top_process(pid_t pid) {
+    char state;
+    int parent;
+    return server_has_process(pid) && read_stat(pid, &state, &parent) && !server_has_process(parent);
+}
+
 /* Each process is signaled as soon as it is found: on a busy machine the scan takes time. It avoids opendir, which allocates. */
-int server_signal_all(int signal) {
+static int signal_each(bool (*matches)(pid_t), int signal) {
     static char entries[16384] __attribute__((aligned(8)));
-    /* The postmaster comes first, so that it starts no more processes. */
-    bool has_postmaster = server_find_postmaster() > 0 && kill(postmaster, signal) == 0;
     int proc = open("/proc", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     if (proc < 0) return -1;
-    int count = has_postmaster ? 1 : 0;
+    int count = 0;
     long length;
     while ((length = syscall(SYS_getdents64, proc, entries, sizeof entries)) > 0) {
         for (long at = 0; at < length;) {
             struct dirent64 *entry = (struct dirent64 *)(entries + at);
             at += entry->d_reclen;
             pid_t pid = (pid_t)atoi(entry->d_name);
-            if (pid > 0 && !(has_postmaster && pid == postmaster) && server_has_process(pid)) {
+            if (pid > 0 && matches(pid)) {
                 kill(pid, signal);
                 count++;
             }
@@ -117,23 +144,17 @@ int server_signal_all(int signal) {
     return length == 0 ? count : -1;
 }
 
-/* No postmaster is known while it starts or after it has died. For a backend, SIGINT cancels the running statement. */
-bool server_request_shutdown(void) {
-    if (server_find_postmaster() > 0) return kill(postmaster, SIGINT) == 0;
-    return server_signal_all(SIGINT) > 0;
+static bool is_other_process(pid_t pid) { return pid != postmaster && server_has_process(pid); }
+
+int server_signal_all(int signal) {
+    /* The postmaster comes first, so that it starts no more processes. */
+    if (server_find_postmaster() > 0) kill(postmaster, signal);
+    int others = signal_each(is_other_process, signal);
+    return others < 0 ? -1 : others + (postmaster > 0);
 }
 
-bool process_is_running(pid_t pid) {
-    char path[64], text[512];
-    snprintf(path, sizeof path, "/proc/%d/stat", (int)pid);
-    int file = open(path, O_RDONLY | O_CLOEXEC);
-    /* The mount option hidepid can hide a process that exists. */
-    if (file < 0) return kill(pid, 0) == 0;
-    ssize_t length = read(file, text, sizeof text - 1);
-    close(file);
-    if (length <= 0) return false;
-    text[length] = '\0';
-    /* The state follows the command name, which can itself contain a parenthesis. */
-    const char *name_end = strrchr(text, ')');
-    return name_end && strncmp(name_end, ") Z", 3) != 0;
+/* A backend must not get SIGINT: it would stop waiting for a synchronous standby, and acknowledge the commit. */
+bool server_request_shutdown(void) {
+    if (server_find_postmaster() > 0) return kill(postmaster, SIGINT) == 0;
+    return signal_each(is_top_process, SIGINT) > 0;
 }

@@ -7,9 +7,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Tells the processes of PostgreSQL that work in one data directory from all others. */
 public final class ServerProcesses {
+    private static final Logger log = LoggerFactory.getLogger(ServerProcesses.class);
+
     /** Seconds between a process's start and what its lock file says of it. */
     private static final long START_TIME_SLACK = 3;
 
@@ -69,10 +73,15 @@ public final class ServerProcesses {
 
     /** The guardian finds the postmaster in the same way; see {@code server.c}. */
     private void learnExecutable() {
-        for (long pid : ProcFs.sharedMemoryCreators()) {
-            if (worksInDirectory(pid)) {
-                executable = ProcFs.executable(pid).orElse(executable);
+        try {
+            for (long pid : ProcFs.sharedMemoryCreators()) {
+                if (worksInDirectory(pid)) {
+                    executable = ProcFs.executable(pid).orElse(executable);
+                }
             }
+        } catch (ProcFs.Unreadable e) {
+            // A hardened kernel hides the segments. The usual names must still be fenced.
+            log.debug("could not find the postmaster's executable: {}", e.getMessage());
         }
     }
 

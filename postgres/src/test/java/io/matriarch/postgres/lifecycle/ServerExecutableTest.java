@@ -41,7 +41,8 @@ class ServerExecutableTest {
 
     private Node install(Installation how) throws IOException {
         Node node = new Node(base, "a");
-        Path bin = Files.createDirectory(base.resolve("bin"));
+        // In a directory named "bin", PostgreSQL would look for its libraries next to it.
+        Path bin = Files.createDirectory(base.resolve("programs"));
         Path program = bin.resolve("postgres");
         Path real = Files.copy(Node.binaries().resolve("postgres"), bin.resolve(OTHER_NAME));
         switch (how) {
@@ -64,7 +65,7 @@ class ServerExecutableTest {
     }
 
     private void upgrade(Installation how) throws IOException {
-        Path program = base.resolve("bin/postgres");
+        Path program = base.resolve("programs/postgres");
         if (how == Installation.REPLACED_WHILE_RUNNING) {
             Files.move(
                     program.resolveSibling(OTHER_NAME),
