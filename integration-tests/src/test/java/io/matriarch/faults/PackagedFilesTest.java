@@ -54,7 +54,11 @@ class PackagedFilesTest {
         String text = Files.readString(UNIT);
         assertThat(text)
                 .contains(
-                        "Type=notify", "KillMode=process", "OOMPolicy=continue", "Restart=always", "LimitNICE=-20");
+                        "Type=notify",
+                        "KillMode=process",
+                        "OOMPolicy=continue",
+                        "Restart=always",
+                        "LimitNICE=-20");
         Path unit = folder.resolve("matriarch.service");
         Files.writeString(unit, text.replace("@HOME@", Product.home().toString()));
         assertThat(said("systemd-analyze", "verify", "--man=no", unit.toString()))

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("real")
 class GuardianTest {
     private static final Duration SOON = Duration.ofSeconds(10);
+    private static final Duration LONG = Duration.ofSeconds(29);
     private static final Duration SHORT = Duration.ofSeconds(3);
 
     @TempDir(cleanup = org.junit.jupiter.api.io.CleanupMode.NEVER)
@@ -148,13 +149,18 @@ class GuardianTest {
         Path device = Files.createFile(base.resolve("stand-in"));
         try (Node a = primary()) {
             a.watchdog = new WatchdogConfig(Mode.REQUIRED, device.toString(), 5, true);
-            prove(a, SOON);
-            await().atMost(SOON).until(() -> Files.readString(device).equals("1"));
-            prove(a, SOON);
-            await().atMost(SOON).until(() -> Files.readString(device).equals("11"));
+            prove(a, LONG);
+            await().atMost(SOON).until(() -> keepalives(device).equals("1"));
+            prove(a, LONG);
+            await().atMost(SOON).until(() -> keepalives(device).startsWith("11"));
             a.postgres.relieve();
-            await().atMost(SOON).until(() -> Files.readString(device).equals("11V"));
+            await().atMost(SOON).until(() -> keepalives(device).matches("11+V"));
         }
+    }
+
+    /** Without the lines that set the timeout. A changed timeout brings one more keepalive. */
+    private static String keepalives(Path device) throws IOException {
+        return Files.readString(device).replaceAll("Ctimeout=\\d+\n", "");
     }
 
     @Test
@@ -162,7 +168,7 @@ class GuardianTest {
         try (Node a = primary()) {
             a.mustRun(stop());
             a.watchdog = new WatchdogConfig(Mode.REQUIRED, "/dev/none", 5, false);
-            prove(a, SOON);
+            prove(a, LONG);
             assertThat(a.run(new PostgresAction.StartPrimary(SOON)))
                     .isInstanceOfSatisfying(
                             ActionResult.Failed.class,

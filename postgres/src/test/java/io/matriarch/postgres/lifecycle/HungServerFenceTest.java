@@ -56,7 +56,8 @@ class HungServerFenceTest {
         String image = base.resolve("image").toString();
         Path disk = Files.createDirectory(base.resolve("disk"));
         assumeTrue(
-                run("mkfs.ext4", "-q", image, "200M") && run("mount", "-o", "loop", image, "" + disk),
+                run("mkfs.ext4", "-q", image, "200M")
+                        && run("mount", "-o", "loop", image, "" + disk),
                 "this machine does not allow to mount a file as an ext4 file system");
         try (Node node = primary(disk, fencer);
                 Connection idle = node.connect()) {
