@@ -16,7 +16,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("long")
 class KilledGuardianTest {
     /** Seconds. A daemon must be able to start within the lease on a busy machine. */
-    private static final int TTL = 25;
+    private static final int TTL = 60;
 
     @RegisterExtension final TestCluster cluster = new TestCluster();
 
