@@ -46,6 +46,12 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: '{{ $labels.name }} has not reached the DCS for {{ $value | humanizeDuration }}.'
+      - alert: PrimaryUnguarded
+        expr: matriarch_guardian_armed == 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: The guardian of {{ $labels.name }} is missing or cannot find PostgreSQL.
       - alert: LeaseRenewedLate
         expr: matriarch_lease_margin_seconds < 0.4 * matriarch_lease_seconds
         labels: {severity: warning}

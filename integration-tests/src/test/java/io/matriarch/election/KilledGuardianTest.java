@@ -42,9 +42,21 @@ class KilledGuardianTest {
             }
             assertThat(primary.isPrimary()).as("the lease has not expired yet").isTrue();
 
-            workload.awaitCommits(cluster.awaitPrimary(cluster.others(primary)));
+            Node successor = cluster.awaitPrimary(cluster.others(primary));
+            workload.awaitCommits(successor);
             workload.assertNoSplitBrain();
             assertThat(primary.isPrimary()).isFalse();
+            cluster.await(
+                    "the metric",
+                    () ->
+                            successor
+                                    .request("GET", "/metrics", "")
+                                    .body()
+                                    .lines()
+                                    .anyMatch(
+                                            line ->
+                                                    line.matches(
+                                                            "matriarch_guardian_armed\\{.*} 1")));
         }
     }
 

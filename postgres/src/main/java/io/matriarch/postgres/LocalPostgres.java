@@ -319,6 +319,11 @@ public final class LocalPostgres implements PostgresPort {
                         });
     }
 
+    /** See {@link Guardian#protects()}. */
+    public Optional<Boolean> guardianProtects() {
+        return guardian.protects();
+    }
+
     private boolean wasPaused() {
         try {
             return DynamicConfig.settings(remembered).settings().pause();

@@ -167,6 +167,7 @@ public final class MemberProcess {
         LocalConfig config = local.config();
         StoreLanes lanes = closing(new StoreLanes(dcs, config.scope(), decision, store::changed));
         MemberMetrics metrics = new MemberMetrics(decision, lanes);
+        metrics.guardian(postgres::guardianProtects);
         PeerProbe peers = new PeerProbe(decision, () -> client);
         Path data = Path.of(local.postgresql(Map.of()).dataDir());
         JournalFile journal =

@@ -12,6 +12,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * What this member measures of itself. It is told on the decision lane and takes no lock there;
@@ -22,6 +24,7 @@ public final class MemberMetrics {
     private final StoreCalls calls;
     private final Takeovers takeovers = new Takeovers();
     private final RoleChanges roles = new RoleChanges();
+    private volatile Supplier<Optional<Boolean>> guardian = Optional::empty;
 
     /**
      * @param scheduler the decision lane
@@ -35,6 +38,11 @@ public final class MemberMetrics {
     /** The store, measured: what is asked of it in this way counts. */
     public StorePort store() {
         return calls;
+    }
+
+    /** Sets the source of {@code matriarch_guardian_armed}, which is empty without a primary. */
+    public void guardian(Supplier<Optional<Boolean>> protects) {
+        guardian = protects;
     }
 
     /** Takes notice of what the member has become. Called on the decision lane. */
@@ -53,6 +61,7 @@ public final class MemberMetrics {
         roles.write(text);
         writeTakeover(text);
         writeLease(report, text);
+        writeGuardian(text);
         writeFailsafe(report.failsafe(), text);
         writeHealth(report, text);
         calls.write(text);
@@ -111,6 +120,15 @@ public final class MemberMetrics {
         for (HealthProbe probe : HealthProbe.values()) {
             family.sample(report.health().failed().contains(probe) ? 1 : 0, "probe", probe.key());
         }
+    }
+
+    private void writeGuardian(MetricsText text) {
+        MetricsText.Family armed =
+                text.gauge(
+                        "matriarch_guardian_armed",
+                        "Value is 1 if the guardian is armed and has found PostgreSQL, 0"
+                                + " otherwise. Reported by the primary only.");
+        guardian.get().ifPresent(protects -> armed.sample(protects ? 1 : 0));
     }
 
     private static void writeFailsafe(FailsafeReport failsafe, MetricsText text) {
