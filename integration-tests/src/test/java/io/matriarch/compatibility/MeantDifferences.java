@@ -120,6 +120,14 @@ final class MeantDifferences {
                                     + "|\\+ Please confirm .* to continue: Removed\\. .*",
                             "lists the members that will register again if their daemons are still"
                                     + " running"),
+                    better(
+                            Section.TOOL,
+                            "promote-cluster",
+                            "\\+ .* - WARNING - (Could not connect to the primary cluster"
+                                    + "|Cluster \\S+ was promoted while the primary cluster was"
+                                    + " unreachable).*",
+                            "warns of data loss and split-brain if the primary cluster is"
+                                    + " unreachable"),
                     later(Section.TOOL, ".* --group", ONLY_THERE, "used only for Citus"),
                     added(
                             Section.TOOL,
