@@ -9,7 +9,7 @@ package io.matriarch.election;
  * @param sent before the statement was sent
  * @param acknowledged after the response arrived
  */
-record Commit(String id, String member, int timeline, long sent, long acknowledged) {
+public record Commit(String id, String member, int timeline, long sent, long acknowledged) {
     static Commit parse(String line) {
         String[] fields = line.split(" ");
         return new Commit(

@@ -2,11 +2,14 @@ package io.matriarch.election;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.faults.OldPlugin;
 import io.matriarch.lab.LabPlan.Store;
 import io.matriarch.lab.Signals;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.function.Executable;
 
 /**
  * The leader key is deleted while the daemon of the leader is frozen or dead and its primary runs.
@@ -17,48 +20,62 @@ class DeletedLeaderKeyTest {
     /** Seconds. The old primary must outlive the deletion, and Consul grants no shorter lease. */
     private static final int TTL = 20;
 
+    @RegisterExtension
+    @Order(1)
+    final OldPlugin plugin = new OldPlugin();
+
     @RegisterExtension final TestCluster cluster = new TestCluster();
 
     @Test
-    void causesNoSplitBrainOnEtcd() throws Exception {
+    void causesNoSplitBrainOnEtcd() throws Throwable {
         causesNoSplitBrain(Store.ETCD3);
     }
 
     @Test
-    void causesNoSplitBrainOnConsul() throws Exception {
+    void causesNoSplitBrainOnConsul() throws Throwable {
         causesNoSplitBrain(Store.CONSUL);
     }
 
     @Test
-    void causesNoSplitBrainOnZooKeeper() throws Exception {
+    void causesNoSplitBrainOnZooKeeper() throws Throwable {
         causesNoSplitBrain(Store.ZOOKEEPER);
     }
 
     @Test
-    void causesNoSplitBrainOnKubernetes() throws Exception {
+    void causesNoSplitBrainOnKubernetes() throws Throwable {
         causesNoSplitBrain(Store.KUBERNETES);
     }
 
     @Test
-    void causesNoSplitBrainOnEmbeddedRaft() throws Exception {
+    void causesNoSplitBrainOnEmbeddedRaft() throws Throwable {
         causesNoSplitBrain(Store.RAFT);
     }
 
-    private void causesNoSplitBrain(Store store) throws Exception {
+    @Test
+    void causesNoSplitBrainOnAnOldPlugin() throws Throwable {
+        Node primary = cluster.start(Plans.withTtl(Plans.asynchronous(), TTL), plugin);
+        causesNoSplitBrain(primary, plugin::deleteLeaderKey);
+    }
+
+    private void causesNoSplitBrain(Store store) throws Throwable {
         Node primary = cluster.start(Plans.on(store, Plans.withTtl(Plans.asynchronous(), TTL)));
+        causesNoSplitBrain(primary, () -> cluster.dcs().deleteLeaderKey(primary));
+    }
+
+    private void causesNoSplitBrain(Node primary, Executable deleteLeaderKey) throws Throwable {
         try (Workload workload = Workload.start(cluster)) {
             workload.awaitCommits(primary);
 
             // On embedded Raft, matriarchctl would wait for a frozen member until the lease
             // expires.
-            boolean freeze = store.isApart();
+            boolean freeze = cluster.lab().plan().store().isApart();
             if (freeze) {
                 Signals.freeze(primary.daemon().pid());
             } else {
                 primary.killDaemon();
             }
             try {
-                cluster.dcs().deleteLeaderKey(primary);
+                deleteLeaderKey.execute();
                 assertThat(primary.isPrimary()).as("the old primary outlives its key").isTrue();
                 workload.awaitCommits(cluster.awaitPrimary(cluster.others(primary)));
                 cluster.await("the old primary to stop", () -> !primary.isPrimary());

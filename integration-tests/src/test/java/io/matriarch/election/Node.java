@@ -21,22 +21,27 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /** One member of a {@link TestCluster}: its processes, files, PostgreSQL and REST API. */
-final class Node {
+public final class Node {
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
     private final Lab lab;
     private final LabMember member;
 
-    Node(Lab lab, LabMember member) {
+    /** The distribution to run, if it is not the lab's. */
+    private final Optional<Path> home;
+
+    Node(Lab lab, LabMember member, Optional<Path> home) {
+        this.home = home;
         this.lab = lab;
         this.member = member;
     }
 
-    String name() {
+    public String name() {
         return member.name();
     }
 
@@ -44,7 +49,7 @@ final class Node {
         return "127.0.0.1:" + member.postgresPort();
     }
 
-    Path dataDirectory() {
+    public Path dataDirectory() {
         return lab.directory().resolve(name());
     }
 
@@ -73,13 +78,17 @@ final class Node {
     }
 
     void start() throws LabException {
-        lab.startDaemon(member);
+        if (home.isPresent()) {
+            start(home.get());
+        } else {
+            lab.startDaemon(member);
+        }
     }
 
     /** Starts the daemon of another distribution than the one under test. */
-    void start(Path home) throws LabException {
+    void start(Path distribution) throws LabException {
         // The lab appends its own command. The script replaces the first word of that command.
-        String launcher = home.resolve("bin/matriarch").toString();
+        String launcher = distribution.resolve("bin/matriarch").toString();
         lab.startDaemon(member, List.of("sh", "-c", "shift; exec \"$0\" \"$@\"", launcher));
     }
 
@@ -101,7 +110,12 @@ final class Node {
     }
 
     void killPostmaster() throws LabException {
-        Signals.kill(lab.postmaster(member));
+        Signals.kill(postmaster());
+    }
+
+    /** The process id of the postmaster. */
+    public long postmaster() throws LabException {
+        return lab.postmaster(member);
     }
 
     /** Stops sending WAL to a standby. The standby stays in pg_stat_replication. */
@@ -145,7 +159,7 @@ final class Node {
         return column(CommitWriter.SELECT_IDS + " where id like '" + label + "-%'").size();
     }
 
-    boolean isPrimary() {
+    public boolean isPrimary() {
         try {
             return value("select pg_is_in_recovery()").equals("f");
         } catch (SQLException e) {
@@ -153,20 +167,20 @@ final class Node {
         }
     }
 
-    void execute(String sql) throws SQLException {
+    public void execute(String sql) throws SQLException {
         try (Connection connection = connect();
                 Statement statement = connection.createStatement()) {
             statement.execute(sql);
         }
     }
 
-    String value(String query) throws SQLException {
+    public String value(String query) throws SQLException {
         List<String> values = column(query);
         assertThat(values).as("%s on %s", query, name()).hasSize(1);
         return values.get(0);
     }
 
-    List<String> column(String query) throws SQLException {
+    public List<String> column(String query) throws SQLException {
         try (Connection connection = connect();
                 Statement statement = connection.createStatement();
                 ResultSet rows = statement.executeQuery(query)) {
@@ -178,12 +192,12 @@ final class Node {
         }
     }
 
-    private Connection connect() throws SQLException {
+    public Connection connect() throws SQLException {
         return MemberWriter.connectPatiently(member.postgresPort(), lab.password());
     }
 
     /** The HTTP status of a health check, or 0 if the daemon does not respond. */
-    int status(String path) throws InterruptedException {
+    public int status(String path) throws InterruptedException {
         try {
             return request("GET", path, "").statusCode();
         } catch (IOException e) {
@@ -191,7 +205,7 @@ final class Node {
         }
     }
 
-    HttpResponse<String> request(String method, String path, String body)
+    public HttpResponse<String> request(String method, String path, String body)
             throws IOException, InterruptedException {
         return HTTP.send(
                 HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + member.restPort() + path))

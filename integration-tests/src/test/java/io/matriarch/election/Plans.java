@@ -6,8 +6,8 @@ import io.matriarch.lab.LabPlan;
 import io.matriarch.lab.LabPlan.Store;
 import java.util.function.Predicate;
 
-/** Cluster configurations for the election tests. */
-final class Plans {
+/** Cluster configurations for the tests that use a {@link TestCluster}. */
+public final class Plans {
     /** Seconds. Short enough for quick tests, and long enough for a busy machine. */
     static final int TTL = 10;
 
@@ -55,12 +55,22 @@ final class Plans {
         return replace(plan, member::equals, "nofailover: false", "nofailover: true");
     }
 
+    /** Replaces the section of the DCS, which is the last one in each file. */
+    static LabPlan withDcs(LabPlan plan, String section) {
+        return plan.customized(
+                (member, original) -> {
+                    String yaml = plan.customize().apply(member, original);
+                    return yaml.substring(0, yaml.indexOf("\netcd3:") + 1) + section;
+                });
+    }
+
     /** Replaces text in the configuration file of every member. */
-    static LabPlan replace(LabPlan plan, String text, String replacement) {
+    public static LabPlan replace(LabPlan plan, String text, String replacement) {
         return replace(plan, member -> true, text, replacement);
     }
 
-    private static LabPlan withDynamic(LabPlan plan, String line) {
+    /** Adds a line to the dynamic configuration. */
+    public static LabPlan withDynamic(LabPlan plan, String line) {
         return replace(plan, "    loop_wait:", "    " + line + "\n    loop_wait:");
     }
 

@@ -2,39 +2,58 @@ package io.matriarch.election;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.faults.OldPlugin;
 import io.matriarch.lab.LabPlan.Store;
 import io.matriarch.lab.Signals;
 import java.util.List;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.function.ThrowingConsumer;
 
 /** A DCS that is restored from a backup names an old leader and an old synchronous standby. */
 @Tag("real")
 @Tag("long")
 class RestoredDcsTest {
+    @RegisterExtension
+    @Order(1)
+    final OldPlugin plugin = new OldPlugin();
+
     @RegisterExtension final TestCluster cluster = new TestCluster();
 
     @Test
-    void commitsSurviveARestoreOfEtcd() throws Exception {
+    void commitsSurviveARestoreOfEtcd() throws Throwable {
         commitsSurviveARestore(Store.ETCD3);
     }
 
     @Test
-    void commitsSurviveARestoreOfZooKeeper() throws Exception {
+    void commitsSurviveARestoreOfZooKeeper() throws Throwable {
         commitsSurviveARestore(Store.ZOOKEEPER);
     }
 
     @Test
-    void commitsSurviveARestoreOfEmbeddedRaft() throws Exception {
+    void commitsSurviveARestoreOfEmbeddedRaft() throws Throwable {
         commitsSurviveARestore(Store.RAFT);
     }
 
-    private void commitsSurviveARestore(Store store) throws Exception {
+    @Test
+    void commitsSurviveARestoreOfAnOldPluginsDatabase() throws Throwable {
+        Node first = cluster.start(Plans.synchronous(), plugin);
+        commitsSurviveARestore(first, plugin::backUp, running -> plugin.restore());
+    }
+
+    private void commitsSurviveARestore(Store store) throws Throwable {
         Node first = cluster.start(Plans.on(store, Plans.synchronous()));
+        commitsSurviveARestore(first, cluster.dcs()::backUp, cluster.dcs()::restore);
+    }
+
+    private void commitsSurviveARestore(
+            Node first, Executable backUp, ThrowingConsumer<List<Node>> restore) throws Throwable {
         Node second = cluster.awaitSynchronous(first, cluster.others(first));
         Node third = cluster.others(first, second).get(0);
-        cluster.dcs().backUp();
+        backUp.execute();
 
         cluster.switchover(first, second);
         cluster.awaitHealthy();
@@ -43,7 +62,7 @@ class RestoredDcsTest {
         second.commitRows("acknowledged");
         second.kill();
         Signals.thaw(receiver);
-        cluster.dcs().restore(List.of(first, third));
+        restore.accept(List.of(first, third));
 
         Node promoted = cluster.awaitPrimary(List.of(first, third));
         assertThat(promoted.rows("acknowledged"))

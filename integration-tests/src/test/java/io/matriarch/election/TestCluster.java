@@ -3,6 +3,7 @@ package io.matriarch.election;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.matriarch.faults.OldPlugin;
 import io.matriarch.faults.Product;
 import io.matriarch.lab.ClusterPicture;
 import io.matriarch.lab.Lab;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * A cluster on the loopback interface for one test. After the test it is stopped, and its logs are
  * kept if the test has failed.
  */
-final class TestCluster implements AfterEachCallback {
+public final class TestCluster implements AfterEachCallback {
     /** How many rows {@link Node#commitRows} commits. */
     static final int ROWS = 100;
 
@@ -39,14 +40,27 @@ final class TestCluster implements AfterEachCallback {
 
     private Lab lab;
     private List<Node> nodes = List.of();
+    private Optional<Path> home = Optional.empty();
 
     /**
      * Starts a healthy cluster, and returns its primary. Except on embedded Raft, that is node1.
      */
-    Node start(LabPlan plan) throws Exception {
+    public Node start(LabPlan plan) throws Exception {
         prepare(plan);
+        return startMembers();
+    }
+
+    /** Like {@link #start(LabPlan)}, but the plug-in is the DCS. The plan's etcd stays unused. */
+    Node start(LabPlan plan, OldPlugin plugin) throws Exception {
+        plugin.start();
+        home = Optional.of(plugin.home());
+        return start(Plans.withDcs(plan, plugin.section()));
+    }
+
+    /** Starts the members of a prepared cluster, and returns the primary once it is healthy. */
+    public Node startMembers() throws Exception {
         nodes.get(0).start();
-        if (plan.store().isApart()) {
+        if (lab.plan().store().isApart()) {
             awaitPrimary(nodes);
         }
         for (Node node : others(nodes.get(0))) {
@@ -56,10 +70,10 @@ final class TestCluster implements AfterEachCallback {
     }
 
     /** Starts the DCS and writes the configuration files, but starts no member. */
-    void prepare(LabPlan plan) throws LabException, IOException {
+    public void prepare(LabPlan plan) throws LabException, IOException {
         lab = Product.lab(plan);
         lab.startStoreOnly();
-        nodes = lab.members().stream().map(member -> new Node(lab, member)).toList();
+        nodes = lab.members().stream().map(member -> new Node(lab, member, home)).toList();
         for (Node node : nodes) {
             Path file = lab.directory().resolve(node.name() + ".yml");
             Files.writeString(
@@ -75,7 +89,7 @@ final class TestCluster implements AfterEachCallback {
         return primary;
     }
 
-    Lab lab() {
+    public Lab lab() {
         return lab;
     }
 
@@ -83,20 +97,20 @@ final class TestCluster implements AfterEachCallback {
         return new DcsAdmin(this);
     }
 
-    List<Node> nodes() {
+    public List<Node> nodes() {
         return nodes;
     }
 
-    Node node(String name) {
+    public Node node(String name) {
         return nodes.stream().filter(node -> node.name().equals(name)).findFirst().orElseThrow();
     }
 
-    List<Node> others(Node... excluded) {
+    public List<Node> others(Node... excluded) {
         return nodes.stream().filter(node -> !List.of(excluded).contains(node)).toList();
     }
 
     /** Waits until one of these members runs a primary and holds the leader lease. */
-    Node awaitPrimary(List<Node> candidates) {
+    public Node awaitPrimary(List<Node> candidates) {
         return awaitNode(
                 "a primary among " + candidates.stream().map(Node::name).toList(),
                 () -> {
@@ -110,7 +124,7 @@ final class TestCluster implements AfterEachCallback {
     }
 
     /** Waits until all other members stream from a primary, and returns the primary. */
-    Node awaitHealthy() {
+    public Node awaitHealthy() {
         return awaitNode(
                 "a primary from which all other members stream",
                 () -> {
@@ -126,7 +140,7 @@ final class TestCluster implements AfterEachCallback {
     }
 
     /** Waits until both PostgreSQL and the DCS name one of these members as synchronous. */
-    Node awaitSynchronous(Node primary, List<Node> candidates) {
+    public Node awaitSynchronous(Node primary, List<Node> candidates) {
         return awaitNode(
                 "a synchronous standby among " + candidates.stream().map(Node::name).toList(),
                 () -> {
@@ -144,7 +158,7 @@ final class TestCluster implements AfterEachCallback {
     }
 
     /** Waits until the standbys have flushed all WAL that the primary has now. */
-    void awaitReplication(Node primary, List<Node> standbys) throws SQLException {
+    public void awaitReplication(Node primary, List<Node> standbys) throws SQLException {
         String query =
                 "select application_name from pg_stat_replication where flush_lsn >= '%s'"
                         .formatted(primary.value("select pg_current_wal_lsn()"));
@@ -182,12 +196,12 @@ final class TestCluster implements AfterEachCallback {
     }
 
     /** Waits for a condition. A server that does not accept the query counts as "not yet". */
-    void await(String what, Callable<Boolean> condition) {
+    public void await(String what, Callable<Boolean> condition) {
         polling(what).until(condition);
     }
 
     /** Repeats a check for the given time. */
-    void during(Duration time, ThrowingRunnable check) throws Throwable {
+    public void during(Duration time, ThrowingRunnable check) throws Throwable {
         long end = System.nanoTime() + time.toNanos();
         while (System.nanoTime() - end < 0) {
             check.run();
@@ -209,17 +223,25 @@ final class TestCluster implements AfterEachCallback {
 
     @Override
     public void afterEach(ExtensionContext context) throws Exception {
-        if (lab == null) {
-            return;
+        try {
+            keepLogsIfFailed(context);
+        } finally {
+            stop();
         }
-        try (Lab stopping = lab) {
-            if (context.getExecutionException().isPresent()) {
-                String name =
-                        context.getRequiredTestClass().getSimpleName()
-                                + "."
-                                + context.getRequiredTestMethod().getName();
-                System.out.println("The logs are in " + Shell.keepLogs(stopping.directory(), name));
-            }
+    }
+
+    public void keepLogsIfFailed(ExtensionContext context) throws IOException, InterruptedException {
+        if (lab != null && context.getExecutionException().isPresent()) {
+            String name =
+                    context.getRequiredTestClass().getSimpleName()
+                            + context.getTestMethod().map(test -> "." + test.getName()).orElse("");
+            System.out.println("The logs are in " + Shell.keepLogs(lab.directory(), name));
+        }
+    }
+
+    public void stop() throws IOException {
+        if (lab != null) {
+            lab.close();
         }
     }
 }

@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /** One {@link CommitWriter} for each member of a {@link TestCluster}. */
-final class Workload implements AutoCloseable {
+public final class Workload implements AutoCloseable {
     private final TestCluster cluster;
     private final Queue<Commit> commits = new ConcurrentLinkedQueue<>();
     private final List<Thread> writers = new ArrayList<>();
@@ -19,9 +19,14 @@ final class Workload implements AutoCloseable {
         this.cluster = cluster;
     }
 
-    static Workload start(TestCluster cluster) {
+    public static Workload start(TestCluster cluster) {
+        return start(cluster, cluster.nodes());
+    }
+
+    /** Starts writers on these members only. */
+    public static Workload start(TestCluster cluster, List<Node> nodes) {
         Workload workload = new Workload(cluster);
-        for (Node node : cluster.nodes()) {
+        for (Node node : nodes) {
             CommitWriter writer =
                     new CommitWriter(
                             node.name(),
@@ -36,12 +41,16 @@ final class Workload implements AutoCloseable {
         return workload;
     }
 
+    public List<Commit> commits() {
+        return List.copyOf(commits);
+    }
+
     CommitHistory history() {
-        return new CommitHistory(List.copyOf(commits));
+        return new CommitHistory(commits());
     }
 
     /** Waits until the member has acknowledged 20 more commits, which takes about a second. */
-    void awaitCommits(Node node) {
+    public void awaitCommits(Node node) {
         long since = System.nanoTime();
         cluster.await(
                 "commits on " + node.name(),
@@ -55,7 +64,7 @@ final class Workload implements AutoCloseable {
                                 >= 20);
     }
 
-    void assertNoSplitBrain() {
+    public void assertNoSplitBrain() {
         assertThat(history().overlaps()).as("split-brain").isEmpty();
     }
 

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 
 /** A file system in a file, on which every write can be made to wait, as on a disk that hangs. */
-final class FrozenDisk implements AutoCloseable {
+public final class FrozenDisk implements AutoCloseable {
     private final Path image;
     private final Path root;
     private boolean frozen;
@@ -21,7 +21,7 @@ final class FrozenDisk implements AutoCloseable {
     }
 
     /** The test is skipped, with the reason, if nothing can be mounted. */
-    static FrozenDisk mount(int megabytes) throws IOException {
+    public static FrozenDisk mount(int megabytes) throws IOException {
         assumeTrue(
                 "root".equals(System.getProperty("user.name")),
                 "only root can mount a file system");
@@ -43,21 +43,21 @@ final class FrozenDisk implements AutoCloseable {
     }
 
     /** A new folder on it that the servers may write. */
-    Path folder(String name) throws Exception {
+    public Path folder(String name) throws Exception {
         Path folder = Files.createDirectory(root.resolve(name));
         Account.choose().own(folder);
         return folder;
     }
 
     /** Who writes from now on waits, and cannot even be killed. */
-    void freeze() throws IOException {
+    public void freeze() throws IOException {
         frozen = run("fsfreeze", "--freeze", root.toString());
         if (!frozen) {
             throw new IOException(root + " could not be frozen");
         }
     }
 
-    void thaw() throws IOException {
+    public void thaw() throws IOException {
         if (frozen && !run("fsfreeze", "--unfreeze", root.toString())) {
             throw new IOException(root + " could not be thawed");
         }

@@ -4,9 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.matriarch.lab.MemberWriter;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -18,37 +15,21 @@ import org.junit.jupiter.api.Test;
 /** A plug-in that was compiled against an earlier SPI still works. See baseline/README.md. */
 @Tag("real")
 class OldPluginTest {
-    private static final Path JAR = Path.of("baseline", "sample-plugin-72babd6.jar");
-
     @Test
     void loadsAndLeads() throws Exception {
         try (Workbench dcs = Workbench.open();
                 Workbench node = Workbench.open()) {
             dcs.initdb();
             dcs.startServer();
-            install(node.plugIn("sql"));
-            String section =
-                    "sql: {hosts: ['127.0.0.1:%d'], password: '%s'}\n"
-                            .formatted(dcs.member().postgresPort(), Workbench.PASSWORD);
+            OldPlugin.install(node.plugIn("sql"));
 
-            Daemon daemon = node.run(node.yaml(section));
+            Daemon daemon = node.run(node.yaml(OldPlugin.section(dcs)));
 
             await().atMost(Duration.ofMinutes(2))
                     .ignoreExceptionsInstanceOf(SQLException.class)
                     .until(() -> !daemon.process().isAlive() || leads(node, dcs));
             assertThat(daemon.process().isAlive()).as(daemon.text()).isTrue();
             daemon.assertNoStackTrace();
-        }
-    }
-
-    /** The plug-in needs the JDBC driver beside it. */
-    private static void install(Path directory) throws Exception {
-        Files.copy(JAR, directory.resolve(JAR.getFileName()));
-        try (DirectoryStream<Path> drivers =
-                Files.newDirectoryStream(Product.home().resolve("lib"), "postgresql-*.jar")) {
-            for (Path driver : drivers) {
-                Files.copy(driver, directory.resolve(driver.getFileName()));
-            }
         }
     }
 
