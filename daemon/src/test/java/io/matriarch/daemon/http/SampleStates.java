@@ -1,5 +1,7 @@
 package io.matriarch.daemon.http;
 
+import io.matriarch.engine.model.HealthProbe;
+import io.matriarch.engine.model.Health;
 import io.matriarch.engine.config.dynamic.DynamicConfig;
 import io.matriarch.engine.model.Branch;
 import io.matriarch.engine.model.CopyProgress;
@@ -93,6 +95,7 @@ final class SampleStates {
                 "pg2",
                 "demo",
                 Optional.of(local),
+ new Health(List.of(HealthProbe.WAL_DISK), true, true),
                 leader,
                 api.member.view,
                 api.member.view,
