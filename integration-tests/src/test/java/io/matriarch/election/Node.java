@@ -53,7 +53,7 @@ public final class Node {
         return lab.directory().resolve(name());
     }
 
-    List<String> logLines(String part) throws IOException {
+    public List<String> logLines(String part) throws IOException {
         return Files.readAllLines(log()).stream().filter(line -> line.contains(part)).toList();
     }
 
@@ -77,7 +77,7 @@ public final class Node {
         return lab.daemon(name());
     }
 
-    void start() throws LabException {
+    public void start() throws LabException {
         if (home.isPresent()) {
             start(home.get());
         } else {
@@ -93,7 +93,7 @@ public final class Node {
     }
 
     /** Sends SIGTERM to the daemon. Outside maintenance mode, the daemon stops PostgreSQL. */
-    void stop() throws InterruptedException {
+    public void stop() throws InterruptedException {
         daemon().destroy();
         assertThat(daemon().waitFor(1, TimeUnit.MINUTES)).as("%s has stopped", name()).isTrue();
     }
