@@ -111,9 +111,10 @@ final class SwitchoverEndpoints {
             SwitchoverRequest order, ClusterView view, SwitchoverChecks checks) {
         CompletableFuture<Void> change = changes.next();
         Optional<Response> failed = write(order, view, Optional.empty());
+        Duration patience = checks.patience(control.report().health().isHung());
         return failed.isPresent()
                 ? now(failed.get())
-                : watch(checks, change, Deadline.after(ticker, checks.patience()));
+                : watch(checks, change, Deadline.after(ticker, patience), checks.unknown(patience));
     }
 
     /** The answer, if the request could not be written. */
@@ -133,20 +134,20 @@ final class SwitchoverEndpoints {
     }
 
     private CompletionStage<Response> watch(
-            SwitchoverChecks checks, CompletableFuture<Void> change, Deadline deadline) {
+            SwitchoverChecks checks, CompletableFuture<Void> change, Deadline deadline, MemberControl.Reply late) {
         Duration patience = deadline.atMost(SILENCE).remaining();
-        return threads.after(change, patience, () -> look(checks, deadline));
+        return threads.after(change, patience, () -> look(checks, deadline, late));
     }
 
-    private CompletionStage<Response> look(SwitchoverChecks checks, Deadline deadline) {
+    private CompletionStage<Response> look(SwitchoverChecks checks, Deadline deadline, MemberControl.Reply late) {
         CompletableFuture<Void> change = changes.next();
         Optional<Response> outcome = read().flatMap(checks::outcome).map(Response::of);
         if (outcome.isPresent()) {
             return now(outcome.get());
         }
         return deadline.passed()
-                ? now(Response.of(checks.unknown()))
-                : watch(checks, change, deadline);
+                ? now(Response.of(late))
+                : watch(checks, change, deadline, late);
     }
 
     private Optional<ClusterView> read() {

@@ -191,18 +191,23 @@ public final class SwitchoverChecks {
                 + "\"";
     }
 
-    /** How long the answer is waited for. */
-    public Duration patience() {
-        return Duration.ofSeconds(2 * Math.max(10, settings.loopWait().toSeconds()));
+    /**
+     * How long the answer is waited for.
+     *
+     * @param hung the leader's PostgreSQL hangs, so its lease may have to expire
+     */
+    public Duration patience(boolean hung) {
+        return Duration.ofSeconds(2 * Math.max(10, settings.loopWait().toSeconds()))
+                .plus(hung ? settings.ttl() : Duration.ZERO);
     }
 
     /** The time is up. */
-    public Reply unknown() {
+    public Reply unknown(Duration waited) {
         return new Reply(
                 503,
                 title()
                         + " status unknown after "
-                        + patience().toSeconds()
+                        + waited.toSeconds()
                         + " seconds; operation may still be in progress");
     }
 

@@ -106,11 +106,11 @@ class SwitchoverChecksTest {
         assertThat(text(SwitchoverChecks.notWritten()))
                 .isEqualTo("503 failed to write failover key into DCS");
         assertThat(text(switchover.scheduled())).isEqualTo("202 Switchover scheduled");
-        assertThat(text(switchover.unknown()))
+        assertThat(text(switchover.unknown(switchover.patience(false))))
                 .isEqualTo(
                         "503 Switchover status unknown after 20 seconds; operation may still be in"
                                 + " progress");
-        assertThat(text(failover.unknown())).startsWith("503 Failover status unknown after 20");
+        assertThat(text(failover.unknown(failover.patience(true)))).startsWith("503 Failover status unknown after 50");
     }
 
     private static String verdict(String endpoint, String body, Situation situation) {

@@ -30,6 +30,9 @@ import org.slf4j.LoggerFactory;
 public final class Killer {
     private static final Logger log = LoggerFactory.getLogger(Killer.class);
 
+    private static final Duration FIRST_REPORT = Duration.ofSeconds(2);
+    private static final Duration REPORT_INTERVAL = Duration.ofMinutes(1);
+
     /** No process can have this id: it is above the kernel's limit. */
     static final ServerProcess NOBODY = new ServerProcess(1L << 30, 0);
 
@@ -66,7 +69,7 @@ public final class Killer {
             Set<ServerProcess> children,
             Supplier<List<ServerProcess>> remains) {
         Cancellation wait = new Cancellation();
-        long lastWord = System.nanoTime();
+        long reportAt = System.nanoTime() + FIRST_REPORT.toNanos();
         Set<ServerProcess> seen = new LinkedHashSet<>(children);
         Optional<String> blind = postmaster.flatMap(server -> list(server, seen));
         postmaster.ifPresent(ServerProcess::kill);
@@ -84,9 +87,9 @@ public final class Killer {
                                     "could not list all child processes of the postmaster: {}",
                                     why));
             blind = Optional.empty();
-            if (System.nanoTime() - lastWord > Duration.ofSeconds(2).toNanos()) {
+            if (System.nanoTime() - reportAt > 0) {
                 log.error("PostgreSQL processes are still running after SIGKILL: {}", pids(left));
-                lastWord = System.nanoTime();
+                reportAt = System.nanoTime() + REPORT_INTERVAL.toNanos();
             }
             if (!wait.tick() && Thread.currentThread().isInterrupted()) {
                 return;
