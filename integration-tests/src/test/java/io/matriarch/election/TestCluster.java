@@ -230,7 +230,8 @@ public final class TestCluster implements AfterEachCallback {
         }
     }
 
-    public void keepLogsIfFailed(ExtensionContext context) throws IOException, InterruptedException {
+    public void keepLogsIfFailed(ExtensionContext context)
+            throws IOException, InterruptedException {
         if (lab != null && context.getExecutionException().isPresent()) {
             String name =
                     context.getRequiredTestClass().getSimpleName()

@@ -6,6 +6,7 @@ import io.matriarch.election.Node;
 import io.matriarch.election.TestCluster;
 import io.matriarch.election.Workload;
 import io.matriarch.lab.LabPlan;
+import io.matriarch.lab.LabPlan.Store;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -18,9 +19,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import io.matriarch.lab.LabPlan.Store;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -92,7 +92,8 @@ class BusyPrimaryTest {
             while (loops.size() < count) {
                 loops.add(
                         members.lab()
-                                .startBeside(List.of("sh", "-c", "while :; do :; done"), "busy.log"));
+                                .startBeside(
+                                        List.of("sh", "-c", "while :; do :; done"), "busy.log"));
             }
             staysPrimary(CPU_SECONDS, () -> assertThat(loops).allMatch(Process::isAlive));
         } finally {

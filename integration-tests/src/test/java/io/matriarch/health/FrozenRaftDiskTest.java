@@ -3,8 +3,8 @@ package io.matriarch.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.election.Node;
-import java.util.List;
 import io.matriarch.lab.LabPlan.Store;
+import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,7 +26,8 @@ class FrozenRaftDiskTest {
         Node primary = CLUSTER.reset();
         List<Node> writers = CLUSTER.members().nodes();
 
-        Takeover takeover = Takeover.run(CLUSTER, primary, Hang.DATA_DISK_FROZEN, writers, () -> {});
+        Takeover takeover =
+                Takeover.run(CLUSTER, primary, Hang.DATA_DISK_FROZEN, writers, () -> {});
 
         assertThat(takeover.time()).isLessThanOrEqualTo(Takeover.LIMIT);
     }

@@ -127,10 +127,13 @@ final class HealthCluster implements AfterEachCallback, AfterAllCallback {
 
     /** The field {@code failed_probes} of the member's status. It is never present and empty. */
     static List<String> failedProbes(Node node) throws IOException, InterruptedException {
-        JsonNode field = JSON.readTree(node.request("GET", "/patroni", "").body()).path("failed_probes");
+        JsonNode field =
+                JSON.readTree(node.request("GET", "/patroni", "").body()).path("failed_probes");
         List<String> probes = new ArrayList<>();
         field.forEach(probe -> probes.add(probe.asText()));
-        assertThat(probes.isEmpty()).as("failed_probes: %s", field).isEqualTo(field.isMissingNode());
+        assertThat(probes.isEmpty())
+                .as("failed_probes: %s", field)
+                .isEqualTo(field.isMissingNode());
         return probes;
     }
 

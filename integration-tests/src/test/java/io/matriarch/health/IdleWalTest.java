@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.election.Node;
 import io.matriarch.election.Plans;
-import java.time.Duration;
 import io.matriarch.lab.LabPlan.Store;
+import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;

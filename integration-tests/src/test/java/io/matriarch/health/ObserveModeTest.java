@@ -4,16 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.election.Node;
 import io.matriarch.election.TestCluster;
+import io.matriarch.lab.LabPlan.Store;
 import io.matriarch.lab.ToolRun;
 import java.time.Duration;
 import java.util.List;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.function.Executable;
-import io.matriarch.lab.LabPlan.Store;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.function.Executable;
 
 /** Without the automatic failover, a hung primary is reported, and the operator can replace it. */
 @Tag("real")
@@ -124,11 +124,7 @@ class ObserveModeTest {
         Node candidate = members.others(primary).get(0);
         CLUSTER.setMode(primary, "off");
         try {
-            replaces(
-                    primary,
-                    candidate,
-                    Hang.ALL_PROCESSES_STOPPED,
-                    () -> failOver(candidate));
+            replaces(primary, candidate, Hang.ALL_PROCESSES_STOPPED, () -> failOver(candidate));
         } finally {
             CLUSTER.setMode(candidate, "observe");
         }

@@ -26,7 +26,10 @@ import org.junit.jupiter.api.function.Executable;
 record Takeover(Node newPrimary, Duration time) {
     /** The longest time that an automatic failover may take. */
     static final Duration LIMIT =
-            HealthCluster.TIMEOUT.plus(HealthCluster.TTL).plus(HealthCluster.LOOP_WAIT).plusSeconds(5);
+            HealthCluster.TIMEOUT
+                    .plus(HealthCluster.TTL)
+                    .plus(HealthCluster.LOOP_WAIT)
+                    .plusSeconds(5);
 
     /**
      * Makes the primary hang until another member commits. Then checks that the old primary
@@ -69,7 +72,9 @@ record Takeover(Node newPrimary, Duration time) {
                     time.toMillis() / 1e3);
 
             assertThatThrownBy(
-                            () -> oldSession.execute("insert into commits values ('after the thaw')"),
+                            () ->
+                                    oldSession.execute(
+                                            "insert into commits values ('after the thaw')"),
                             "a commit in a session of the old primary")
                     .isInstanceOf(SQLException.class);
             assertThat(members.awaitHealthy()).isSameAs(successor);
