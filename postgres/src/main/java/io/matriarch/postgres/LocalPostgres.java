@@ -1,11 +1,10 @@
 package io.matriarch.postgres;
 
-import io.matriarch.postgres.monitor.HealthProbes;
-import io.matriarch.engine.model.HealthProbe;
 import io.matriarch.engine.config.PostgresConfig;
 import io.matriarch.engine.config.dynamic.DynamicConfig;
 import io.matriarch.engine.config.value.ConfigException;
 import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.HealthProbe;
 import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.ServerState;
 import io.matriarch.engine.model.Settings;
@@ -31,6 +30,7 @@ import io.matriarch.postgres.lifecycle.Killer;
 import io.matriarch.postgres.lifecycle.Launcher;
 import io.matriarch.postgres.lifecycle.Starter;
 import io.matriarch.postgres.lifecycle.Stopper;
+import io.matriarch.postgres.monitor.HealthProbes;
 import io.matriarch.postgres.monitor.Heartbeat;
 import io.matriarch.postgres.monitor.Observations;
 import io.matriarch.postgres.monitor.Observer;
@@ -248,8 +248,9 @@ public final class LocalPostgres implements PostgresPort {
     }
 
     /**
-     * The same as {@link #observe} for everybody else: from any thread, and the answer does not come by the decision
-     * lane. What follows on it runs on the thread that observes, and must not wait for anything.
+     * The same as {@link #observe} for everybody else: from any thread, and the answer does not
+     * come by the decision lane. What follows on it runs on the thread that observes, and must not
+     * wait for anything.
      */
     public CompletableFuture<LocalState> look() {
         CompletableFuture<LocalState> seen = new CompletableFuture<>();

@@ -1,7 +1,7 @@
 package io.matriarch.benchmark.costs;
 
-import io.matriarch.engine.model.HealthProbe;
 import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.HealthProbe;
 import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.MemberState;
@@ -60,10 +60,10 @@ final class StandInPostgres implements PostgresPort {
         this.since = lane.nanos();
     }
 
-@Override
-public void probe(HealthProbe probe, Runnable responded) {
-lane.execute(responded);
-}
+    @Override
+    public void probe(HealthProbe probe, Runnable responded) {
+        lane.execute(responded);
+    }
 
     @Override
     public void observe(Consumer<LocalState> to) {

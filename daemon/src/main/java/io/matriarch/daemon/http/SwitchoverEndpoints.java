@@ -1,11 +1,11 @@
 package io.matriarch.daemon.http;
 
-import io.matriarch.engine.port.MemberReport;
 import io.matriarch.engine.codec.ClusterStore;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.PeerStatus;
 import io.matriarch.engine.port.MemberControl;
+import io.matriarch.engine.port.MemberReport;
 import io.matriarch.engine.rest.ClusterSettings;
 import io.matriarch.engine.rest.SwitchoverChecks;
 import io.matriarch.engine.rest.SwitchoverRequest;
@@ -90,7 +90,10 @@ final class SwitchoverEndpoints {
         }
         MemberReport me = control.report();
         if (me.health().isHung() && order.leader().equals(Optional.of(me.name()))) {
-            return now(Response.of(new MemberControl.Reply(412, me.health().switchoverRefusal(me.scope()))));
+            return now(
+                    Response.of(
+                            new MemberControl.Reply(
+                                    412, me.health().switchoverRefusal(me.scope()))));
         }
         return anyGood(verdict.candidates())
                 .thenCompose(
@@ -139,20 +142,22 @@ final class SwitchoverEndpoints {
     }
 
     private CompletionStage<Response> watch(
-            SwitchoverChecks checks, CompletableFuture<Void> change, Deadline deadline, MemberControl.Reply late) {
+            SwitchoverChecks checks,
+            CompletableFuture<Void> change,
+            Deadline deadline,
+            MemberControl.Reply late) {
         Duration patience = deadline.atMost(SILENCE).remaining();
         return threads.after(change, patience, () -> look(checks, deadline, late));
     }
 
-    private CompletionStage<Response> look(SwitchoverChecks checks, Deadline deadline, MemberControl.Reply late) {
+    private CompletionStage<Response> look(
+            SwitchoverChecks checks, Deadline deadline, MemberControl.Reply late) {
         CompletableFuture<Void> change = changes.next();
         Optional<Response> outcome = read().flatMap(checks::outcome).map(Response::of);
         if (outcome.isPresent()) {
             return now(outcome.get());
         }
-        return deadline.passed()
-                ? now(Response.of(late))
-                : watch(checks, change, deadline, late);
+        return deadline.passed() ? now(Response.of(late)) : watch(checks, change, deadline, late);
     }
 
     private Optional<ClusterView> read() {

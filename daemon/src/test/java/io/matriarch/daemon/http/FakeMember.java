@@ -1,7 +1,7 @@
 package io.matriarch.daemon.http;
 
-import io.matriarch.engine.model.Health;
 import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.Health;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.model.Role;
@@ -56,7 +56,7 @@ final class FakeMember implements MemberControl {
                 "pg1",
                 "demo",
                 Optional.of(local()),
- Health.GOOD,
+                Health.GOOD,
                 leader,
                 view,
                 view,

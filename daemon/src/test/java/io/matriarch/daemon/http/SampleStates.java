@@ -1,12 +1,12 @@
 package io.matriarch.daemon.http;
 
-import io.matriarch.engine.model.HealthProbe;
-import io.matriarch.engine.model.Health;
 import io.matriarch.engine.config.dynamic.DynamicConfig;
 import io.matriarch.engine.model.Branch;
 import io.matriarch.engine.model.CopyProgress;
 import io.matriarch.engine.model.ElectionReport;
 import io.matriarch.engine.model.Explanation;
+import io.matriarch.engine.model.Health;
+import io.matriarch.engine.model.HealthProbe;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.model.PendingChange;
@@ -95,7 +95,7 @@ final class SampleStates {
                 "pg2",
                 "demo",
                 Optional.of(local),
- new Health(List.of(HealthProbe.WAL_DISK), true, true),
+                new Health(List.of(HealthProbe.WAL_DISK), true, true),
                 leader,
                 api.member.view,
                 api.member.view,

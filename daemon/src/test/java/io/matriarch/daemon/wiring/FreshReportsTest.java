@@ -1,8 +1,8 @@
 package io.matriarch.daemon.wiring;
 
-import io.matriarch.engine.model.Health;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.engine.model.Health;
 import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.Settings;
@@ -44,7 +44,7 @@ class FreshReportsTest {
                 "pg1",
                 "demo",
                 Optional.of(state(MemberState.STARTING)),
- Health.GOOD,
+                Health.GOOD,
                 false,
                 Optional.empty(),
                 Optional.empty(),

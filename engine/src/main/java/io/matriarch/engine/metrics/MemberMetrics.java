@@ -1,7 +1,7 @@
 package io.matriarch.engine.metrics;
 
-import io.matriarch.engine.model.HealthProbe;
 import io.matriarch.engine.codec.Product;
+import io.matriarch.engine.model.HealthProbe;
 import io.matriarch.engine.port.FailsafeReport;
 import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.MemberReport;

@@ -1,8 +1,8 @@
 package io.matriarch.engine.port;
 
-import io.matriarch.engine.model.Health;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.ElectionReport;
+import io.matriarch.engine.model.Health;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.ScheduledRestart;
 import io.matriarch.engine.model.Settings;
@@ -96,7 +96,7 @@ public record MemberReport(
                 name,
                 scope,
                 state,
- health,
+                health,
                 holds,
                 view,
                 lastView,

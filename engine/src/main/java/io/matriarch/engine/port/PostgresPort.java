@@ -1,7 +1,7 @@
 package io.matriarch.engine.port;
 
-import io.matriarch.engine.model.HealthProbe;
 import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.HealthProbe;
 import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.ServerState;
 import io.matriarch.engine.model.Settings;

@@ -1,10 +1,10 @@
 package io.matriarch.engine.rest;
 
-import io.matriarch.engine.model.HealthProbe;
 import io.matriarch.engine.codec.IsoTime;
 import io.matriarch.engine.codec.Product;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.CopyProgress;
+import io.matriarch.engine.model.HealthProbe;
 import io.matriarch.engine.model.HeldWal;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.PendingChange;
@@ -107,7 +107,9 @@ public final class StatusDocument {
         putPendingRestart(
                 document, report.local().map(LocalState::pendingRestart).orElse(Map.of()));
         if (report.health().isHung()) {
-            document.put("failed_probes", report.health().failed().stream().map(HealthProbe::key).toList());
+            document.put(
+                    "failed_probes",
+                    report.health().failed().stream().map(HealthProbe::key).toList());
         }
         if (report.cannotLead()) {
             // The one word for "cannot lead" that the peer's members heed as well.

@@ -127,7 +127,7 @@ final class DecisionLoop implements Parts.Loop {
                 .ifPresent(word -> memory = memory.withAgreement(Optional.of(word)));
         postgres.inheritedLease()
                 .ifPresent(end -> parts.leases.inherit(parts.configuration.options().name(), end));
- parts.health.start();
+        parts.health.start();
         look();
     }
 
@@ -299,7 +299,7 @@ final class DecisionLoop implements Parts.Loop {
                 parts.leases.belief(),
                 parts.locals.current().orElseThrow(),
                 parts.locals.currentAt(),
- parts.health.health(),
+                parts.health.health(),
                 parts.actions.running(),
                 fencing,
                 parts.peers.answers(),

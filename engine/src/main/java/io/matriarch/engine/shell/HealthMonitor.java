@@ -157,7 +157,7 @@ final class HealthMonitor {
         return new Health(
                 atLeast(waiting, timeout),
                 !atLeast(waiting, half).isEmpty() || !atLeast(took, half).isEmpty(),
- !atLeast(waiting, STALL).isEmpty());
+                !atLeast(waiting, STALL).isEmpty());
     }
 
     private static List<HealthProbe> atLeast(Map<HealthProbe, Duration> times, Duration limit) {

@@ -165,7 +165,7 @@ final class LeaseKeeper {
                     Optional<Lease> proof = proof(answer);
                     if (mine == generation && proof.isPresent()) {
                         abandoned = false;
- around.beganAgain();
+                        around.beganAgain();
                         hold(proof.get(), scheduler.nanos() - askedAt > STILL_JUDGED.toNanos());
                     }
                     to.accept(answer);
@@ -284,7 +284,7 @@ final class LeaseKeeper {
      */
     private boolean goesOn(Lease proof) {
         return belief.lease().filter(last -> last.epoch() == proof.epoch()).isPresent()
- && scheduler.nanos() - belief.writesEndAt() < 0;
+                && scheduler.nanos() - belief.writesEndAt() < 0;
     }
 
     /**
@@ -452,9 +452,9 @@ final class LeaseKeeper {
             renew();
         } else {
             if (!obstacle.equals(loggedObstacle)) {
-            LOG.error(
-                    "not renewing the leader lease because {}; leaving it to expire",
-                    obstacle.get());
+                LOG.error(
+                        "not renewing the leader lease because {}; leaving it to expire",
+                        obstacle.get());
             }
             schedule(retry());
         }

@@ -91,7 +91,9 @@ final class Parts {
                         store,
                         () -> configuration.settings().retryTimeout(),
                         loop::viewed);
-        health = new HealthMonitor(scheduler, postgres::probe, configuration::settings, loop::healthChanged);
+        health =
+                new HealthMonitor(
+                        scheduler, postgres::probe, configuration::settings, loop::healthChanged);
         locals = new Locals(scheduler, postgres, () -> observed(loop));
         naps = new Naps(scheduler, configuration::settings, loop::look, locals::refresh);
         leases = new LeaseKeeper(scheduler, store, loop.aroundLease());

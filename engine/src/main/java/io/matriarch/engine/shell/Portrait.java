@@ -1,11 +1,11 @@
 package io.matriarch.engine.shell;
 
-import io.matriarch.engine.model.Health;
 import io.matriarch.engine.decide.rules.Decision;
 import io.matriarch.engine.decide.rules.ElectionReports;
 import io.matriarch.engine.decide.rules.Failsafe;
 import io.matriarch.engine.decide.state.LeaseBelief;
 import io.matriarch.engine.decide.state.Situation;
+import io.matriarch.engine.model.Health;
 import io.matriarch.engine.port.FailsafeReport;
 import io.matriarch.engine.port.MemberReport;
 import io.matriarch.engine.port.PostgresAction;
@@ -76,7 +76,7 @@ final class Portrait {
                         configuration.options().name(),
                         configuration.options().scope(),
                         locals.current(),
- now.map(Situation::health).orElse(Health.GOOD),
+                        now.map(Situation::health).orElse(Health.GOOD),
                         belief.held() && belief.lease().isPresent() && !stopping,
                         views.current(),
                         views.last(),

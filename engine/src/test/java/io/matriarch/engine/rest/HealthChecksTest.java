@@ -1,16 +1,16 @@
 package io.matriarch.engine.rest;
 
-import java.util.List;
-import io.matriarch.engine.model.HealthProbe;
-import io.matriarch.engine.model.Health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.engine.model.ElectionReport;
+import io.matriarch.engine.model.Health;
+import io.matriarch.engine.model.HealthProbe;
 import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.Settings.SynchronousMode;
 import io.matriarch.spi.EntryKind;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -284,7 +284,14 @@ class HealthChecksTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"/, 503", "/primary, 503", "/read-only, 503", "/health, 503", "/readiness, 503", "/leader, 200"})
+    @CsvSource({
+        "/, 503",
+        "/primary, 503",
+        "/read-only, 503",
+        "/health, 503",
+        "/readiness, 503",
+        "/leader, 200"
+    })
     void aHungServerFailsAllChecksButThatOfTheLease(String path, int code) {
         Situation primary = Situation.primary();
         Situation replica = Situation.replica();

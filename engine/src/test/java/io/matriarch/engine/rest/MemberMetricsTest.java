@@ -1,11 +1,11 @@
 package io.matriarch.engine.rest;
 
-import io.matriarch.engine.model.HealthProbe;
-import io.matriarch.engine.model.Health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.engine.metrics.MemberMetrics;
 import io.matriarch.engine.metrics.MetricsText;
+import io.matriarch.engine.model.Health;
+import io.matriarch.engine.model.HealthProbe;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.port.Scheduler;
 import io.matriarch.engine.port.StoreAnswer;

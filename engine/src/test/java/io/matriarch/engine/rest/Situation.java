@@ -1,11 +1,11 @@
 package io.matriarch.engine.rest;
 
-import io.matriarch.engine.model.Health;
 import io.matriarch.engine.codec.ClusterCodec;
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.config.dynamic.DynamicConfig;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.ElectionReport;
+import io.matriarch.engine.model.Health;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.model.PendingChange;
@@ -115,7 +115,7 @@ final class Situation {
                 name,
                 "demo",
                 Optional.of(local()),
- health,
+                health,
                 holdsLease,
                 view ? seen : Optional.empty(),
                 seen,

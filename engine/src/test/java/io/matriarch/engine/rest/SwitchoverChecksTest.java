@@ -110,7 +110,8 @@ class SwitchoverChecksTest {
                 .isEqualTo(
                         "503 Switchover status unknown after 20 seconds; operation may still be in"
                                 + " progress");
-        assertThat(text(failover.unknown(failover.patience(true)))).startsWith("503 Failover status unknown after 50");
+        assertThat(text(failover.unknown(failover.patience(true))))
+                .startsWith("503 Failover status unknown after 50");
     }
 
     private static String verdict(String endpoint, String body, Situation situation) {

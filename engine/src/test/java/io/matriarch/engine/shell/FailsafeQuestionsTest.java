@@ -1,10 +1,10 @@
 package io.matriarch.engine.shell;
 
-import io.matriarch.engine.model.HealthProbe;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.engine.codec.ClusterCodec;
 import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.HealthProbe;
 import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Member;
@@ -152,10 +152,10 @@ class FailsafeQuestionsTest {
             throw new UnsupportedOperationException();
         }
 
-@Override
-public void probe(HealthProbe probe, Runnable responded) {
-throw new UnsupportedOperationException();
-}
+        @Override
+        public void probe(HealthProbe probe, Runnable responded) {
+            throw new UnsupportedOperationException();
+        }
 
         @Override
         public void observe(Consumer<LocalState> to) {

@@ -211,10 +211,10 @@ class LeaseKeeperTest {
         @Override
         public void armed(long stopAt, long writesEndAt) {}
 
-@Override
-public void beganAgain() {
-// These tests have no term to end.
-}
+        @Override
+        public void beganAgain() {
+            // These tests have no term to end.
+        }
 
         @Override
         public void disarmed() {}

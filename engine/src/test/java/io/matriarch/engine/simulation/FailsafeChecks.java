@@ -76,7 +76,7 @@ final class FailsafeChecks implements World.Watcher {
                                 node ->
                                         node.isDaemonRunning()
                                                 && node.server().isUp()
- && !node.server().hang().isOn()
+                                                && !node.server().hang().isOn()
                                                 && !node.isLeaving()
                                                 && !node.orderedWithin(STEADY)
                                                 && named.contains(node.name()));

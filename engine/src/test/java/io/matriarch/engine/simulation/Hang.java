@@ -22,7 +22,7 @@ final class Hang {
     private long endedAt = Long.MIN_VALUE / 2;
 
     Hang(World world, Machine machine) {
- this.world = world;
+        this.world = world;
         this.machine = machine;
     }
 

@@ -79,7 +79,8 @@ class HungPrimaryTest {
         stage.pass(400);
 
         assertThat(health(old).failed())
-                .containsExactly(HealthProbe.DATA_DISK, HealthProbe.WAL_DISK, HealthProbe.WAL_FLUSH);
+                .containsExactly(
+                        HealthProbe.DATA_DISK, HealthProbe.WAL_DISK, HealthProbe.WAL_FLUSH);
         old.server().endHang();
         stage.pass(5);
         assertThat(health(old)).isEqualTo(Health.GOOD);
@@ -94,7 +95,9 @@ class HungPrimaryTest {
         Node candidate = stage.standby();
         old.server().beginHang(Hang.Kind.PROCESSES);
         stage.pass(20);
-        stage.cluster().store().put(EntryKind.FAILOVER, "{\"member\":\"" + candidate.name() + "\"}");
+        stage.cluster()
+                .store()
+                .put(EntryKind.FAILOVER, "{\"member\":\"" + candidate.name() + "\"}");
 
         stage.awaitOtherLeader(old, Duration.ofSeconds(25));
         assertThat(stage.leader()).isSameAs(candidate);
@@ -176,7 +179,10 @@ class HungPrimaryTest {
         int hangs = 0;
         long end = stage.world().nanos() + Duration.ofSeconds(90).toNanos();
         while (stage.world().nanos() < end) {
-            if (stage.cluster().servingPrimary().filter(n -> n.server().takesWrites()).isPresent()) {
+            if (stage.cluster()
+                    .servingPrimary()
+                    .filter(n -> n.server().takesWrites())
+                    .isPresent()) {
                 stage.leader().server().beginHang(Hang.Kind.PROCESSES);
                 hangs++;
             }
@@ -195,7 +201,10 @@ class HungPrimaryTest {
         stage.await(LIMIT, "a shutdown", () -> old.server().control().equals("shut down"));
         candidate.server().beginHang(Hang.Kind.DISK);
 
-        stage.await(LIMIT.plusSeconds(5), "a primary", () -> stage.cluster().servingPrimary().isPresent());
+        stage.await(
+                LIMIT.plusSeconds(5),
+                "a primary",
+                () -> stage.cluster().servingPrimary().isPresent());
         assertThat(stage.leader()).isNotSameAs(candidate);
     }
 }

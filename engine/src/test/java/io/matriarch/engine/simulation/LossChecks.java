@@ -157,7 +157,7 @@ final class LossChecks implements Observer, World.Watcher {
                                                         && !h.isPeer()
                                                         && h.storeLink().isWhole()
                                                         && !inPause(h)
- && !mayHang(h)
+                                                        && !mayHang(h)
                                                         && !Checks.helpless(h)
                                                         && others(h).stream()
                                                                 .anyMatch(o -> isReady(o, h)))
@@ -192,12 +192,14 @@ final class LossChecks implements Observer, World.Watcher {
     /** The operator has turned the failover from a hung primary off. */
     private boolean mayHang(Node holder) {
         return holder.server().hang().isOn()
-                && holder.control().filter(c -> !c.report().settings().primaryHealth().failsOver()).isPresent();
+                && holder.control()
+                        .filter(c -> !c.report().settings().primaryHealth().failsOver())
+                        .isPresent();
     }
 
     private boolean isReady(Node other, Node holder) {
         return other.server().phase() == Server.Phase.STANDBY
- && !other.server().hang().isOn()
+                && !other.server().hang().isOn()
                 && other.storeLink().isWhole()
                 && !Checks.helpless(other)
                 && cluster.network().talks(other.name(), holder.name())
@@ -254,7 +256,7 @@ final class LossChecks implements Observer, World.Watcher {
             boolean could =
                     server.phase() == Server.Phase.STANDBY
                             && world.nanos() - server.enteredAt() > STEADY
- && !server.hang().wasOnWithin(STEADY)
+                            && !server.hang().wasOnWithin(STEADY)
                             // From a former leader that is back and serves reads.
                             && !server.connectedWithin(STEADY)
                             && !other.isHelpless(STEADY, STEADY)

@@ -1,7 +1,7 @@
 package io.matriarch.engine.simulation;
 
-import io.matriarch.engine.model.HealthProbe;
 import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.HealthProbe;
 import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.PeerStatus;
@@ -95,10 +95,10 @@ final class Meddling implements PostgresPort {
         return port.start(action.apply(wanted), listener);
     }
 
-@Override
-public void probe(HealthProbe probe, Runnable responded) {
-port.probe(probe, responded);
-}
+    @Override
+    public void probe(HealthProbe probe, Runnable responded) {
+        port.probe(probe, responded);
+    }
 
     @Override
     public void observe(Consumer<LocalState> to) {

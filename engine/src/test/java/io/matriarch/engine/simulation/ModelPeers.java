@@ -139,7 +139,7 @@ final class ModelPeers implements PeerPort {
                         primary ? Lsn.ZERO : new Lsn(server.replayed()),
                         server.shownTimeline().number(),
                         peer.options().tags(),
-node.isPeer() && tellsPatroniThatItCannotLead(peer),
+                        node.isPeer() && tellsPatroniThatItCannotLead(peer),
                         peer.isPeer(),
                         election));
     }

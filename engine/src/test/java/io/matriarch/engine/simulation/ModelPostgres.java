@@ -1,7 +1,7 @@
 package io.matriarch.engine.simulation;
 
-import io.matriarch.engine.model.HealthProbe;
 import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.HealthProbe;
 import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.MemberState;
@@ -511,7 +511,10 @@ final class ModelPostgres implements PostgresPort {
         ServerState state =
                 node.fleet()
                         .find(URI.create(connUrl).getHost())
-                        .filter(other -> !other.machine().isFrozen() && !other.hang().stopsProcesses())
+                        .filter(
+                                other ->
+                                        !other.machine().isFrozen()
+                                                && !other.hang().stopsProcesses())
                         .filter(other -> node.fleet().network().talks(node.name(), other.name()))
                         .map(ModelPostgres::stateOf)
                         .orElse(ServerState.UNKNOWN);

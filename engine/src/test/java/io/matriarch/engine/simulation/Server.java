@@ -229,8 +229,7 @@ final class Server {
 
     /** A commit could succeed now. */
     boolean takesWrites() {
-        return !isStalled()
-                && (phase == Phase.PRIMARY || (phase == Phase.DRAINING && sessions));
+        return !isStalled() && (phase == Phase.PRIMARY || (phase == Phase.DRAINING && sessions));
     }
 
     /** Is, or while it stops or lies there was, out of recovery. */
@@ -889,7 +888,7 @@ final class Server {
         return source != this
                 && reportsReceived()
                 && !source.machine.isFrozen()
- && !source.hang.stopsProcesses()
+                && !source.hang.stopsProcesses()
                 && source.phase != Phase.DOWN
                 && source.phase != Phase.STARTING
                 && source.systemId.equals(systemId)

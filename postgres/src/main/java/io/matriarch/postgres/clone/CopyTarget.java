@@ -8,7 +8,6 @@ import io.matriarch.postgres.server.CopySource;
 import io.matriarch.postgres.server.Instance;
 import io.matriarch.postgres.server.UnfinishedCopy;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

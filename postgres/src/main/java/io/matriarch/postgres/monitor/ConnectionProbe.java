@@ -11,8 +11,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
 /**
- * Opens a new connection to the local server, and blocks until the server responds or closes it.
- * It needs no password, no TLS and no free connection slot.
+ * Opens a new connection to the local server, and blocks until the server responds or closes it. It
+ * needs no password, no TLS and no free connection slot.
  */
 final class ConnectionProbe {
     private static final int PROTOCOL_3_0 = 3 << 16;
@@ -41,8 +41,9 @@ final class ConnectionProbe {
     }
 
     /**
-     * Sends a startup message. To respond, the backend needs shared memory and the catalogs, so this
-     * also finds a server whose backends all wait for a lock. A refusal appears in the server's log.
+     * Sends a startup message. To respond, the backend needs shared memory and the catalogs, so
+     * this also finds a server whose backends all wait for a lock. A refusal appears in the
+     * server's log.
      */
     void beginLogin(String user, String database) throws IOException {
         byte[] parameters =

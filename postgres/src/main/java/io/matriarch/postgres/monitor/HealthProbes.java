@@ -72,7 +72,8 @@ public final class HealthProbes {
         if (server.isEmpty()) {
             return;
         }
-        ConnectionProbe probe = new ConnectionProbe(server.get(), instance.config().useUnixSocket());
+        ConnectionProbe probe =
+                new ConnectionProbe(server.get(), instance.config().useUnixSocket());
         if (answersQueries.getAsBoolean()) {
             probe.connect();
         } else {

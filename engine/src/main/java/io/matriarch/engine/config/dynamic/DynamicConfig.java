@@ -1,6 +1,5 @@
 package io.matriarch.engine.config.dynamic;
 
-import io.matriarch.engine.model.PrimaryHealth;
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.config.declared.Declarations;
 import io.matriarch.engine.config.declared.Setting;
@@ -8,6 +7,7 @@ import io.matriarch.engine.config.value.ConfigException;
 import io.matriarch.engine.config.value.GucNumber;
 import io.matriarch.engine.config.value.Words;
 import io.matriarch.engine.model.OtherSite;
+import io.matriarch.engine.model.PrimaryHealth;
 import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.model.Settings.Synchronous;
 import io.matriarch.engine.model.Settings.SynchronousMode;
@@ -97,7 +97,7 @@ public final class DynamicConfig {
                 flag("pause"),
                 flag("failsafe_mode"),
                 OtherSite.of(document).isPresent() ? Synchronous.OFF : synchronous(),
- primaryHealth(ttl),
+                primaryHealth(ttl),
                 (int) Math.min(Integer.MAX_VALUE, number("max_timelines_history")),
                 memberSlotsTtl(),
                 Collections.unmodifiableMap(new LinkedHashMap<>(document)));

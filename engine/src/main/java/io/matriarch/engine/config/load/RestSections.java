@@ -1,6 +1,5 @@
 package io.matriarch.engine.config.load;
 
-import java.util.List;
 import io.matriarch.engine.config.CtlConfig;
 import io.matriarch.engine.config.RestApiConfig;
 import io.matriarch.engine.config.schema.YamlSection;
@@ -8,6 +7,7 @@ import io.matriarch.engine.config.value.ConfigException;
 import io.matriarch.engine.config.value.HostPort;
 import io.matriarch.engine.config.value.Words;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -51,12 +51,16 @@ final class RestSections {
      * Without a CA file, Java would trust every public CA. Without a certificate there is no TLS;
      * that is only a warning, because such a file runs in Patroni and in earlier releases.
      */
-    static void checkClientVerification(YamlSection section, RestApiConfig config, List<String> warnings) {
+    static void checkClientVerification(
+            YamlSection section, RestApiConfig config, List<String> warnings) {
         if (config.verifyClient().equals("none")) {
             return;
         }
         if (config.certFile().isEmpty()) {
-            warnings.add(section.told("verify_client", " has no effect because restapi.certfile is not set, so the REST API accepts every client; set certfile and cafile"));
+            warnings.add(
+                    section.told(
+                            "verify_client",
+                            " has no effect because restapi.certfile is not set, so the REST API accepts every client; set certfile and cafile"));
         } else if (config.caFile().isEmpty()) {
             throw section.refused(
                     "verify_client",

@@ -1,6 +1,5 @@
 package io.matriarch.engine.decide.explain;
 
-import io.matriarch.engine.model.Health;
 import io.matriarch.engine.decide.rules.ElectionReports;
 import io.matriarch.engine.decide.state.Arrivals;
 import io.matriarch.engine.decide.state.ElectionMemory;
@@ -11,6 +10,7 @@ import io.matriarch.engine.decide.state.PeerAnswer;
 import io.matriarch.engine.decide.state.ServerAnswer;
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.Health;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.MemberState;
@@ -134,7 +134,7 @@ final class Viewpoint {
                 lease,
                 local,
                 here.now(),
- self ? here.health() : Health.GOOD,
+                self ? here.health() : Health.GOOD,
                 self ? here.action() : Optional.empty(),
                 self && here.fencing(),
                 peers,

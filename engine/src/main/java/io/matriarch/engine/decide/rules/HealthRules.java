@@ -116,7 +116,9 @@ final class HealthRules {
                         s.memory()
                                 .withHealth(s.memory().health().killed(s.now()))
                                 .withLeader(
-                                        it -> it.withHandover(Optional.of(Handover.hung(s.now())))));
+                                        it ->
+                                                it.withHandover(
+                                                        Optional.of(Handover.hung(s.now())))));
     }
 
     private static boolean isKilled(Situation s) {
@@ -124,7 +126,11 @@ final class HealthRules {
                 && s.view().isPresent()
                 && !s.local().postmasterAlive()
                 && !s.mayTakeWrites()
-                && s.memory().leader().handover().filter(h -> h.failed() && !h.released()).isPresent();
+                && s.memory()
+                        .leader()
+                        .handover()
+                        .filter(h -> h.failed() && !h.released())
+                        .isPresent();
     }
 
     private static Move release(Situation s) {
@@ -132,9 +138,12 @@ final class HealthRules {
         return SynchronousRules.beforeRelease(s)
                 .orElseGet(
                         () ->
-                                Move.say(s, "releasing the leader key after killing the hung PostgreSQL")
+                                Move.say(
+                                                s,
+                                                "releasing the leader key after killing the hung PostgreSQL")
                                         .then(new Effect.Release(Optional.empty()))
                                         .remembering(
-                                                s.memory().withLeader(it -> it.withHandover(done))));
+                                                s.memory()
+                                                        .withLeader(it -> it.withHandover(done))));
     }
 }

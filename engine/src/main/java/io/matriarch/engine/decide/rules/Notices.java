@@ -61,8 +61,8 @@ final class Notices {
                 last.streamAwaitedSince(),
                 s.since(last.unprovenSince(), isUnproven(s, initializing)),
                 useless(s, initializing),
- confirmed(s),
- s.running() ? primary(s).map(PostgresStatus::position) : last.lastWritten());
+                confirmed(s),
+                s.running() ? primary(s).map(PostgresStatus::position) : last.lastWritten());
     }
 
     private static Optional<Tenure> tenure(Situation s) {
@@ -202,8 +202,6 @@ final class Notices {
                         .isPresent();
         return sign ? Optional.of(new Reached(said.get(), s.localAt())) : last;
     }
-
-
 
     /** Holding the lease without accepting writes. A server that hangs is left to the probes. */
     private static OptionalLong useless(Situation s, Initializing initializing) {

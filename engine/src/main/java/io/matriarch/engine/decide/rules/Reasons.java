@@ -132,7 +132,8 @@ public final class Reasons {
         return new Reason(
                 Kind.BACKOFF,
                 "Member " + member + " has slow health probes or a failed promotion",
-                member + " has slow health probes, or its last promotion failed less than one ttl ago",
+                member
+                        + " has slow health probes, or its last promotion failed less than one ttl ago",
                 "check the log of " + member + " for the cause");
     }
 
@@ -140,7 +141,9 @@ public final class Reasons {
         return new Reason(
                 Kind.BACKOFF,
                 "the health probes are slow",
-                "the health probes of " + member + " are slow, so it stays out of the leader election unless no other member can lead",
+                "the health probes of "
+                        + member
+                        + " are slow, so it stays out of the leader election unless no other member can lead",
                 "check the disks and the PostgreSQL processes of " + member);
     }
 

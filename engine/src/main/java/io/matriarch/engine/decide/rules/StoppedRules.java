@@ -9,7 +9,6 @@ import io.matriarch.engine.decide.state.RewindMemory.Divergence;
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.port.PostgresAction;
-import io.matriarch.engine.port.StopMode;
 import io.matriarch.engine.port.Upstream;
 import java.time.Duration;
 import java.util.List;

@@ -157,8 +157,7 @@ public final class SwitchoverRule {
                 .then(
                         new Effect.Start(
                                 new PostgresAction.Stop(
-StopMode.FAST, true, stopBudget(),
-                                        action + ": demote")))
+                                        StopMode.FAST, true, stopBudget(), action + ": demote")))
                 .remembering(
                         s.memory()
                                 .withLeader(it -> it.withStreamAwaitedSince(OptionalLong.empty()))
@@ -177,8 +176,8 @@ StopMode.FAST, true, stopBudget(),
 
     /**
      * A standby that does not stream at the moment of the shutdown misses its end: what was
-     * acknowledged last would be lost. An operator's manual failover accepts that. Without a
-     * status the stop goes ahead, because the candidate's WAL is checked again after it.
+     * acknowledged last would be lost. An operator's manual failover accepts that. Without a status
+     * the stop goes ahead, because the candidate's WAL is checked again after it.
      */
     private boolean candidateStreams() {
         if (request.leader().isEmpty() || !s.running()) {

@@ -112,7 +112,14 @@ public record LeaderMemory(
 
     public LeaderMemory withStreamAwaitedSince(OptionalLong value) {
         return new LeaderMemory(
-                tenure, ledEpoch, handover, value, unprovenSince, uselessSince, confirmed, lastWritten);
+                tenure,
+                ledEpoch,
+                handover,
+                value,
+                unprovenSince,
+                uselessSince,
+                confirmed,
+                lastWritten);
     }
 
     public LeaderMemory withUnprovenSince(OptionalLong value) {

@@ -1,12 +1,12 @@
 package io.matriarch.engine.decide.state;
 
-import java.util.OptionalLong;
 import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.port.Agreement;
 import io.matriarch.engine.port.Upstream;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.UnaryOperator;
 
 /**
@@ -45,7 +45,7 @@ public record Memory(
                     LeaderMemory.START,
                     TermMemory.START,
                     ElectionMemory.START,
- HealthMemory.START,
+                    HealthMemory.START,
                     Synchrony.START,
                     Optional.empty(),
                     Optional.empty());
@@ -80,7 +80,8 @@ public record Memory(
                 leader,
                 terms,
                 election,
-                health, synchrony,
+                health,
+                synchrony,
                 agreement,
                 followed);
     }
@@ -93,14 +94,16 @@ public record Memory(
                 leader,
                 terms,
                 election,
-                health, synchrony,
+                health,
+                synchrony,
                 agreement,
                 followed);
     }
 
     public Memory withRewind(RewindMemory value) {
         return new Memory(
-                bootstrap, actions, value, leader, terms, election, health, synchrony, agreement, followed);
+                bootstrap, actions, value, leader, terms, election, health, synchrony, agreement,
+                followed);
     }
 
     public Memory withLeader(UnaryOperator<LeaderMemory> change) {
@@ -111,7 +114,8 @@ public record Memory(
                 change.apply(leader),
                 terms,
                 election,
-                health, synchrony,
+                health,
+                synchrony,
                 agreement,
                 followed);
     }
@@ -124,7 +128,8 @@ public record Memory(
                 leader,
                 change.apply(terms),
                 election,
-                health, synchrony,
+                health,
+                synchrony,
                 agreement,
                 followed);
     }
@@ -137,34 +142,41 @@ public record Memory(
                 leader,
                 terms,
                 change.apply(election),
-                health, synchrony,
+                health,
+                synchrony,
                 agreement,
                 followed);
     }
 
     public Memory withHealth(HealthMemory value) {
-        return new Memory(bootstrap, actions, rewind, leader, terms, election, value, synchrony, agreement, followed);
+        return new Memory(
+                bootstrap, actions, rewind, leader, terms, election, value, synchrony, agreement,
+                followed);
     }
 
     public Memory withSynchrony(Synchrony value) {
         return new Memory(
-                bootstrap, actions, rewind, leader, terms, election, health, value, agreement, followed);
+                bootstrap, actions, rewind, leader, terms, election, health, value, agreement,
+                followed);
     }
 
     public Memory withAgreement(Optional<Agreement> value) {
         return new Memory(
-                bootstrap, actions, rewind, leader, terms, election, health, synchrony, value, followed);
+                bootstrap, actions, rewind, leader, terms, election, health, synchrony, value,
+                followed);
     }
 
     public Memory withFollowed(Optional<Followed> value) {
         return new Memory(
-                bootstrap, actions, rewind, leader, terms, election, health, synchrony, agreement, value);
+                bootstrap, actions, rewind, leader, terms, election, health, synchrony, agreement,
+                value);
     }
 
     /** Forgets the term and the writes of the last lease, because another member may have led. */
     public Memory withoutLeadership() {
         return withTerms(it -> it.withEpoch(OptionalLong.empty()))
-                .withLeader(it -> it.withTenure(Optional.empty()).withLedEpoch(OptionalLong.empty()));
+                .withLeader(
+                        it -> it.withTenure(Optional.empty()).withLedEpoch(OptionalLong.empty()));
     }
 
     /** Remembers the primary cluster that the cached configuration names. */

@@ -1,9 +1,9 @@
 package io.matriarch.engine.decide.state;
 
-import io.matriarch.engine.model.Health;
 import io.matriarch.engine.decide.election.RecordedState;
 import io.matriarch.engine.model.Branch;
 import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.Health;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.Role;
@@ -145,8 +145,8 @@ public record Situation(
     }
 
     /**
-     * Nobody else can have led since PostgreSQL took writes here, as its lease has not been interrupted.
-     * Else somebody may have rows that it lacks.
+     * Nobody else can have led since PostgreSQL took writes here, as its lease has not been
+     * interrupted. Else somebody may have rows that it lacks.
      */
     public boolean leadingStill() {
         return leading() && memory.leader().ledEpoch().equals(OptionalLong.of(epoch()));

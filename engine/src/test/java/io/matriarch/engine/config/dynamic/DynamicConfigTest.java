@@ -1,11 +1,11 @@
 package io.matriarch.engine.config.dynamic;
 
-import io.matriarch.engine.model.PrimaryHealth;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.config.value.ConfigException;
+import io.matriarch.engine.model.PrimaryHealth;
 import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.model.Settings.SynchronousMode;
 import java.time.Duration;

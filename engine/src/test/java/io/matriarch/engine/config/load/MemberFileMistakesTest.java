@@ -54,7 +54,12 @@ class MemberFileMistakesTest {
 
     @Test
     void clientVerificationWithoutTlsIsAWarning() {
-        assertThat(ConfigLoader.load(Optional.empty(), file("verify_client: required", ""), false).warnings())
+        assertThat(
+                        ConfigLoader.load(
+                                        Optional.empty(),
+                                        file("verify_client: required", ""),
+                                        false)
+                                .warnings())
                 .anyMatch(warning -> warning.contains("restapi.certfile is not set"));
     }
 

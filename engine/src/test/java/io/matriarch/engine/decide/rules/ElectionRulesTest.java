@@ -303,8 +303,13 @@ class ElectionRulesTest {
     @Test
     void onlyAResponseFromAfterTheEarlyEndOfALeaseEndsTheWait() {
         LeaseWatch watch =
-                new LeaseWatch(Optional.empty(), Optional.empty(), OptionalLong.empty(), false,
-                        OptionalLong.of(Situations.NOW), Map.of("b", Situations.NOW));
+                new LeaseWatch(
+                        Optional.empty(),
+                        Optional.empty(),
+                        OptionalLong.empty(),
+                        false,
+                        OptionalLong.of(Situations.NOW),
+                        Map.of("b", Situations.NOW));
         Situations free =
                 member().knowing(term(3, "b"))
                         .stoppedPeer("b")

@@ -260,7 +260,7 @@ class EveryRuleTest {
                         WishesTest.restarts(),
                         WishesTest.races(),
                         HealthRulesTest.rows(),
- data(),
+                        data(),
                         orders(),
                         stoppedOrSilent(),
                         running())

@@ -58,27 +58,53 @@ class HealthRulesTest {
     }
 
     static Stream<Arguments> rows() {
-        PostgresAction stop = new PostgresAction.Stop(StopMode.FAST, true, Optional.empty(), "stop");
+        PostgresAction stop =
+                new PostgresAction.Stop(StopMode.FAST, true, Optional.empty(), "stop");
         Optional<String> b = Optional.of("b");
         return Stream.of(
                 row("no response", hung(), 145, true),
-                row("frozen disk", leader().local(running(false, 1, 1000)).hung(HealthProbe.WAL_DISK), 145, true),
+                row(
+                        "frozen disk",
+                        leader().local(running(false, 1, 1000)).hung(HealthProbe.WAL_DISK),
+                        145,
+                        true),
                 row("a stop that hangs", hung().doing(stop, Optional.empty()), 145, true),
                 row("only slow", leader().local(running(false, 1, 1000)).slowProbes(), 819, false),
                 row("refuses the daemon", leader().local(mute()), 654, false),
                 row("all processes have ended", killed(), 141, false),
                 row("no candidate", hung().silentPeer("b"), 145, false),
                 row("candidate lags", hung().optime(9_000_000), 145, false),
-                row("no synchronous candidate", hung().configured("synchronous_mode", true).published("a", 0, "c"), 145, false),
-                row("starting", hung().local(mute(MemberState.STARTING, Role.PRIMARY)).startTimeout(Duration.ofHours(1)), 653, false),
+                row(
+                        "no synchronous candidate",
+                        hung().configured("synchronous_mode", true).published("a", 0, "c"),
+                        145,
+                        false),
+                row(
+                        "starting",
+                        hung().local(mute(MemberState.STARTING, Role.PRIMARY))
+                                .startTimeout(Duration.ofHours(1)),
+                        653,
+                        false),
                 row("paused", hung().paused(), 654, false),
                 row("no DCS", hung().storeDown(), 353, false),
                 row("observe", observed(), 654, false),
-                row("again too soon", hung().remembering(killedBefore(Duration.ofMinutes(9))), 145, false),
-                row("again later", hung().remembering(killedBefore(Duration.ofMinutes(11))), 145, true),
+                row(
+                        "again too soon",
+                        hung().remembering(killedBefore(Duration.ofMinutes(9))),
+                        145,
+                        false),
+                row(
+                        "again later",
+                        hung().remembering(killedBefore(Duration.ofMinutes(11))),
+                        145,
+                        true),
                 row("manual failover", observed().requested(NONE, b), 143, true),
                 row("manual failover in pause", hung().paused().requested(NONE, b), 143, true),
-                row("manual failover to a dead member", observed().requested(NONE, Optional.of("c")), 652, false));
+                row(
+                        "manual failover to a dead member",
+                        observed().requested(NONE, Optional.of("c")),
+                        652,
+                        false));
     }
 
     @ParameterizedTest(name = "{0}: {1}")
@@ -110,7 +136,8 @@ class HealthRulesTest {
     @Test
     void theLeaseIsReleasedOnlyWhenNoProcessIsLeft() {
         assertThat(killed().fencing().decide().effects()).isEmpty();
-        assertThat(killed().decide().effects()).containsExactly(new Effect.Release(Optional.empty()));
+        assertThat(killed().decide().effects())
+                .containsExactly(new Effect.Release(Optional.empty()));
     }
 
     @Test

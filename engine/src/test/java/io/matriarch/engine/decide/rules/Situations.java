@@ -1,8 +1,5 @@
 package io.matriarch.engine.decide.rules;
 
-import io.matriarch.engine.model.ElectionReport;
-import io.matriarch.engine.model.HealthProbe;
-import io.matriarch.engine.model.Health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.engine.config.dynamic.DynamicConfig;
@@ -17,7 +14,10 @@ import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.decide.state.TermMemory;
 import io.matriarch.engine.model.ClusterStatus;
 import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.ElectionReport;
 import io.matriarch.engine.model.FailoverRequest;
+import io.matriarch.engine.model.Health;
+import io.matriarch.engine.model.HealthProbe;
 import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Member;
@@ -727,9 +727,25 @@ public final class Situations {
     /** Its daemon reports that the data directory is empty. */
     public Situations emptyPeer(String name) {
         ElectionReport report =
-                new ElectionReport("id-" + name, Optional.empty(), Optional.empty(), false, false, false, false);
+                new ElectionReport(
+                        "id-" + name,
+                        Optional.empty(),
+                        Optional.empty(),
+                        false,
+                        false,
+                        false,
+                        false);
         PeerStatus status =
-                new PeerStatus(false, false, Lsn.ZERO, Lsn.ZERO, 0, Tags.NONE, false, false, Optional.of(report));
+                new PeerStatus(
+                        false,
+                        false,
+                        Lsn.ZERO,
+                        Lsn.ZERO,
+                        0,
+                        Tags.NONE,
+                        false,
+                        false,
+                        Optional.of(report));
         peers.put(name, new PeerAnswer(NOW, false, Optional.of(status)));
         return this;
     }
@@ -936,7 +952,7 @@ public final class Situations {
                 lease,
                 local,
                 NOW,
- health,
+                health,
                 action,
                 fencing,
                 peers,
