@@ -63,7 +63,9 @@ final class GuardedPrimary implements AutoCloseable {
     }
 
     static void suspend(List<ServerProcess> processes) {
-        List<String> command = new ArrayList<>(List.of("kill", "-STOP"));
+        // A backend may have exited meanwhile, but not the postmaster, which is the first.
+        String script = "kill -STOP \"$@\"; kill -0 \"$1\"";
+        List<String> command = new ArrayList<>(List.of("sh", "-c", script, "sh"));
         processes.forEach(process -> command.add(Long.toString(process.pid())));
         Programs.run(command);
     }
