@@ -25,7 +25,7 @@ record PackageLayout(String name, List<String> layers, Set<String> entryTypes) {
                             "postgres",
                             "os sql server conf slots lifecycle rewind replication clone bootstrap"
                                     + " monitor .",
-                            "LocalPostgres LocalPostgresSetup DirectoryLock RunningServer"),
+                            "LocalPostgres LocalPostgresSetup DirectoryLock RunningServer StartupGuard"),
                     of("cli", "terminal client view generate option flow command .", "Ctl"),
                     of(
                             "engine.decide",
@@ -45,6 +45,7 @@ record PackageLayout(String name, List<String> layers, Set<String> entryTypes) {
                             GucNumber HostPort LocalConfig LogConfig LogFormat NearMiss Places
                             PlugIns PostgresConfig PostgresParameters PostgresSettings Problem
                             RestApiConfig Setting SettingsWithoutEffect Type WatchdogConfig Words
+                            YamlLimits
                             """));
 
     private static PackageLayout of(String name, String layers, String entryTypes) {
