@@ -1,5 +1,6 @@
 package io.matriarch.postgres.monitor;
 
+import io.matriarch.postgres.os.ProcFs;
 import io.matriarch.postgres.server.PostmasterFile;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -68,9 +69,8 @@ final class ConnectionProbe {
             Path file = Path.of(server.sockets(), ".s.PGSQL." + server.port());
             return SocketChannel.open(UnixDomainSocketAddress.of(file));
         }
-        String host = server.host().equals("*") ? "localhost" : server.host();
-        InetSocketAddress address = new InetSocketAddress(host, server.port());
-        while (true) {
+        InetSocketAddress address = new InetSocketAddress(host(), server.port());
+        while (ProcFs.exists(server.pid())) {
             SocketChannel channel = SocketChannel.open();
             try {
                 channel.socket().connect(address, CONNECT_MILLIS);
@@ -80,5 +80,16 @@ final class ConnectionProbe {
                 channel.close();
             }
         }
+        throw new IOException("the postmaster has exited");
+    }
+
+    /** Java would replace a wildcard by the address of this host's name, which may be wrong. */
+    private String host() {
+        return switch (server.host()) {
+            case "*" -> "localhost";
+            case "0.0.0.0" -> "127.0.0.1";
+            case "::" -> "::1";
+            default -> server.host();
+        };
     }
 }
