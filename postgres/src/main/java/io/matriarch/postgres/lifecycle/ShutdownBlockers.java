@@ -60,6 +60,8 @@ final class ShutdownBlockers {
     private Map<Long, Client> clients = Map.of();
     private long checkedAt;
     private long reportedAt;
+    private Optional<Long> archivingSince = Optional.empty();
+    private boolean archiverAskedToExit;
 
     /** Since when PostgreSQL has waited for a process that shows the same progress. */
     private record Wait(String progress, long since) {}
@@ -146,6 +148,11 @@ final class ShutdownBlockers {
                 resume(child.process());
             }
         }
+        if (instance.state() == MemberState.RESTARTING) {
+            blockers.stream()
+                    .filter(child -> child.kind() == Kind.ARCHIVER)
+                    .forEach(archiver -> postponeBacklog(archiver, now));
+        }
         if (now - reportedAt >= REPORT_INTERVAL.toNanos()) {
             reportedAt = now;
             log.warn(
@@ -153,6 +160,22 @@ final class ShutdownBlockers {
                     blockers.isEmpty()
                             ? "the shutdown checkpoint"
                             : blockers.stream().map(this::name).collect(Collectors.joining(", ")));
+        }
+    }
+
+    /**
+     * A restart need not wait for the whole backlog, because archiving continues afterwards. On
+     * SIGTERM the archiver finishes its current segment and starts no other; see pgarch.c.
+     */
+    private void postponeBacklog(PostmasterChild archiver, long now) {
+        archivingSince = archivingSince.or(() -> Optional.of(now));
+        if (!archiverAskedToExit
+                && now - archivingSince.get() >= ARCHIVER_LIMIT.toNanos()
+                && instance.commands().signal("TERM", archiver.pid())) {
+            archiverAskedToExit = true;
+            log.info(
+                    "asked the archiver to exit after its current segment; archiving continues"
+                            + " after the restart");
         }
     }
 
@@ -187,13 +210,12 @@ final class ShutdownBlockers {
 
     /**
      * Whether the process gets more time while it makes progress. A logical consumer does not: the
-     * cluster has no primary meanwhile, and its slot lets it continue later. After a restart, the
-     * archiver continues too.
+     * cluster has no primary meanwhile, and its slot lets it continue later.
      */
     private boolean mayFinish(PostmasterChild child) {
         return switch (child.kind()) {
             case WAL_SENDER -> !isLogical(child);
-            case ARCHIVER -> instance.state() != MemberState.RESTARTING;
+            case ARCHIVER -> true;
             default -> false;
         };
     }

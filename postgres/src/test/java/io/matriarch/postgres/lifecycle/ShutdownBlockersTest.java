@@ -173,6 +173,24 @@ class ShutdownBlockersTest {
         assertThat(base.resolve(segment)).hasBinaryContent(content);
     }
 
+    @Test
+    void aRestartPostponesTheArchiveBacklogAndKillsNoCommand() throws Exception {
+        primary.parameters.put("archive_command", "test ! -f " + base + "/hang || sleep 4");
+        primary.reopen();
+        PostgresAction restart = new PostgresAction.Restart(Duration.ofSeconds(STOP_SECONDS));
+        primary.mustRun(restart);
+        Files.createFile(base.resolve("hang"));
+        String last = "";
+        for (int i = 0; i < 12; i++) {
+            primary.sql("CREATE TABLE t" + i + " ()");
+            last = primary.sql("SELECT pg_walfile_name(pg_switch_wal())");
+        }
+        primary.mustRun(restart);
+        assertThat(primary.data().resolve("pg_wal/archive_status/" + last + ".ready")).exists();
+        assertTerminatedOnly();
+        assertThat(log.lines()).anyMatch(line -> line.contains("asked the archiver to exit"));
+    }
+
     private ActionResult stop() throws Exception {
         return primary.begin(new PostgresAction.Stop(StopMode.FAST, true, Optional.empty(), "stop"))
                 .get(STOP_SECONDS, TimeUnit.SECONDS);
