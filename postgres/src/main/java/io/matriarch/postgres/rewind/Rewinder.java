@@ -11,12 +11,15 @@ import io.matriarch.postgres.conf.StoppedSettings;
 import io.matriarch.postgres.lifecycle.Stopper;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.Commands;
+import io.matriarch.postgres.server.ExternalDirectories;
 import io.matriarch.postgres.server.HalfRewound;
 import io.matriarch.postgres.server.Instance;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -93,7 +96,7 @@ public final class Rewinder {
                 return unprepared.get();
             }
             boolean marked = halfRewound.present();
-            Commands.Result result = pgRewind.run(leader, readiness.login(), cancellation);
+            Commands.Result result = run(leader, readiness, cancellation);
             log.info("pg_rewind exit code={}", result.code());
             log.info(" output={}", result.output().strip());
             if (result.ok()) {
@@ -114,6 +117,20 @@ public final class Rewinder {
         } catch (IOException | UncheckedIOException | IllegalArgumentException e) {
             return new ActionResult.Failed("could not run pg_rewind: " + ErrorText.of(e));
         }
+    }
+
+    /**
+     * pg_rewind deletes the files that its source lacks, including those of {@link UnarchivedWal}.
+     */
+    private Commands.Result run(
+            Member leader, LeaderProbe.Readiness readiness, Cancellation cancellation)
+            throws IOException {
+        ExternalDirectories external = instance.unfinished().external();
+        List<String> lost = new ArrayList<>(external.unarchivedSegments());
+        Commands.Result result = pgRewind.run(leader, readiness.login(), cancellation);
+        lost.removeAll(external.unarchivedSegments());
+        external.reportArchiveGap(lost);
+        return result;
     }
 
     /**

@@ -211,8 +211,34 @@ public final class ExternalDirectories {
     /** Deletes this member's files in the directories that the data directory links to. */
     void deleteLinked() throws IOException {
         claimUnowned();
+        reportArchiveGap(unarchivedSegments());
         for (ExternalDirectory directory : linked()) {
             directory.deleteOwnFiles();
+        }
+    }
+
+    /** The segments in {@link WalDirectory#UNARCHIVED} that are still not archived. */
+    public List<String> unarchivedSegments() throws IOException {
+        Path wal = WalDirectory.path(instance.dataPath());
+        return new DataDirectory(wal.resolve(WalDirectory.UNARCHIVED))
+                .entries().stream()
+                        .map(entry -> entry.getFileName().toString())
+                        .filter(name -> name.matches("\\p{XDigit}{24}.*"))
+                        .filter(
+                                name ->
+                                        !Files.exists(
+                                                wal.resolve("archive_status/" + name + ".done")))
+                        .sorted()
+                        .toList();
+    }
+
+    /** Logs the loss of these {@link #unarchivedSegments}, if there are any. */
+    public void reportArchiveGap(List<String> segments) {
+        if (!segments.isEmpty()) {
+            log.error(
+                    "discarded WAL segments that were not archived: {}; the archive may have a gap,"
+                            + " so take a new backup",
+                    String.join(", ", segments));
         }
     }
 
@@ -236,7 +262,7 @@ public final class ExternalDirectories {
             return;
         }
         instance.files().createDirectory(target.get());
-        // If the copy is interrupted, the owner file lets the next attempt delete it.
+        // If the copy is interrupted, the owner file lets the next attempt move it aside.
         new ExternalDirectory(instance, Kind.WAL, target.get()).claim();
         copyEntries(link, target.get());
         DataDirectory.deleteTree(link);

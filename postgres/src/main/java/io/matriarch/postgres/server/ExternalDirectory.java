@@ -31,12 +31,15 @@ import org.slf4j.LoggerFactory;
 final class ExternalDirectory {
     private static final Logger log = LoggerFactory.getLogger(ExternalDirectory.class);
     private static final String OWNER = "matriarch.owner";
+    private static final String PROBE = "pgsql_tmp.matriarch_probe";
     private static final Pattern VERSIONED =
             Pattern.compile("PG_(\\d+)_\\d+|matriarch\\.owner\\.(\\d+)(?:\\.new)?");
     private static final Pattern WAL_ENTRY =
             Pattern.compile(
                     "\\p{XDigit}{24}.*|\\p{XDigit}{8}\\.history.*|archive_status|summaries"
-                            + "|xlogtemp.*|RECOVERY.*|matriarch.*|\\.wal-g|walg_data");
+                            + "|xlogtemp.*|RECOVERY.*|\\.wal-g|walg_data"
+                            + "|matriarch\\.(owner|fetch).*|matriarch_unarchived|"
+                            + Pattern.quote(PROBE));
 
     /** The offset of the system identifier in the first page of a WAL segment. */
     private static final int SYSTEM_ID = 24;
@@ -96,6 +99,11 @@ final class ExternalDirectory {
     /** Writes the owner file. Call this only if the local server uses the directory. */
     void claim() throws IOException {
         instance.files().update(ownerFile(instance.directory().major()), ownerText());
+        // From now on the files are not those of a failed bootstrap, which may be deleted.
+        Optional<Path> stale = link(failedBootstrap());
+        if (stale.isPresent()) {
+            Files.deleteIfExists(stale.get());
+        }
     }
 
     /**
@@ -121,7 +129,7 @@ final class ExternalDirectory {
     private List<Path> ownEntries() throws IOException {
         List<Path> own = new ArrayList<>();
         if (kind == Kind.WAL) {
-            return isOwn(0) ? entries() : own;
+            return isOwn(0) ? entries().stream().filter(ExternalDirectory::isWal).toList() : own;
         }
         for (Path entry : entries()) {
             if (major(entry) > 0 && isOwn(major(entry))) {
@@ -129,6 +137,10 @@ final class ExternalDirectory {
             }
         }
         return own;
+    }
+
+    private static boolean isWal(Path entry) {
+        return WAL_ENTRY.matcher(name(entry)).matches();
     }
 
     private boolean isOwn(int major) throws IOException {
@@ -212,7 +224,7 @@ final class ExternalDirectory {
     private boolean isUnclaimedWal() throws IOException {
         if (kind != Kind.WAL
                 || Files.exists(ownerFile(0))
-                || !entries().stream().allMatch(entry -> WAL_ENTRY.matcher(name(entry)).matches())
+                || !entries().stream().allMatch(ExternalDirectory::isWal)
                 || isInUse(0)) {
             return false;
         }
@@ -261,6 +273,10 @@ final class ExternalDirectory {
         new DataDirectory(path).removeLostAndFound();
     }
 
+    /**
+     * When the daemon removes a data directory, it deletes these files first. So files that are
+     * still here belong to a data directory that may only be unmounted or moved.
+     */
     private Optional<String> reasonToKeep() throws IOException {
         if (ownEntries().isEmpty()) {
             return Optional.of("its owner is unknown");
@@ -269,13 +285,12 @@ final class ExternalDirectory {
         if (!links.isEmpty()) {
             return Optional.of(links.get(0) + " links to it");
         }
-        boolean unarchived =
-                new DataDirectory(path.resolve("archive_status"))
-                                .entries().stream().anyMatch(e -> name(e).endsWith(".ready"))
-                        || Files.exists(path.resolve(WalDirectory.UNARCHIVED));
-        return unarchived && link(failedBootstrap()).isEmpty()
-                ? Optional.of("it contains WAL that is not archived")
-                : Optional.empty();
+        boolean noData =
+                entries().stream()
+                        .allMatch(e -> name(e).startsWith(OWNER) || name(e).equals(PROBE));
+        return noData || link(failedBootstrap()).isPresent()
+                ? Optional.empty()
+                : Optional.of("its data directory may only be unmounted or moved");
     }
 
     private DataDirectory failedBootstrap() {

@@ -8,8 +8,10 @@ import io.matriarch.engine.model.Role;
 import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.StopMode;
+import io.matriarch.postgres.LogLines;
 import io.matriarch.postgres.Node;
 import io.matriarch.postgres.Standbys;
+import io.matriarch.postgres.server.ExternalDirectories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,12 +62,16 @@ class ExternalDirectoriesTest {
         b.mustRun(cloneOfA());
 
         Standbys.stop(b, StopMode.IMMEDIATE);
+        Path table = b.data().resolve(a.sql("SELECT pg_relation_filepath('t')")).toRealPath();
         delete(b.data());
         b.reopen();
         b.mustRun(cloneOfA());
         assertWalOnItsDisk();
         assertThat(b.sql("SELECT count(*) FROM t")).isEqualTo("9");
-        assertThat(entries(wal.getParent())).containsExactly(wal);
+        assertThat(entries(saved(wal))).anyMatch(e -> e.toString().matches(".*/\\p{XDigit}{24}"));
+        assertThat(saved(space).resolve(space.toRealPath().relativize(table))).exists();
+        delete(saved(wal));
+        delete(saved(space));
 
         Standbys.stop(b, StopMode.FAST);
         Path old = Files.move(b.data(), b.home.resolve("data.old"));
@@ -138,16 +144,70 @@ class ExternalDirectoriesTest {
                 walOfA.getParent(), PosixFilePermissions.fromString("r-x------"));
         a.postBootstrap = Optional.of("false");
         assertThat(a.run(new PostgresAction.Bootstrap())).isInstanceOf(ActionResult.Failed.class);
+        // Root can rename the directory after all, and the link then follows it.
+        Path link = a.home.resolve("data.failed/pg_wal");
+        Files.delete(link);
+        Files.createSymbolicLink(link, walOfA);
         a.postBootstrap = Optional.empty();
         a.mustRun(new PostgresAction.Bootstrap());
         assertThat(a.data().resolve("pg_wal").toRealPath()).isEqualTo(walOfA);
 
         Standbys.stop(a, StopMode.FAST);
         delete(a.data());
-        a.mustRun(new PostgresAction.Bootstrap());
-        assertThat(a.data().resolve("pg_wal").toRealPath()).isEqualTo(walOfA);
+        String segment = "0000000100000007000000A1";
+        Files.createFile(walOfA.resolve(segment));
+        boolean renamed = a.run(new PostgresAction.Bootstrap()).succeeded();
+        assertThat((renamed ? saved(walOfA) : walOfA).resolve(segment)).exists();
         Files.setPosixFilePermissions(
                 walOfA.getParent(), PosixFilePermissions.fromString("rwx------"));
+    }
+
+    @Test
+    void aReinitializationDeletesOnlyWalAndReportsUnarchivedSegments() throws Exception {
+        a.mustRun(new PostgresAction.Bootstrap());
+        copyWith("--waldir=" + wal);
+        b.mustRun(cloneOfA());
+        Path dump = Files.createFile(wal.resolve("matriarch.dump"));
+        assertRefused(reinitialize(), wal);
+        Files.delete(dump);
+
+        Files.writeString(wal.resolve("pgsql_tmp.matriarch_probe"), "");
+        assertReportsGap(b, reinitialize());
+        assertWalOnItsDisk();
+        assertThat(entries(wal.getParent())).containsExactly(wal);
+    }
+
+    @Test
+    void aRewindReportsUnarchivedSegments() throws Exception {
+        a.mustRun(new PostgresAction.Bootstrap());
+        b.reopen();
+        b.mustRun(cloneOfA());
+        b.mustRun(new PostgresAction.Promote(0));
+        b.sql("CHECKPOINT");
+        a.sql("CREATE TABLE diverged ()");
+        assertReportsGap(a, new PostgresAction.Rewind(b.member(Role.PRIMARY)));
+    }
+
+    private static void assertReportsGap(Node node, PostgresAction action) throws Exception {
+        String segment = "0000000100000007000000A1";
+        Path kept = own(Files.createDirectory(node.data().resolve("pg_wal/matriarch_unarchived")));
+        Files.createFile(kept.resolve(segment));
+        try (LogLines log = new LogLines(ExternalDirectories.class)) {
+            node.mustRun(action);
+            assertThat(kept).doesNotExist();
+            assertThat(log.lines())
+                    .filteredOn(line -> line.startsWith("ERROR"))
+                    .singleElement()
+                    .asString()
+                    .contains(segment, "gap");
+        }
+    }
+
+    private static Path saved(Path directory) throws IOException {
+        return entries(directory.getParent()).stream()
+                .filter(other -> other.toString().startsWith(directory + ".saved-"))
+                .findFirst()
+                .orElseThrow();
     }
 
     /** Creates a tablespace with a table, and returns the option that maps it. */
