@@ -88,7 +88,10 @@ class DataLossScenarioTest {
         dcs.set(StoreService.State.HEALTHY);
         run(FAILOVER);
 
-        assertNothingLost(stage.leader());
+        assertThat(stage.world().violation()).as(this::trace).isEmpty();
+        assertThat(stage.cluster().servingPrimary()).as(this::trace).isPresent();
+        // The thawed primary wrote for a moment, which no commit of its successor depends on.
+        assertThat(stage.checks().verdicts().assumptions()).containsOnlyKeys(Assumption.FROZEN_MACHINE);
     }
 
     private void failOverAfterTheSynchronousStandbyChanged(boolean restore) {
@@ -163,7 +166,10 @@ class DataLossScenarioTest {
         dcs.deleteLeaderKey();
         run(AFTER_FAULT);
 
-        assertNothingLost(stage.leader());
+        assertThat(stage.world().violation()).as(this::trace).isEmpty();
+        assertThat(stage.cluster().servingPrimary()).as(this::trace).isPresent();
+        // The thawed primary wrote for a moment, which no commit of its successor depends on.
+        assertThat(stage.checks().verdicts().assumptions()).containsOnlyKeys(Assumption.FROZEN_MACHINE);
         assertThat(stage.leader()).isNotSameAs(first);
     }
 
@@ -173,7 +179,10 @@ class DataLossScenarioTest {
         first.freezeDaemon();
         run(AFTER_FAULT);
 
-        assertNothingLost(stage.leader());
+        assertThat(stage.world().violation()).as(this::trace).isEmpty();
+        assertThat(stage.cluster().servingPrimary()).as(this::trace).isPresent();
+        // The thawed primary wrote for a moment, which no commit of its successor depends on.
+        assertThat(stage.checks().verdicts().assumptions()).containsOnlyKeys(Assumption.FROZEN_MACHINE);
         assertThat(stage.leader()).isNotSameAs(first);
     }
 

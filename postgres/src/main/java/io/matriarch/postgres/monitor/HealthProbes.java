@@ -44,12 +44,15 @@ public final class HealthProbes {
 
     /** Returns when the probe has had any response, or at once if PostgreSQL is not running. */
     public void run(HealthProbe probe) {
-        if (instance.postmaster().isEmpty()) {
+        // Without the lock file, the data directory is being deleted and must get no new file.
+        Optional<PostmasterFile> server =
+                instance.postmaster().flatMap(any -> PostmasterFile.read(instance.dataPath()));
+        if (server.isEmpty()) {
             return;
         }
         try {
             switch (probe) {
-                case CONNECTION -> connect();
+                case CONNECTION -> connect(server.get());
                 case DATA_DISK -> write(instance.dataPath());
                 case WAL_DISK -> write(instance.dataPath().resolve("pg_wal"));
                 default -> throw new IllegalArgumentException(probe.key() + " needs no request");
@@ -66,14 +69,12 @@ public final class HealthProbes {
     }
 
     /** A server that is starting or stopping need not accept connections. */
-    private void connect() throws IOException {
-        Optional<PostmasterFile> server =
-                PostmasterFile.read(instance.dataPath()).filter(PostmasterFile::ready);
-        if (server.isEmpty()) {
+    private void connect(PostmasterFile server) throws IOException {
+        if (!server.ready()) {
             return;
         }
         ConnectionProbe probe =
-                new ConnectionProbe(server.get(), instance.config().useUnixSocket());
+                new ConnectionProbe(server, instance.config().useUnixSocket());
         if (answersQueries.getAsBoolean()) {
             probe.connect();
         } else {

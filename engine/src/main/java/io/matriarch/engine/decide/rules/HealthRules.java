@@ -31,7 +31,7 @@ final class HealthRules {
             HealthRules::isKilled, HealthRules::release),
         maybe(143, "The leader's PostgreSQL hangs and the operator has requested a failover: kill PostgreSQL if the candidate can take over",
             s -> hangs(s) && isFailoverRequested(s), HealthRules::failOverAsRequested),
-        rule(145, "The leader's PostgreSQL hangs and primary_health.mode is failover: kill PostgreSQL if another member can take over",
+        rule(145, "The leader's PostgreSQL hangs and automatic failover for that is on: kill PostgreSQL if another member can take over",
             HealthRules::isFailoverDue, HealthRules::failOver));
     // spotless:on
 
