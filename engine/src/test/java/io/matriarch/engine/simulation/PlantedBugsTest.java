@@ -476,7 +476,8 @@ class PlantedBugsTest {
                                         ? new PostgresAction.StartPrimary(start.timeout())
                                         : action),
                 "I1",
-                "I3");
+                "I3",
+                "S6");
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.matriarch.engine.decide.rules;
 
+import io.matriarch.engine.model.Member;
+import io.matriarch.engine.decide.state.PeerAnswer;
 import static io.matriarch.engine.decide.rules.Candidacy.LEADERLESS;
 import static io.matriarch.engine.decide.rules.Rule.maybe;
 import static io.matriarch.engine.decide.rules.Rule.rule;
@@ -101,12 +103,31 @@ final class ElectionRules {
                 .then(new Effect.Renew());
     }
 
-    /** A renewal can re-create the key after another member has led. Only a later read shows it. */
+    /**
+     * A renewal can re-create the key after another member has led. Only a later read shows that,
+     * and after a restore of the DCS only the terms of the other members do.
+     */
     private static Move beginTerm(Situation s) {
-        return s.lease().found() && !s.isViewNewerThanLease()
-                ? Move.say(s, "checking that no other member has been the leader")
-                        .then(new Effect.ReadDcs())
-                : announceTerm(s);
+        Move checking = Move.say(s, "checking that no other member has been the leader");
+        if (s.lease().found() && !s.isViewNewerThanLease()) {
+            return checking.then(new Effect.ReadDcs());
+        }
+        Set<Member> others = Ballots.electorate(s);
+        long since = s.memory().leader().tenure().orElseThrow().since();
+        Set<String> unasked = new TreeSet<>();
+        boolean pending = false;
+        for (Member other : others) {
+            PeerAnswer answer = s.peers().get(other.name());
+            if (answer == null || answer.askedAt() - since < 0) {
+                unasked.add(other.name());
+            } else {
+                pending |= answer.pending();
+            }
+        }
+        if (!unasked.isEmpty()) {
+            return checking.then(new Effect.Probe(unasked));
+        }
+        return pending ? checking.lookAgainAfter(LEADERLESS) : announceTerm(s);
     }
 
     /** Begins a term, and lets the next rule run at once. */

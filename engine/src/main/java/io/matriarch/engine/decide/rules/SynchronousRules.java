@@ -214,6 +214,7 @@ final class SynchronousRules {
         return s.memory()
                 .synchrony()
                 .before()
+                .filter(before -> !before.equals(s.cluster().sync()))
                 .filter(before -> isOn(s) && s.cluster().sync().equals(successorOf(s, before)));
     }
 

@@ -203,7 +203,7 @@ class ElectionRulesTest {
                 arguments(
                         702,
                         "a newer view shows no other leader",
-                        renewedBlindly().knowing(term(3, "a")),
+                        renewedBlindly().knowing(term(3, "a")).silentPeer("b").silentPeer("c"),
                         Effect.DecideAgain.class),
                 arguments(
                         700,

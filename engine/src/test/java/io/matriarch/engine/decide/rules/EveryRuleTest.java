@@ -188,7 +188,7 @@ class EveryRuleTest {
                         702,
                         "a primary has a new lease",
                         holding().primary().beforeItsTerm(),
-                        Effect.DecideAgain.class),
+                        Effect.Probe.class),
                 row(
                         804,
                         "nobody knows who has the commits",

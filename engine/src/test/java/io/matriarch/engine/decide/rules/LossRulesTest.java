@@ -64,6 +64,13 @@ class LossRulesTest {
                                 .orElse(memory));
     }
 
+    @Test
+    void aSyncKeyThatNeedsNoRestoringDoesNotDelayTheRelease() {
+        SyncState same = new SyncState(Optional.of("a"), List.of(), 0);
+
+        assertThat(SynchronousRules.beforeRelease(takingOver(Optional.of(same)).now())).isEmpty();
+    }
+
     static Stream<Arguments> cutOff() {
         Situations cut = member().alone().ledBy("a").leaseProvenBefore(Duration.ofSeconds(12));
         return Stream.of(
