@@ -1,9 +1,7 @@
 package io.matriarch.engine.model;
 
-import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.Locale;
-import java.util.UUID;
 
 /**
  * The {@code application_name} under which a member streams. Normally that is its name. But
@@ -22,10 +20,9 @@ public final class ApplicationName {
         if (printable.equals(member) && member.length() <= LONGEST) {
             return member;
         }
-        byte[] bytes = member.toLowerCase(Locale.ROOT).getBytes(StandardCharsets.UTF_8);
         return printable.substring(0, Math.min(printable.length(), LONGEST - HASH_LENGTH - 1))
                 + "~"
-                + UUID.nameUUIDFromBytes(bytes).toString().substring(0, HASH_LENGTH);
+                + "%08x".formatted(member.toLowerCase(Locale.ROOT).hashCode());
     }
 
     /** The member that uses this {@code application_name}; the value itself if none does. */
