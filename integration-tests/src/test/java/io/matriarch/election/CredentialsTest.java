@@ -62,7 +62,12 @@ class CredentialsTest {
     @Test
     void aReloadAppliesACorrectedPassword() throws Exception {
         // By default, initdb trusts local connections.
-        Node primary = cluster.start(Plans.replace(Plans.asynchronous().withMembers(2), "- data-checksums", "- auth: md5"));
+        Node primary =
+                cluster.start(
+                        Plans.replace(
+                                Plans.asynchronous().withMembers(2),
+                                "- data-checksums",
+                                "- auth: md5"));
         Node standby = cluster.others(primary).get(0);
         Path file = cluster.lab().directory().resolve(standby.name() + ".yml");
         String correct = Files.readString(file);

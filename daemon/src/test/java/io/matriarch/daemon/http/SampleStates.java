@@ -95,7 +95,9 @@ final class SampleStates {
                 "pg2",
                 "demo",
                 Optional.of(local),
-                local.status().isPresent() ? Health.GOOD : new Health(List.of(HealthProbe.WAL_DISK), true, true),
+                local.status().isPresent()
+                        ? Health.GOOD
+                        : new Health(List.of(HealthProbe.WAL_DISK), true, true),
                 leader,
                 api.member.view,
                 api.member.view,

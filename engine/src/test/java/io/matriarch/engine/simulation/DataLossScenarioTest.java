@@ -91,7 +91,8 @@ class DataLossScenarioTest {
         assertThat(stage.world().violation()).as(this::trace).isEmpty();
         assertThat(stage.cluster().servingPrimary()).as(this::trace).isPresent();
         // The thawed primary wrote for a moment, which no commit of its successor depends on.
-        assertThat(stage.checks().verdicts().assumptions()).containsOnlyKeys(Assumption.FROZEN_MACHINE);
+        assertThat(stage.checks().verdicts().assumptions())
+                .containsOnlyKeys(Assumption.FROZEN_MACHINE);
     }
 
     private void failOverAfterTheSynchronousStandbyChanged(boolean restore) {
@@ -169,7 +170,8 @@ class DataLossScenarioTest {
         assertThat(stage.world().violation()).as(this::trace).isEmpty();
         assertThat(stage.cluster().servingPrimary()).as(this::trace).isPresent();
         // The thawed primary wrote for a moment, which no commit of its successor depends on.
-        assertThat(stage.checks().verdicts().assumptions()).containsOnlyKeys(Assumption.FROZEN_MACHINE);
+        assertThat(stage.checks().verdicts().assumptions())
+                .containsOnlyKeys(Assumption.FROZEN_MACHINE);
         assertThat(stage.leader()).isNotSameAs(first);
     }
 
@@ -182,7 +184,8 @@ class DataLossScenarioTest {
         assertThat(stage.world().violation()).as(this::trace).isEmpty();
         assertThat(stage.cluster().servingPrimary()).as(this::trace).isPresent();
         // The thawed primary wrote for a moment, which no commit of its successor depends on.
-        assertThat(stage.checks().verdicts().assumptions()).containsOnlyKeys(Assumption.FROZEN_MACHINE);
+        assertThat(stage.checks().verdicts().assumptions())
+                .containsOnlyKeys(Assumption.FROZEN_MACHINE);
         assertThat(stage.leader()).isNotSameAs(first);
     }
 

@@ -73,8 +73,7 @@ public final class HealthProbes {
         if (!server.ready()) {
             return;
         }
-        ConnectionProbe probe =
-                new ConnectionProbe(server, instance.config().useUnixSocket());
+        ConnectionProbe probe = new ConnectionProbe(server, instance.config().useUnixSocket());
         if (answersQueries.getAsBoolean()) {
             probe.connect();
         } else {

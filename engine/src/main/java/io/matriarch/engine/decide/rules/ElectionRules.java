@@ -1,7 +1,5 @@
 package io.matriarch.engine.decide.rules;
 
-import io.matriarch.engine.model.Member;
-import io.matriarch.engine.decide.state.PeerAnswer;
 import static io.matriarch.engine.decide.rules.Candidacy.LEADERLESS;
 import static io.matriarch.engine.decide.rules.Rule.maybe;
 import static io.matriarch.engine.decide.rules.Rule.rule;
@@ -11,11 +9,13 @@ import io.matriarch.engine.decide.election.RecordedState;
 import io.matriarch.engine.decide.rules.Rule.Move;
 import io.matriarch.engine.decide.state.ActionMemory.FailedPromotion;
 import io.matriarch.engine.decide.state.Memory;
+import io.matriarch.engine.decide.state.PeerAnswer;
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.decide.state.Vacancy;
 import io.matriarch.engine.model.Branch;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.FailoverRequest;
+import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.ServerState;
 import io.matriarch.engine.model.Settings.SynchronousMode;
