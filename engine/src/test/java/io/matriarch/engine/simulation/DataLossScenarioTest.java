@@ -167,11 +167,7 @@ class DataLossScenarioTest {
         dcs.deleteLeaderKey();
         run(AFTER_FAULT);
 
-        assertThat(stage.world().violation()).as(this::trace).isEmpty();
-        assertThat(stage.cluster().servingPrimary()).as(this::trace).isPresent();
-        // The thawed primary wrote for a moment, which no commit of its successor depends on.
-        assertThat(stage.checks().verdicts().assumptions())
-                .containsOnlyKeys(Assumption.FROZEN_MACHINE);
+        assertNothingLost(stage.leader());
         assertThat(stage.leader()).isNotSameAs(first);
     }
 
@@ -181,11 +177,7 @@ class DataLossScenarioTest {
         first.freezeDaemon();
         run(AFTER_FAULT);
 
-        assertThat(stage.world().violation()).as(this::trace).isEmpty();
-        assertThat(stage.cluster().servingPrimary()).as(this::trace).isPresent();
-        // The thawed primary wrote for a moment, which no commit of its successor depends on.
-        assertThat(stage.checks().verdicts().assumptions())
-                .containsOnlyKeys(Assumption.FROZEN_MACHINE);
+        assertNothingLost(stage.leader());
         assertThat(stage.leader()).isNotSameAs(first);
     }
 
