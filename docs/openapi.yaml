@@ -551,6 +551,9 @@ paths:
         '400': {$ref: '#/components/responses/BadRequest'}
         '401': {$ref: '#/components/responses/Unauthorized'}
         '403': {$ref: '#/components/responses/Forbidden'}
+        '409':
+          description: The configuration was changed at the same time, during a rolling restart or a major upgrade. Send the request again.
+          content: {text/html: {schema: {type: string}}}
         '411': {$ref: '#/components/responses/LengthRequired'}
         '413': {$ref: '#/components/responses/TooLarge'}
         '422': {$ref: '#/components/responses/InvalidConfig'}

@@ -27,7 +27,7 @@ public final class Finish implements Procedure {
 
     @Override
     public String name() {
-        return Participants.PROCEDURE;
+        return MaintenanceRun.MAJOR_UPGRADE;
     }
 
     @Override

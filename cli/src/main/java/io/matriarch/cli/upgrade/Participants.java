@@ -31,8 +31,6 @@ import java.util.function.Function;
 
 /** The members of an upgrade: what they reported when the command began, and requests to them. */
 final class Participants {
-    static final String PROCEDURE = "major upgrade";
-
     /** For steps in the outage that take seconds, unless the member is lost. */
     static final Duration MINUTES = Duration.ofMinutes(10);
 

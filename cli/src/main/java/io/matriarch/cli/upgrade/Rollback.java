@@ -29,7 +29,7 @@ public final class Rollback implements Procedure {
 
     @Override
     public String name() {
-        return Participants.PROCEDURE;
+        return MaintenanceRun.MAJOR_UPGRADE;
     }
 
     @Override

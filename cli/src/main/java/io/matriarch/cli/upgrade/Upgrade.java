@@ -21,7 +21,7 @@ public final class Upgrade implements Procedure {
 
     @Override
     public String name() {
-        return Participants.PROCEDURE;
+        return MaintenanceRun.MAJOR_UPGRADE;
     }
 
     @Override

@@ -143,7 +143,7 @@ final class ClusterEndpoints {
             return Response.page(503);
         }
         Map<String, Object> before = current.get();
-        Map<String, Object> after = DynamicConfig.patch(before, patch);
+        Map<String, Object> after = MaintenanceRunCodec.keepingRun(before, DynamicConfig.patch(before, patch));
         if (after.equals(before) && view.config().isPresent()) {
             return stored(after);
         }
@@ -168,7 +168,8 @@ final class ClusterEndpoints {
     }
 
     private Response put(Map<String, Object> replacement, boolean forced) {
-        Map<String, Object> before = store.read().config().orElse(Map.of());
+        ClusterView view = store.read();
+        Map<String, Object> before = view.config().orElse(Map.of());
         Map<String, Object> document = MaintenanceRunCodec.keepingRun(before, replacement);
         if (before.equals(document)) {
             return stored(document);
@@ -177,8 +178,11 @@ final class ClusterEndpoints {
         if (refusal.isPresent()) {
             return refusal.get();
         }
-        if (!store.config(document, Guard.any()).isApplied()) {
-            return Response.page(502);
+        // An unconditional write could bring back a maintenance run that has just ended.
+        boolean hasRun = MaintenanceRunCodec.read(view).isPresent();
+        Guard guard = hasRun ? Guard.version(view.configVersion().orElseThrow()) : Guard.any();
+        if (!store.config(document, guard).isApplied()) {
+            return Response.page(hasRun ? 409 : 502);
         }
         control.wake();
         return stored(document);

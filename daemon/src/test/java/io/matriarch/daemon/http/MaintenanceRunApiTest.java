@@ -40,6 +40,15 @@ class MaintenanceRunApiTest {
     }
 
     @Test
+    void aPatchNeitherChangesNorCreatesARun() {
+        api.call("PATCH", "/config", "{\"maintenance_run\": null}");
+        assertThat(api.seen().call("GET", "/config")).contains("rolling restart");
+
+        api.put("config", "{\"ttl\": 40}").seen().call("PATCH", "/config", CONFIG);
+        assertThat(api.seen().call("GET", "/config")).doesNotContain("rolling restart");
+    }
+
+    @Test
     void aConfigurationThatIsOnlyStoredDoesNotCountAsApplied() {
         assertThat(api.call("GET", "/config?applied=true")).startsWith("503");
     }

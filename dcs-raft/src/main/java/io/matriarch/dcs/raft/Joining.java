@@ -259,8 +259,9 @@ final class Joining {
                 store.getRaftConf().getPeer(Group.id(self)) != null
                         && store.getInfo().getLifeCycleState() == LifeCycle.State.RUNNING;
         if (told) {
-            raft.record(self, Optional.empty());
+            // First, because the quorum may already depend on this member's log.
             MemberFolder.joined(folder);
+            raft.record(self, Optional.empty());
             LOG.info("Raft member {} has joined the Raft group", self);
         } else {
             tell("was accepted by the other members and is waiting for the new membership list");

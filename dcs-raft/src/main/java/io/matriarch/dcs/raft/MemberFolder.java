@@ -19,6 +19,7 @@ final class MemberFolder {
 
     private static final String LOG_PREFIX = "log_";
     private static final String SNAPSHOTS = "sm";
+    private static final String GROUP_NAME = "\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}";
 
     /** Names the member's group, unless that is the original one. */
     private static final String GROUP = "group-id";
@@ -28,6 +29,9 @@ final class MemberFolder {
 
     /** The data of the group that the member left last. It is never read. */
     private static final String FORMER = "former-group";
+
+    /** Where a recovery builds the new group. */
+    private static final String STAGE = "recovery";
 
     private MemberFolder() {}
 
@@ -69,6 +73,29 @@ final class MemberFolder {
             leave(folder);
         }
         prepare(folder);
+        assign(folder, group);
+    }
+
+    /** An empty storage directory for a recovery. */
+    static Path emptyStage(Path folder) throws IOException {
+        remove(folder.resolve(STAGE));
+        return Files.createDirectory(folder.resolve(STAGE));
+    }
+
+    /**
+     * Replaces the member's group with the staged one. The member must be stopped. After a crash,
+     * the directory has either the old group or the new one, with all its data.
+     */
+    static void adoptStaged(Path folder, GroupIdentity group) throws IOException {
+        prepare(folder);
+        Files.move(
+                folder.resolve(STAGE).resolve(group.toString()), folder.resolve(group.toString()));
+        remove(folder.resolve(STAGE));
+        SnapshotFiles.force(folder);
+        assign(folder, group);
+    }
+
+    private static void assign(Path folder, GroupIdentity group) throws IOException {
         Path temporary = folder.resolve(GROUP + ".tmp");
         SnapshotFiles.write(temporary, (group + "\n").getBytes(StandardCharsets.US_ASCII));
         Files.move(temporary, folder.resolve(GROUP), StandardCopyOption.ATOMIC_MOVE);
@@ -100,11 +127,15 @@ final class MemberFolder {
      */
     static boolean prepare(Path folder) throws IOException {
         Path data = data(folder);
+        // Ratis would start every group that it finds here.
+        for (Path other : groupDirectories(folder)) {
+            if (!other.equals(data)) {
+                setAside(other);
+            }
+        }
         boolean joined = !Files.exists(unfinished(folder));
         if (joined && hasLeft(folder) && holdsEntries(data)) {
-            remove(folder.resolve(FORMER));
-            Files.move(data, folder.resolve(FORMER));
-            SnapshotFiles.force(folder);
+            setAside(data);
         }
         if (joined && holdsEntries(data)) {
             if (!Files.exists(data.resolve("current").resolve(VOTE))) {
@@ -121,6 +152,20 @@ final class MemberFolder {
         remove(data);
         Files.deleteIfExists(unfinished(folder));
         return false;
+    }
+
+    private static List<Path> groupDirectories(Path folder) throws IOException {
+        try (Stream<Path> entries = Files.list(folder)) {
+            return entries.filter(entry -> entry.getFileName().toString().matches(GROUP_NAME))
+                    .toList();
+        }
+    }
+
+    private static void setAside(Path data) throws IOException {
+        Path former = data.resolveSibling(FORMER);
+        remove(former);
+        Files.move(data, former);
+        SnapshotFiles.force(data.getParent());
     }
 
     private static Path data(Path folder) throws IOException {

@@ -76,7 +76,7 @@ final class RaftAdmin implements AutoCloseable {
         if (isVoter(survey, member)) {
             return;
         }
-        if (wire.admin().identify(member, REQUEST).join() == AdminCalls.Release.UNKNOWN) {
+        if (!responds(member)) {
             throw new Refusal(
                     "%s does not respond; start it first, with this address in raft.self_addr",
                     member);
@@ -86,6 +86,18 @@ final class RaftAdmin implements AutoCloseable {
         await(
                 member + " was admitted, but has not joined; see its log",
                 () -> Membership.contains(raft.voters(), member) && hasJoined(raft, member));
+    }
+
+    /** Retries, because a member closes its port for a moment when it changes its group. */
+    private boolean responds(Address member) throws InterruptedException {
+        Deadline deadline = within(REQUEST);
+        while (wire.admin().identify(member, REQUEST).join() == AdminCalls.Release.UNKNOWN) {
+            if (deadline.passed()) {
+                return false;
+            }
+            TimeUnit.MILLISECONDS.sleep(PAUSE.toMillis());
+        }
+        return true;
     }
 
     private static void record(Membership raft, Address member, Admission admission)

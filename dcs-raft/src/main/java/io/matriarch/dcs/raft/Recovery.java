@@ -21,7 +21,6 @@ import org.slf4j.LoggerFactory;
  * @param keys what the new group takes over: values by cluster path and key
  */
 record Recovery(GroupIdentity group, Map<String, Map<String, String>> keys) {
-    private static final Logger LOG = LoggerFactory.getLogger(Recovery.class);
     private static final Duration STARTUP = Duration.ofSeconds(30);
 
     /**
@@ -53,11 +52,9 @@ record Recovery(GroupIdentity group, Map<String, Map<String, String>> keys) {
     /**
      * @param server started, without any group
      */
-    void run(
-            RaftServer server, RaftSettings settings, Optional<GrpcTlsConfig> security, Path folder)
+    void run(RaftServer server, RaftSettings settings, Optional<GrpcTlsConfig> security)
             throws IOException {
         Address self = settings.self().orElseThrow();
-        MemberFolder.beginJoining(folder);
         Joining.enter(server, group.with(List.of(self)));
         NewestGroup unpublished = new NewestGroup();
         unpublished.offer(group);
@@ -65,8 +62,6 @@ record Recovery(GroupIdentity group, Map<String, Map<String, String>> keys) {
             awaitLeader(wire, self, settings);
             writeKeys(new Membership(wire, List.of(self), settings));
         }
-        MemberFolder.joined(folder);
-        LOG.warn("Raft member {} has recovered the Raft group, and is now its only voter", self);
     }
 
     private static void awaitLeader(Wire wire, Address self, RaftSettings settings) {

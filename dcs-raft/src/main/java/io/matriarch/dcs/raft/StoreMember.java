@@ -120,8 +120,39 @@ final class StoreMember implements AutoCloseable, RatisMachine.Events {
     }
 
     private void begin() throws IOException, InterruptedException {
-        Optional<Recovery> recovering = takeRecovery();
-        boolean known = prepareFolder(recovering);
+        Optional<Recovery> requested = takeRecovery();
+        if (requested.isPresent()) {
+            recover(requested.get());
+        }
+        boolean known = prepareFolder();
+        Optional<RaftServer> server = start(folder, known);
+        if (server.isPresent() && !known) {
+            LOG.info("Raft member {} has no data yet; contacting the other members", self);
+            new Joining(settings, folder, group, server.get(), wire, this::mustStopJoining).run();
+        }
+        if (!isOver()) {
+            LOG.info("embedded Raft started on {}", self);
+        }
+    }
+
+    /** Builds the new group beside the old one, so an interrupted recovery changes nothing. */
+    private void recover(Recovery requested) throws IOException {
+        group = requested.group();
+        Optional<RaftServer> server = start(MemberFolder.emptyStage(folder), false);
+        if (server.isPresent()) {
+            requested.run(server.get(), settings, security);
+            end();
+            MemberFolder.adoptStaged(folder, group);
+            LOG.warn(
+                    "Raft member {} has recovered the Raft group, and is now its only voter", self);
+        }
+    }
+
+    /**
+     * @param known whether the directory has data of the group
+     * @return empty if this member has been closed
+     */
+    private Optional<RaftServer> start(Path storage, boolean known) throws IOException {
         Parameters parameters = new Parameters();
         security.ifPresent(tls -> GrpcConfigKeys.TLS.setConf(parameters, tls));
         ControlService.addTo(parameters, newest, this::requestRecovery);
@@ -132,7 +163,7 @@ final class StoreMember implements AutoCloseable, RatisMachine.Events {
         RaftServer server =
                 builder.setServerId(Group.id(self))
                         .setStateMachineRegistry(id -> new RatisMachine(this))
-                        .setProperties(MemberProperties.of(settings, folder))
+                        .setProperties(MemberProperties.of(settings, storage))
                         .setParameters(parameters)
                         .setOption(RaftStorage.StartupOption.RECOVER)
                         .build();
@@ -143,29 +174,14 @@ final class StoreMember implements AutoCloseable, RatisMachine.Events {
         if (isClosed()) {
             // It was closed while it waited for the partners.
             end();
-            return;
+            return Optional.empty();
         }
         server.start();
-        if (recovering.isPresent()) {
-            recovering.get().run(server, settings, security, folder);
-            // Only now do clients learn of the group, so none sees it without the kept keys.
-            newest.offer(group);
-        } else if (!known) {
-            LOG.info("Raft member {} has no data yet; contacting the other members", self);
-            new Joining(settings, folder, group, server, wire, this::mustStopJoining).run();
-        }
-        if (!isOver()) {
-            LOG.info("embedded Raft started on {}", self);
-        }
+        return Optional.of(server);
     }
 
     /** Chooses the group, and returns whether this member has data of that group. */
-    private boolean prepareFolder(Optional<Recovery> recovering) throws IOException {
-        if (recovering.isPresent()) {
-            group = recovering.get().group();
-            MemberFolder.switchTo(folder, group);
-            return false;
-        }
+    private boolean prepareFolder() throws IOException {
         group = MemberFolder.group(folder);
         newest.offer(group);
         monitor.leaveIfReplaced(folder);
@@ -204,6 +220,12 @@ final class StoreMember implements AutoCloseable, RatisMachine.Events {
         Optional<RaftServer.Division> member = division();
         if (!next.isNewerThan(newest.get()) || !next.isNewerThan(group) || recovery.isPresent()) {
             return Optional.of("another recovery is in progress or has just ended");
+        }
+        if (MemberFolder.hasLeft(folder)) {
+            return Optional.of(
+                    "it is no longer a voter, and its group may still have a quorum; list the"
+                            + " current voters in raft.partner_addrs, or empty \"%s\" if all are lost"
+                                    .formatted(folder));
         }
         if (member.filter(monitor::hasLeader).isPresent()) {
             return Optional.of("it is in contact with a Raft leader, so the quorum is not lost");

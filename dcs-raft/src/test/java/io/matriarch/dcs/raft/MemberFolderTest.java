@@ -96,6 +96,34 @@ class MemberFolderTest {
     }
 
     @Test
+    void aRecoveryReplacesTheOldGroupOnlyWhenItIsComplete() throws IOException {
+        write("current/raft-meta");
+        Path log = write("current/log_inprogress_0");
+        GroupIdentity newer = GroupIdentity.ORIGINAL.successor(Instant.EPOCH);
+        Path moved = folder.resolve(newer.toString());
+
+        // A crash has left the new group in its place, before the directory was assigned to it.
+        Files.move(stage(newer), moved);
+        assertThat(MemberFolder.prepare(folder)).isTrue();
+        assertThat(log).exists();
+        assertThat(moved).doesNotExist();
+
+        stage(newer);
+        MemberFolder.adoptStaged(folder, newer);
+        assertThat(MemberFolder.prepare(folder)).isTrue();
+        assertThat(MemberFolder.group(folder)).isEqualTo(newer);
+        assertThat(data).doesNotExist();
+    }
+
+    private Path stage(GroupIdentity group) throws IOException {
+        Path staged = MemberFolder.emptyStage(folder).resolve(group.toString());
+        Path current = Files.createDirectories(staged.resolve("current"));
+        Files.createFile(current.resolve("raft-meta"));
+        Files.createFile(current.resolve("log_inprogress_0"));
+        return staged;
+    }
+
+    @Test
     void oneThatWasNotAddedYetIsNone() throws IOException {
         write("current/raft-meta");
         write("current/log_inprogress_0");

@@ -178,6 +178,19 @@ class RaftAdminTest {
     }
 
     @Test
+    void aRemovedMemberCannotReplaceTheGroup() throws Exception {
+        write(EntryKind.CONFIG, "kept");
+        admin.remove(address(2));
+        cluster.awaitLog(2, WAITING);
+        Section outdated = RaftCluster.section(List.of(address(2)), Map.of());
+        try (RaftAdmin misled = new RaftAdmin(RaftSettings.of(outdated))) {
+            assertThatThrownBy(() -> misled.recover(address(2), Instant.now()))
+                    .hasMessageContaining("no longer a voter");
+        }
+        assertThat(config()).contains("kept");
+    }
+
+    @Test
     void membersThatLostTheirDataAreSurvivorsToo() throws Exception {
         write(EntryKind.CONFIG, "kept");
         awaitReplication();

@@ -1,5 +1,7 @@
 package io.matriarch.engine.codec;
 
+import static io.matriarch.engine.model.MaintenanceRun.KEY;
+
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.MaintenanceRun;
 import java.util.ArrayList;
@@ -10,8 +12,6 @@ import java.util.Optional;
 
 /** Reads and writes the maintenance run, which is a field of the dynamic configuration. */
 public final class MaintenanceRunCodec {
-    public static final String KEY = "maintenance_run";
-
     private MaintenanceRunCodec() {}
 
     public static Optional<MaintenanceRun> read(ClusterView view) {

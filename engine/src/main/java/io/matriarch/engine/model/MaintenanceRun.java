@@ -26,6 +26,17 @@ public record MaintenanceRun(
         Optional<String> owner,
         Optional<String> ping,
         Optional<String> error) {
+    /** The field of the config key. */
+    public static final String KEY = "maintenance_run";
+
+    public static final String MAJOR_UPGRADE = "major upgrade";
+
+    /** Whether this dynamic configuration has the run of an unfinished major upgrade. */
+    public static boolean isUpgradeIn(Map<String, Object> config) {
+        return config.get(KEY) instanceof Map<?, ?> run
+                && MAJOR_UPGRADE.equals(run.get("procedure"));
+    }
+
     /**
      * One step of the plan.
      *

@@ -1,5 +1,6 @@
 package io.matriarch.engine.port;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -28,6 +29,11 @@ public interface PoolerControl {
     /** Resumes each pooler that a member has paused, when its route reaches a primary. */
     default CompletionStage<List<PoolerStatus>> release() {
         return CompletableFuture.completedFuture(List.of());
+    }
+
+    /** How long the pause can delay the beginning of a switchover. */
+    default Duration longestDelay() {
+        return Duration.ZERO;
     }
 
     /** Why a pause for a switchover or restart has failed since this monotonic time, if one has. */

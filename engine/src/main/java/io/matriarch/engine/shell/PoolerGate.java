@@ -71,7 +71,7 @@ final class PoolerGate {
         }
         Attempt attempt = current.get();
         if (attempt.phase == Phase.PAUSING) {
-            return stop.postponed(s, decision);
+            return otherWork(s).orElseGet(() -> stop.postponed(s, decision));
         }
         if (attempt.phase == Phase.FAILED) {
             // A switchover stays refused until the DCS shows that its request is gone.
@@ -82,6 +82,14 @@ final class PoolerGate {
         }
         attempt.phase = Phase.STOPPING;
         return decision;
+    }
+
+    /** A waiting restart or shutdown must not delay a manual failover or any other rule. */
+    private static Optional<Decision> otherWork(Situation s) {
+        Situation unordered = PlannedStop.withoutOrder(s);
+        return Optional.of(Decider.decide(unordered))
+                .filter(other -> !other.effects().isEmpty())
+                .filter(other -> PlannedStop.of(unordered, other).isEmpty());
     }
 
     private Optional<Attempt> begin(PlannedStop stop, Instant now) {

@@ -134,6 +134,19 @@ class PoolerGateTest implements PoolerPort, PoolerPort.Pause {
     }
 
     @Test
+    void aManualFailoverDoesNotWaitForThePauseOfARestart() {
+        gate.decide(restart().now());
+        Decision failover = gate.decide(restart().requested(Optional.empty(), B).now());
+        assertThat(failover).isEqualTo(leader().requested(Optional.empty(), B).decide());
+    }
+
+    @Test
+    void aSwitchoverDoesNotBypassThePauseOfARestart() {
+        gate.decide(restart().now());
+        assertThat(gate.decide(restart().requested(A, B).now()).effects()).isEmpty();
+    }
+
+    @Test
     void aFailedPauseClearsTheSwitchoverAndIsNotRepeated() {
         gate.decide(switchover().now());
         done.accept(Optional.of("busy"));

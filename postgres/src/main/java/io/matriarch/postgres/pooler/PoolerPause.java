@@ -100,7 +100,7 @@ final class PoolerPause implements Runnable {
             return Optional.of("an earlier pause has not ended; try again");
         }
         // A route that cannot be probed now would keep clients waiting until resume_timeout.
-        return group.routeBefore.flatMap(probe -> probe.problem(marker));
+        return group.routeBefore.flatMap(probe -> probe.problemBeforeStop(marker));
     }
 
     private PoolerStatus pause() throws InterruptedException {

@@ -157,6 +157,13 @@ public final class Poolers implements PoolerPort, PoolerControl, AutoCloseable {
         }
     }
 
+    /** The timeout applies to the check of the poolers, and again to their open transactions. */
+    @Override
+    public Duration longestDelay() {
+        return config.map(it -> CHECKPOINT_WAIT.plus(it.pauseTimeout().multipliedBy(2)))
+                .orElse(Duration.ZERO);
+    }
+
     @Override
     public Optional<String> failureSince(long nanos) {
         return lastFailure.filter(failure -> failure.at() - nanos >= 0).map(Failure::reason);

@@ -26,6 +26,9 @@ final class RouteProbe {
     /** For a moment, a load balancer can alternate between the former and the new primary. */
     private static final int PROBES_OF_PROXY = 4;
 
+    private static final String TOO_MANY_CONNECTIONS = "53300";
+    private static final String FULL = "leads to a server without a free connection slot";
+
     private static final String QUERY =
             "SELECT pg_catalog.pg_is_in_recovery(), pg_catalog.host(pg_catalog.inet_server_addr()),"
                     + " pg_catalog.inet_server_port()";
@@ -55,6 +58,11 @@ final class RouteProbe {
 
     RouteProbe(PoolersConfig config) {
         this(config, () -> true);
+    }
+
+    /** Like {@link #problem}, but accepts a full server, because stopping it frees its slots. */
+    Optional<String> problemBeforeStop(Marker marker) {
+        return problem(marker).filter(problem -> !problem.endsWith(FULL));
     }
 
     /** Empty if the route reaches a primary and nothing else; otherwise the reason. */
@@ -95,7 +103,10 @@ final class RouteProbe {
                     ? Optional.empty()
                     : Optional.of("may still include the former primary, which has not started");
         } catch (SQLException e) {
-            return Optional.of("does not reach a primary: " + SqlErrors.text(e));
+            return Optional.of(
+                    TOO_MANY_CONNECTIONS.equals(e.getSQLState())
+                            ? FULL
+                            : "does not reach a primary: " + SqlErrors.text(e));
         }
     }
 

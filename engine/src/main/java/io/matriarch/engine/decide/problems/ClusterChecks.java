@@ -64,6 +64,10 @@ final class ClusterChecks {
                 Finding.of(
                         MAINTENANCE_MODE,
                         "maintenance mode is on, so there is no automatic failover");
+        Optional<String> upgrade = Problems.upgradeRemedy(s);
+        if (upgrade.isPresent()) {
+            return finding.withRemedy(upgrade.get());
+        }
         return Problems.absentLeader(s)
                 .map(
                         leader ->

@@ -77,7 +77,8 @@ final class DcsChecks {
                         .withRemedy(
                                 "start the daemons of the Raft members that are down, until a"
                                         + " majority is running; if their nodes are lost for good,"
-                                        + " follow \"Recover from a lost majority\" in the manual")
+                                        + " read \"Recover from a lost majority\" in the manual,"
+                                        + " and then use \"matriarchctl raft recover\"")
                 : Finding.of(DCS_NO_QUORUM, "the DCS has lost its quorum")
                         .withRemedy(
                                 "start the DCS servers that are down, until a majority is running;"

@@ -141,6 +141,10 @@ final class Failovers {
 
     /** After a resume, a former leader whose daemon is down could go on accepting writes. */
     private Finding inMaintenanceMode(Finding finding, List<Prospect> prospects) {
+        Optional<String> upgrade = Problems.upgradeRemedy(s);
+        if (upgrade.isPresent()) {
+            return finding.withRemedy(upgrade.get());
+        }
         Optional<String> absentLeader = Problems.absentLeader(s);
         if (absentLeader.isEmpty()) {
             return finding.withRemedy(

@@ -1,5 +1,6 @@
 package io.matriarch.engine.decide.problems;
 
+import io.matriarch.engine.model.MaintenanceRun;
 import io.matriarch.engine.decide.state.PeerAnswer;
 import io.matriarch.engine.decide.state.RunningAction;
 import io.matriarch.engine.decide.state.Situation;
@@ -174,5 +175,14 @@ public final class Problems {
             all.removeAll(same);
             all.add(same.get(0).with(Optional.empty(), earliest(same.stream())));
         }
+    }
+
+    /** The remedy for whatever maintenance mode causes, if a major upgrade has turned it on. */
+    static Optional<String> upgradeRemedy(Situation s) {
+        return Optional.of(
+                        "a major upgrade is unfinished, and \"matriarchctl list\" shows its step;"
+                                + " wait for it, or use \"matriarchctl upgrade\" to resume it,"
+                                + " finish it or roll it back")
+                .filter(remedy -> MaintenanceRun.isUpgradeIn(s.settings().document()));
     }
 }

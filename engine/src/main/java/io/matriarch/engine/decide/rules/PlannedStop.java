@@ -93,6 +93,15 @@ public record PlannedStop(Kind kind, Optional<Version> request) {
 
     /** The same situation at an earlier wall-clock time, which only schedules depend on. */
     public static Situation backdated(Situation s, Instant wall) {
+        return copy(s, wall, s.order());
+    }
+
+    /** The same situation as if no restart or shutdown had been requested. */
+    public static Situation withoutOrder(Situation s) {
+        return copy(s, s.wall(), Optional.empty());
+    }
+
+    private static Situation copy(Situation s, Instant wall, Optional<Order> order) {
         return new Situation(
                 s.me(),
                 s.settings(),
@@ -111,7 +120,7 @@ public record PlannedStop(Kind kind, Optional<Version> request) {
                 s.peers(),
                 s.servers(),
                 s.formerMembers(),
-                s.order(),
+                order,
                 s.memory());
     }
 

@@ -142,6 +142,17 @@ class ProblemChecksTest {
                         "\"starting\"",
                         "wait for its start"),
                 new Row(
+                        onReplica()
+                                .where(
+                                        s ->
+                                                s.stoppedPeer("b")
+                                                        .paused()
+                                                        .configured("maintenance_run", Map.of("procedure", "major upgrade"))
+                                                        .knowing(SampleTerms.term(3, "b"))),
+                        "critical no_primary, warning maintenance_mode",
+                        "b holds the leader lease",
+                        "a major upgrade is unfinished"),
+                new Row(
                         onPrimary().where(Situations::paused),
                         "warning maintenance_mode",
                         "",
