@@ -26,7 +26,10 @@ record PackageLayout(String name, List<String> layers, Set<String> entryTypes) {
                             "os sql server conf slots lifecycle rewind replication clone bootstrap"
                                     + " monitor diagnostics pooler upgrade .",
                             "LocalPostgres LocalPostgresSetup DirectoryLock RunningServer StartupGuard Poolers MemberUpgrade UpgradeCluster"),
-                    of("cli", "terminal client view generate option flow maintenance upgrade command .", "Ctl"),
+                    of(
+                            "cli",
+                            "terminal client view generate option flow maintenance upgrade command .",
+                            "Ctl"),
                     of(
                             "engine.decide",
                             "election state rules explain problems",

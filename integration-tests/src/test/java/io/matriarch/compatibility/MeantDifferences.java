@@ -98,9 +98,17 @@ final class MeantDifferences {
                             "POST /explain",
                             ANY,
                             "dry run of a switchover or failover"),
-                    added(Section.REST, "POST /poolers", ANY, "checks, pauses or resumes the [poolers](poolers.md)"),
-added(Section.REST, "POST /upgrade", ANY, "runs one step of a [major upgrade](upgrade.md)"),
-added(
+                    added(
+                            Section.REST,
+                            "POST /poolers",
+                            ANY,
+                            "checks, pauses or resumes the [poolers](poolers.md)"),
+                    added(
+                            Section.REST,
+                            "POST /upgrade",
+                            ANY,
+                            "runs one step of a [major upgrade](upgrade.md)"),
+                    added(
                             Section.REST,
                             "POST /config-check",
                             ANY,
@@ -154,10 +162,18 @@ added(
                             "explain.*",
                             ONLY_HERE,
                             "[shows](explain.md) the current problems, and why a member is or is not the leader"),
-                    added(Section.TOOL, "restart --(rolling|dry-run|cancel)", ONLY_HERE, "the [rolling restart](maintenance.md)"),
-added(Section.TOOL, "raft.*", ONLY_HERE, "shows and changes the voters of [embedded Raft](raft.md)"),
-added(Section.TOOL, "upgrade.*", ONLY_HERE, "the [major upgrade](upgrade.md)"),
-added(
+                    added(
+                            Section.TOOL,
+                            "restart --(rolling|dry-run|cancel)",
+                            ONLY_HERE,
+                            "the [rolling restart](maintenance.md)"),
+                    added(
+                            Section.TOOL,
+                            "raft.*",
+                            ONLY_HERE,
+                            "shows and changes the voters of [embedded Raft](raft.md)"),
+                    added(Section.TOOL, "upgrade.*", ONLY_HERE, "the [major upgrade](upgrade.md)"),
+                    added(
                             Section.TOOL,
                             "generate.*",
                             ONLY_HERE,

@@ -137,7 +137,8 @@ class ReplicaProblemsTest {
         operator.reload(replica);
 
         String explanation = operator.awaitOnly(primary, "restart_pending");
-        assertThat(explanation).contains("max_files_per_process: 1000 -> 900", "--rolling --pending");
+        assertThat(explanation)
+                .contains("max_files_per_process: 1000 -> 900", "--rolling --pending");
         long primaryPostmaster = primary.postmaster();
         operator.runFirstCommand(explanation);
 

@@ -1,2 +1,4 @@
-/** End-to-end tests of {@code matriarchctl upgrade}. They get their versions from dev/postgresql. */
+/**
+ * End-to-end tests of {@code matriarchctl upgrade}. They get their versions from dev/postgresql.
+ */
 package io.matriarch.upgrade;

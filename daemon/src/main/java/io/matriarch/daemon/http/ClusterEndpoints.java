@@ -143,7 +143,8 @@ final class ClusterEndpoints {
             return Response.page(503);
         }
         Map<String, Object> before = current.get();
-        Map<String, Object> after = MaintenanceRunCodec.keepingRun(before, DynamicConfig.patch(before, patch));
+        Map<String, Object> after =
+                MaintenanceRunCodec.keepingRun(before, DynamicConfig.patch(before, patch));
         if (after.equals(before) && view.config().isPresent()) {
             return stored(after);
         }

@@ -120,7 +120,9 @@ final class SwitchoverEndpoints {
         CompletableFuture<Void> change = changes.next();
         long begunAt = ticker.nanos();
         Optional<Response> failed = write(order, view, Optional.empty());
-        Duration patience = checks.patience(control.report().health().isHung()).plus(control.poolers().longestDelay());
+        Duration patience =
+                checks.patience(control.report().health().isHung())
+                        .plus(control.poolers().longestDelay());
         return failed.isPresent()
                 ? now(failed.get())
                 : watch(checks, change, Deadline.after(ticker, patience), checks.unknown(patience))

@@ -5,15 +5,12 @@ import io.matriarch.dcs.raft.machine.Machine;
 import io.matriarch.spi.Deadline;
 import io.matriarch.spi.Ticker;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.ratis.grpc.GrpcTlsConfig;
 import org.apache.ratis.server.RaftServer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The creation of a new Raft group whose only voter is the local member.

@@ -135,7 +135,9 @@ final class Wire implements AutoCloseable {
         return admin;
     }
 
-    /** The members that the Raft leader named in its last reply. The configuration may lack some. */
+    /**
+     * The members that the Raft leader named in its last reply. The configuration may lack some.
+     */
     List<Address> knownMembers() {
         return leaderPeers.stream()
                 .map(peer -> Address.parse(peer.getAddress(), "the address of a Raft member"))

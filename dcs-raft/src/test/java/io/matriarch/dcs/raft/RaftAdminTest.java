@@ -233,7 +233,11 @@ class RaftAdminTest {
     /** Waits until all voters have committed more than any of them has now. */
     private void awaitReplication() {
         awaitQuorum();
-        long now = admin.survey().voters().stream().mapToLong(Response::commitIndex).max().orElseThrow();
+        long now =
+                admin.survey().voters().stream()
+                        .mapToLong(Response::commitIndex)
+                        .max()
+                        .orElseThrow();
         InProcessCluster.await(
                 "all voters have caught up",
                 () -> admin.survey().voters().stream().allMatch(v -> v.commitIndex() > now + 4));
@@ -243,7 +247,11 @@ class RaftAdminTest {
         List<Response> leaders = new ArrayList<>();
         InProcessCluster.await(
                 "there is a leader",
-                () -> leaders.addAll(admin.survey().voters().stream().filter(Response::isLeader).toList()));
+                () ->
+                        leaders.addAll(
+                                admin.survey().voters().stream()
+                                        .filter(Response::isLeader)
+                                        .toList()));
         int member = 0;
         while (!address(member).equals(leaders.get(0).address())) {
             member++;

@@ -230,7 +230,8 @@ final class RaftCluster implements AutoCloseable {
             } catch (IOException e) {
                 LOG.debug("not removed, as it must be", e);
             }
-            return wire.admin().info(addresses.get(leader), Duration.ofSeconds(10))
+            return wire.admin()
+                    .info(addresses.get(leader), Duration.ofSeconds(10))
                     .flatMap(GroupInfoReply::getConf)
                     .filter(conf -> conf.getOldPeersCount() > 0)
                     .isPresent();

@@ -119,7 +119,10 @@ final class ServerChecks {
                         .withEvidence(whyDown());
         if (s.paused() && !alive && !failing && s.local().systemId().isPresent()) {
             return Optional.of(
-                    finding.withRemedy(Problems.upgradeRemedy(s).orElse("the daemon starts PostgreSQL when maintenance mode ends")));
+                    finding.withRemedy(
+                            Problems.upgradeRemedy(s)
+                                    .orElse(
+                                            "the daemon starts PostgreSQL when maintenance mode ends")));
         }
         return Optional.of(
                 finding.withRemedy(

@@ -147,7 +147,11 @@ class ProblemChecksTest {
                                         s ->
                                                 s.stoppedPeer("b")
                                                         .paused()
-                                                        .configured("maintenance_run", Map.of("procedure", "major upgrade"))
+                                                        .configured(
+                                                                "maintenance_run",
+                                                                Map.of(
+                                                                        "procedure",
+                                                                        "major upgrade"))
                                                         .knowing(SampleTerms.term(3, "b"))),
                         "critical no_primary, warning maintenance_mode",
                         "b holds the leader lease",
