@@ -126,7 +126,8 @@ final class Failovers {
         }
         List<String> next = prospects.stream().filter(Prospect::first).map(Prospect::name).toList();
         if (next.isEmpty()) {
-            return finding.withEvidence(evidence + "; " + obstacles(prospects))
+            String obstacles = obstacles(prospects);
+            return finding.withEvidence(obstacles.isEmpty() ? evidence : evidence + "; " + obstacles)
                     .withRemedy(
                             "no member can take over automatically; bring the former leader back, or accept data loss and fail over manually, after a dry run with \"%s --dry-run\""
                                     .formatted(Commands.failover(s, "NAME")));
@@ -148,7 +149,7 @@ final class Failovers {
                     Commands.ctl(s, "resume"));
         }
         String remedy =
-                "there is no automatic failover in maintenance mode; start the daemon on %1$s, or make sure that PostgreSQL on %1$s is stopped and fail over manually"
+                "there is no automatic failover in maintenance mode; start the daemon on %1$s, or make sure that PostgreSQL on %1$s is stopped and fail over manually, which loses the commits that the new primary has not received"
                         .formatted(absentLeader.get());
         return best(prospects)
                 .map(best -> finding.withRemedy(remedy, Commands.failover(s, best.name())))

@@ -76,7 +76,7 @@ class ProblemChecksTest {
                                                         .knowing(SampleTerms.term(3, "b"))),
                         "critical no_primary, warning member_unreachable, warning maintenance_mode",
                         "b still holds",
-                        "is stopped and fail over manually: matriarchctl failover demo --candidate a"),
+                        "has not received: matriarchctl failover demo --candidate a"),
                 new Row(
                         onReplica()
                                 .where(
