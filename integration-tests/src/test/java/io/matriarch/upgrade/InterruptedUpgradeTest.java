@@ -1,5 +1,7 @@
 package io.matriarch.upgrade;
 
+import java.nio.file.Path;
+import java.nio.file.Files;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.election.Node;
@@ -51,16 +53,8 @@ class InterruptedUpgradeTest {
         UpgradeLab.Command command = beginUpgrade();
         awaitStep(command, 3);
         Thread.sleep(1000);
-        lab.killNode(leader);
-        assertThat(command.await()).isEqualTo(3);
+        loseNode(leader, command);
         assertThat(lab.ctl("upgrade", "demo", "--rollback", "--force").await()).isEqualTo(3);
-        Node survivor = cluster.others(leader).get(0);
-        cluster.await(
-                "the end of the leader's key",
-                () ->
-                        !survivor.request("GET", "/cluster", "")
-                                .body()
-                                .contains("\"name\": \"" + leader.name()));
 
         assertThat(
                         lab.ctl("upgrade", "demo", "--rollback", "--skip", leader.name(), "--force")
@@ -76,6 +70,55 @@ class InterruptedUpgradeTest {
         lab.ctl("upgrade", "demo", "--rollback", "--force").succeed();
         assertThat(lab.verify(15, cluster.nodes())).isSameAs(primary);
         lab.verifyClean(15);
+    }
+
+    @Test
+    void finishesIfTheSpareIsLostDuringARollback() throws Exception {
+        lab.start(LabPlan.Store.ETCD3, 15);
+        holdRollback();
+        beginUpgrade().succeed();
+        Node spare = lab.spare();
+        UpgradeLab.Command rollback = lab.ctl("upgrade", "demo", "--rollback", "--force");
+        cluster.await("the callback", () -> Files.exists(lab.directory().resolve("held")));
+        loseNode(spare, rollback);
+
+        lab.ctl("upgrade", "demo", "--finish", "--skip", spare.name(), "--force").succeed();
+        lab.verify(17, cluster.others(spare));
+    }
+
+    @Test
+    void warnsIfAnotherMemberMayHaveAcceptedWritesInAnEarlierRollback() throws Exception {
+        Node leader = lab.start(LabPlan.Store.ETCD3, 15);
+        holdRollback();
+        UpgradeLab.Command upgrade = beginUpgrade();
+        awaitStep(upgrade, STEP_CONVERT);
+        upgrade.process().destroyForcibly().waitFor();
+        UpgradeLab.Command rollback = lab.ctl("upgrade", "demo", "--rollback", "--force");
+        cluster.await("the callback", () -> Files.exists(lab.directory().resolve("held")));
+        loseNode(leader, rollback);
+
+        assertThat(lab.shell("answer=n; ! matriarchctl upgrade demo --rollback --skip " + leader.name()))
+                .contains("started the primary on " + leader.name(), "WILL BE LOST");
+    }
+
+    /** Makes a rollback wait before it starts the primary, until the daemon has been killed. */
+    private void holdRollback() throws Exception {
+        Path hook = lab.directory().resolve("hook");
+        Files.writeString(
+                hook,
+                "[ $PG_MAJOR = 15 ] || exit 0; touch $(dirname $0)/held; while kill -0 $PPID; do sleep 1; done");
+        lab.ctl("edit-config", "demo", "--force", "-s", "postgresql.callbacks.on_major_upgrade=sh " + hook)
+                .succeed();
+    }
+
+    /** Returns when the command has failed and the member's key has expired. */
+    private void loseNode(Node node, UpgradeLab.Command command) throws Exception {
+        lab.killNode(node);
+        assertThat(command.await()).isEqualTo(3);
+        Node survivor = cluster.others(node).get(0);
+        cluster.await(
+                "the end of the key of " + node.name(),
+                () -> !survivor.request("GET", "/cluster", "").body().contains("\"name\": \"" + node.name()));
     }
 
     /** Each step is followed by a resumption or by a rollback, chosen at random. */

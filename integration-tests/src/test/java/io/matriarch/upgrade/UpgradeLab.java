@@ -247,6 +247,14 @@ final class UpgradeLab implements AfterEachCallback {
                 .succeed();
     }
 
+    /** Starts a script in the cluster's directory. It ends with the cluster. */
+    Process background(String script) throws Exception {
+        return cluster.lab()
+                .startBeside(
+                        List.of("sh", "-ec", "cd " + directory() + "; " + script),
+                        "command-%03d.log".formatted(++commands));
+    }
+
     /** Kills the daemon, and PostgreSQL if it runs. */
     void killNode(Node node) throws Exception {
         Process daemon = cluster.lab().daemon(node.name());

@@ -52,10 +52,14 @@ public final class Finish implements Procedure {
             return plan;
         }
         UpgradePlan upgrade = members.plan().get();
+        boolean switched =
+                picture.view().systemId().filter(id -> !id.equals(upgrade.oldSystemId())).isPresent();
         if (members.states().values().stream().anyMatch(state -> state.phase().isRollback())) {
-            return plan.obstacle("a rollback has begun; complete it with --rollback");
+            return switched && Rollback.source(members, upgrade).isEmpty()
+                    ? addSteps(giveUpRollback(plan, members, upgrade), members, upgrade)
+                    : plan.obstacle("a rollback has begun; complete it with --rollback");
         }
-        if (picture.view().systemId().filter(id -> !id.equals(upgrade.oldSystemId())).isEmpty()
+        if (!switched
                 || members.state(upgrade.leader())
                         .filter(state -> state.phase() != Phase.RELEASED)
                         .isPresent()) {
@@ -64,10 +68,33 @@ public final class Finish implements Procedure {
                             + upgrade.binDir()
                             + ", or use --rollback");
         }
-        if (!Participants.isInService(picture.view(), picture.view().leader().orElse(""))) {
-            return plan.obstacle(
-                    "the new version has no running primary, so the old version is kept");
-        }
+        return missingPrimary(picture)
+                .map(plan::obstacle)
+                .orElseGet(() -> addSteps(plan, members, upgrade));
+    }
+
+    /** The member that a rollback relied on is lost, so only the new version has the data. */
+    private static Plan giveUpRollback(Plan plan, Participants members, UpgradePlan upgrade) {
+        List<String> all = List.copyOf(members.states().keySet());
+        return plan.step(
+                UUID.randomUUID().toString(),
+                "give up the rollback, and start PostgreSQL " + upgrade.to() + " again",
+                context -> {
+                    Participants.onEach(
+                            all,
+                            name -> members.run(name, "give-up-rollback", upgrade, Participants.HOURS));
+                    members.setPaused(all.get(0), false);
+                    context.await(Participants.MINUTES, Finish::missingPrimary);
+                });
+    }
+
+    private static Optional<String> missingPrimary(ClusterPicture picture) {
+        return Participants.isInService(picture.view(), picture.view().leader().orElse(""))
+                ? Optional.empty()
+                : Optional.of("the new version has no running primary; see matriarchctl explain");
+    }
+
+    private static Plan addSteps(Plan plan, Participants members, UpgradePlan upgrade) {
         List<String> all = List.copyOf(members.states().keySet());
         List<String> remaining =
                 all.stream()

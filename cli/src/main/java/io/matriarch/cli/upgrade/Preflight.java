@@ -157,6 +157,10 @@ final class Preflight {
         if (all.stream().map(UpgradeFindings::to).filter(to -> to > 0).distinct().count() > 1) {
             plan.obstacle("the members have different major versions in " + options.binDir());
         }
+        if (all.stream().map(UpgradeFindings::checksums).distinct().count() > 1) {
+            plan.obstacle(
+                    "only some members have data checksums; use pg_checksums or matriarchctl reinit so that the standbys match the leader");
+        }
         return all;
     }
 
@@ -171,12 +175,13 @@ final class Preflight {
                         .filter(
                                 name ->
                                         !upstreams.contains(name)
-                                                && !view.members().get(name).tags().nofailover())
+                                                && !view.members().get(name).tags().nofailover()
+                                                && !view.members().get(name).tags().nostream())
                         .toList();
         Optional<String> spare = options.spare();
         if (spare.isPresent() && !possible.contains(spare.get())) {
             plan.obstacle(
-                    "the spare must be a standby without the nofailover tag that no other member replicates from");
+                    "the spare must be a standby without the tags nofailover and nostream that no other member replicates from");
         } else if (spare.isPresent() && !leavesEnough(standbys, spare.get()) && isStrict()) {
             plan.obstacle(
                     "synchronous_mode_strict would block all commits while "

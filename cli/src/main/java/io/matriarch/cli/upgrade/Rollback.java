@@ -78,6 +78,12 @@ public final class Rollback implements Procedure {
                             + upgrade.to()
                             + " has been started. ALL COMMITS SINCE THEN WILL BE LOST, and its members need new base backups");
         }
+        Optional<String> restored = earlier.flatMap(run -> RollbackSequence.restored(run, upgrade));
+        if (source.isPresent() && restored.isPresent() && !restored.equals(source)) {
+            plan.note(
+                    "an earlier rollback may have started the primary on %s. ALL COMMITS SINCE THEN WILL BE LOST"
+                            .formatted(restored.get()));
+        }
         if (source.isEmpty() && picture.view().isUnlocked()) {
             plan.note(
                     "no member is known to have all commits; the usual rules of a failover choose the primary");
@@ -102,7 +108,7 @@ public final class Rollback implements Procedure {
     }
 
     /** The member that has all commits of the old version. A repeated rollback chooses the same. */
-    private static Optional<String> source(Participants members, UpgradePlan upgrade) {
+    static Optional<String> source(Participants members, UpgradePlan upgrade) {
         Map<String, UpgradeState> states = members.states();
         return states.keySet().stream()
                 .filter(name -> states.get(name).phase().hasOldData())

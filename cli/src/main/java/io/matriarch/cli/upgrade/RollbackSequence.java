@@ -1,5 +1,6 @@
 package io.matriarch.cli.upgrade;
 
+import io.matriarch.engine.model.MaintenanceRun;
 import io.matriarch.cli.maintenance.Plan;
 import io.matriarch.cli.maintenance.RunContext;
 import io.matriarch.engine.model.UpgradePlan;
@@ -94,7 +95,17 @@ final class RollbackSequence {
                 Participants.MINUTES);
     }
 
+    /** The member on which a rollback of this upgrade has last begun to start the primary. */
+    static Optional<String> restored(MaintenanceRun run, UpgradePlan upgrade) {
+        return Optional.ofNullable(run.data().get(restoredKey(upgrade))).map(String::valueOf);
+    }
+
+    private static String restoredKey(UpgradePlan upgrade) {
+        return upgrade.id() + "/restored";
+    }
+
     private void restore(RunContext context) throws InterruptedException {
+        context.save(restoredKey(upgrade), source.orElseThrow());
         members.run(source.orElseThrow(), "restore", upgrade, Participants.HOURS);
         members.awaitPrimary(context, source.get());
     }

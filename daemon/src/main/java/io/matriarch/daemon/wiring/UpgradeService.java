@@ -127,6 +127,7 @@ final class UpgradeService implements UpgradeSteps, AutoCloseable {
             case "try-old-version" -> upgrade.tryOldVersion(text.apply("id"));
             case "revert" -> upgrade.revert(text.apply("id"), flag.test("discard_writes"));
             case "restore" -> upgrade.restore(text.apply("id"));
+            case "give-up-rollback" -> upgrade.giveUpRollback(text.apply("id"));
             case "rejoin" -> upgrade.rejoin(text.apply("id"));
             default -> throw new IllegalArgumentException("unknown step \"" + step + "\"");
         }

@@ -77,6 +77,8 @@ public final class UpgradeCodec {
                 findings.from(),
                 "to",
                 findings.to(),
+                "checksums",
+                findings.checksums(),
                 "obstacles",
                 findings.obstacles(),
                 "notes",
@@ -88,6 +90,7 @@ public final class UpgradeCodec {
         return new UpgradeFindings(
                 fields.integer("from"),
                 fields.integer("to"),
+                fields.truthy("checksums"),
                 texts(json, "obstacles"),
                 texts(json, "notes"));
     }

@@ -7,10 +7,11 @@ import java.util.List;
  *
  * @param from the major version of its data directory
  * @param to the major version of the new binaries; 0 if they are missing
+ * @param checksums whether its data directory has data checksums
  * @param obstacles what prevents the upgrade, each with its remedy
  * @param notes what the operator should know before the upgrade
  */
-public record UpgradeFindings(int from, int to, List<String> obstacles, List<String> notes) {
+public record UpgradeFindings(int from, int to, boolean checksums, List<String> obstacles, List<String> notes) {
     public UpgradeFindings {
         obstacles = List.copyOf(obstacles);
         notes = List.copyOf(notes);

@@ -1,5 +1,7 @@
 package io.matriarch.postgres.upgrade;
 
+import io.matriarch.postgres.server.ControlFile;
+import java.util.Optional;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.UpgradeState;
 import io.matriarch.engine.model.UpgradeState.Phase;
@@ -99,6 +101,29 @@ final class MemberRollback {
         }
         server.awaitHaLoop();
         directory.remove();
+    }
+
+    /**
+     * Returns this member to the new version, after the source of the rollback has been lost. A
+     * member that has the data of the new version is released; any other needs a base backup.
+     *
+     * @param systemId that of the DCS
+     */
+    void giveUp(UpgradeState state, Optional<String> systemId) throws IOException {
+        if (!state.phase().isRollback()) {
+            return;
+        }
+        if (systemId.filter(id -> !id.equals(state.plan().oldSystemId())).isEmpty()) {
+            throw new IOException("the cluster has already returned to the old version");
+        }
+        if (state.phase() == Phase.ABANDONED
+                && ControlFile.head(instance).map(ControlFile.Head::systemId).equals(systemId)) {
+            directories.deleteOld(state.plan().from());
+            server.awaitHaLoop();
+            directory.save(state.in(Phase.RELEASED));
+        } else {
+            directory.save(state.needingClone("a rollback was given up").in(Phase.STARTED));
+        }
     }
 
     /** The hook may be why the upgrade failed, so its failure does not keep the cluster down. */

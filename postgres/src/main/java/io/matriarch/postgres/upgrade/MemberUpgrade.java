@@ -43,9 +43,6 @@ public final class MemberUpgrade {
     /** As base64, a part stays below the size limit for a member's response. */
     private static final int PART_BYTES = 512 << 10;
 
-    /** pg_upgrade keeps most statistics from this version on. */
-    private static final int KEEPS_STATISTICS = 18;
-
     private final Instance instance;
     private final UpgradeDirectory directory;
     private final DirectorySwitch directories;
@@ -294,10 +291,10 @@ public final class MemberUpgrade {
      */
     public void link(String id, boolean leaderIsGone) throws IOException {
         UpgradeState state = begin(id, Phase.PREPARED);
-        requireLeader(state, false);
         if (!state.phase().isBefore(Phase.BUILT)) {
             return;
         }
+        requireLeader(state, false);
         Optional<String> reason = state.cloneReason();
         if (reason.isEmpty()) {
             reason =
@@ -356,25 +353,7 @@ public final class MemberUpgrade {
     /** Collects the statistics that pg_upgrade has not kept. */
     public void analyze(String id) throws IOException {
         UpgradePlan plan = begin(id, Phase.RELEASED).plan();
-        Map<String, String> keys =
-                new LinkedHashMap<>(
-                        Addresses.local(instance.config(), instance.config().superuser()));
-        Map<String, String> environment = new HashMap<>();
-        // Keeps the password out of the command line. Commits must not wait for a standby.
-        environment.put(
-                "PGPASSWORD", Optional.ofNullable(keys.remove("password")).orElse(Commands.UNSET));
-        environment.put("PGOPTIONS", "-c synchronous_commit=local -c statement_timeout=0");
-        keys.remove("sslpassword");
-        List<String> arguments =
-                new ArrayList<>(
-                        List.of(
-                                "--all",
-                                "--analyze-in-stages",
-                                "--maintenance-db=" + ConnInfo.write(keys, plan.to())));
-        if (plan.to() >= KEEPS_STATISTICS) {
-            arguments.add("--missing-stats-only");
-        }
-        tools().run(Path.of(plan.binDir(), "vacuumdb"), arguments, environment);
+        OptimizerStatistics.collect(instance, tools(), plan);
     }
 
     /** Deletes what is left of the upgrade on this member. */
@@ -392,6 +371,8 @@ public final class MemberUpgrade {
         requireLeader(state, false);
         boolean inPlace = directories.oldData().equals(directory.data());
         if (inPlace && (state.phase() == Phase.STOPPED || state.phase() == Phase.BUILT)) {
+            // The operator may have changed bin_dir on all members already.
+            instance.binaries().use(state.oldBinDir());
             server.startStandby(cancellation);
             server.stop(false, cancellation);
         }
@@ -412,6 +393,11 @@ public final class MemberUpgrade {
         if (state().isPresent()) {
             rollback().rejoin(current(id));
         }
+    }
+
+    /** See {@link MemberRollback#giveUp}. */
+    public void giveUpRollback(String id) throws IOException {
+        rollback().giveUp(current(id), cluster.read().systemId());
     }
 
     private MemberRollback rollback() {

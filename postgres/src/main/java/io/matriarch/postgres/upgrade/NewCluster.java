@@ -74,6 +74,8 @@ final class NewCluster {
         settings.addAll(List.of("config_file=" + config, "hba_file=" + hba, "ident_file=" + ident));
         settings.addAll(
                 List.of(
+                        // A subscription or an extension would write what the standbys never get.
+                        "max_worker_processes=0",
                         "ssl=off",
                         "archive_mode=off",
                         "logging_collector=off",
@@ -84,12 +86,11 @@ final class NewCluster {
     }
 
     /** Starts the server in binary upgrade mode, where nothing writes to the linked files. */
-    void withServer(Session session) throws IOException, SQLException {
-        Path pgCtl = binDir.resolve("pg_ctl");
+    private void start(String moreOptions) throws IOException {
         Path serverLog = tools.directory().resolve("private.log");
         Files.deleteIfExists(serverLog);
         String options =
-                serverOptions() + " -b -p " + PORT + " -h '' -k '" + tools.directory() + "'";
+                serverOptions() + " -b -p " + PORT + " -h '' -k '" + tools.directory() + "'" + moreOptions;
         List<String> start =
                 List.of(
                         "start",
@@ -101,11 +102,25 @@ final class NewCluster {
                         serverLog.toString(),
                         "-o",
                         options);
-        if (!tools.attempt(pgCtl, start, Map.of()).ok()) {
+        if (!tools.attempt(binDir.resolve("pg_ctl"), start, Map.of()).ok()) {
             throw new IOException(
                     "could not start the new version: "
                             + UpgradeTools.lastLines(ServerFiles.read(serverLog).orElse("")));
         }
+    }
+
+    private void stop() throws IOException {
+        tools.run(binDir.resolve("pg_ctl"), "stop", "--wait", "--timeout=600", "--mode=fast", "-D", data.toString());
+    }
+
+    /** Fails if the new version cannot start with these authentication rules. */
+    void tryHbaFile(Path file) throws IOException {
+        start(" -c 'hba_file=" + file.toString().replace("'", "'\\''") + "'");
+        stop();
+    }
+
+    void withServer(Session session) throws IOException, SQLException {
+        start("");
         Map<String, String> keys =
                 Map.of(
                         "host",
@@ -119,8 +134,7 @@ final class NewCluster {
         try (Connection server = Sql.unhurried(keys)) {
             session.run(server);
         } finally {
-            tools.run(
-                    pgCtl, "stop", "--wait", "--timeout=600", "--mode=fast", "-D", data.toString());
+            stop();
         }
     }
 

@@ -38,7 +38,7 @@ record ServerProfile(
     private static final String LIMITS =
             """
             SELECT name || '=' || setting FROM pg_catalog.pg_settings WHERE name IN (
-                'max_connections', 'max_worker_processes', 'max_wal_senders', 'wal_level',
+                'max_connections', 'max_wal_senders', 'wal_level',
                 'max_prepared_transactions', 'max_locks_per_transaction', 'wal_log_hints',
                 'track_commit_timestamp', 'max_replication_slots')
             """;

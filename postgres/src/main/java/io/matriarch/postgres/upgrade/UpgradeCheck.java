@@ -113,7 +113,8 @@ final class UpgradeCheck {
             tools.endLeftovers();
             DataDirectory.deleteTree(tools.directory());
         }
-        return new UpgradeFindings(from, to, obstacles, notes);
+        boolean checksums = !"0".equals(instance.control().get(StandbyConversion.CHECKSUMS));
+        return new UpgradeFindings(from, to, checksums, obstacles, notes);
     }
 
     /** Zero if the binaries cannot be used. */
@@ -201,6 +202,11 @@ final class UpgradeCheck {
         if (new DataDirectory(Path.of(instance.config().pgpass())).realPath().startsWith(data)) {
             obstacles.add("postgresql.pgpass must be outside the data directory");
         }
+        for (String point : MountPoints.inside(data)) {
+            obstacles.add(
+                    "\"%s\" is a mount point inside the data directory; mount it elsewhere, and link to it"
+                            .formatted(point));
+        }
         if (Files.isSymbolicLink(data.resolve("base"))) {
             obstacles.add("\"" + data.resolve("base") + "\" must not be a symbolic link");
         }
@@ -216,9 +222,11 @@ final class UpgradeCheck {
             throws IOException, SQLException {
         ServerInventory inventory = new ServerInventory(instance, obstacles, notes);
         ServerProfile profile;
+        Path hba;
         try (Connection server =
                 Sql.unhurried(Addresses.local(instance.config(), instance.config().superuser()))) {
             profile = ServerProfile.of(server, to);
+            hba = Path.of(ServerProfile.column(server, "SHOW hba_file").get(0));
             inventory.checkReplication(server, leads);
             inventory.checkArchiving(server, profile);
             if (leads) {
@@ -245,6 +253,7 @@ final class UpgradeCheck {
         if (!starts && !passes("", () -> working.withServer(inventory::checkExtensions))) {
             return;
         }
+        passes("the new version rejects pg_hba.conf: ", () -> working.tryHbaFile(hba));
         if (leads) {
             checkWithPgUpgrade(working, profile);
         }
