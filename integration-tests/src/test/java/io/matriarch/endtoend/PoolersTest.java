@@ -1,5 +1,7 @@
 package io.matriarch.endtoend;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -127,6 +129,27 @@ class PoolersTest {
                 () ->
                         assertThat(COURSE.post(COURSE.leader(), "/restart", "").code())
                                 .isEqualTo(200));
+    }
+
+    @Test
+    void aPrimaryWithoutAFreeConnectionSlotCanBeRestarted() throws Exception {
+        String leader = COURSE.leader();
+        String url = "jdbc:postgresql://127.0.0.1:" + COURSE.lab().member(leader).postgresPort() + "/postgres";
+        List<Connection> sessions = new ArrayList<>();
+        try {
+            assertThatThrownBy(
+                            () -> {
+                                while (true) {
+                                    sessions.add(DriverManager.getConnection(url, "app", APP_PASSWORD));
+                                }
+                            })
+                    .hasMessageContaining("connection slots");
+            assertThat(COURSE.post(leader, "/restart", "").code()).isEqualTo(200);
+        } finally {
+            for (Connection session : sessions) {
+                session.close();
+            }
+        }
     }
 
     @Test
