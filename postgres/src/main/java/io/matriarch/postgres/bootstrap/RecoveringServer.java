@@ -112,6 +112,12 @@ final class RecoveringServer {
                             + " be lost; correct the command, or remove it if there is no WAL archive"
                             + said.command());
         }
+        // PostgreSQL 12 is promoted at the end of the archive, where later versions fail.
+        if (archive.filter(RestoreSettings::hasTarget).isPresent() && !said.reachedTarget()) {
+            throw new BootstrapFailure(
+                    "recovery ended before configured recovery target was reached; check the target"
+                            + " and the WAL archive");
+        }
     }
 
     /** Looks at the server again and again while it recovers, and ends it when it has. */

@@ -23,6 +23,7 @@ final class RecoveryLog {
 
     private static final Pattern RESTORED =
             Pattern.compile("LOG: +restored log file \"([0-9A-F]{24})\" from archive");
+    private static final Pattern AT_TARGET = Pattern.compile("LOG: +recovery stopping .*");
     private static final Pattern FATAL = Pattern.compile("(?:FATAL|PANIC): +(.*)");
 
     /** Of the server itself; what else stands there comes from the command. */
@@ -36,6 +37,7 @@ final class RecoveryLog {
     private String rest = "";
 
     private long restored;
+    private boolean reachedTarget;
     private long counted = System.nanoTime();
     private String fatal = "";
     private String said = "";
@@ -82,6 +84,7 @@ final class RecoveryLog {
             }
             return;
         }
+        reachedTarget |= AT_TARGET.matcher(line).matches();
         Matcher end = FATAL.matcher(line);
         if (end.matches() && fatal.isEmpty()) {
             fatal = end.group(1);
@@ -97,6 +100,10 @@ final class RecoveryLog {
     /** Whether the archive gave any WAL. */
     boolean readArchive() {
         return restored > 0;
+    }
+
+    boolean reachedTarget() {
+        return reachedTarget;
     }
 
     /** What the restore_command said last, to be added to a sentence. */

@@ -92,6 +92,10 @@ final class RestoreSettings {
                                 + "); keep only one");
     }
 
+    static boolean hasTarget(Recovery recovery) {
+        return TARGETS.stream().anyMatch(recovery.parameters()::containsKey);
+    }
+
     private static boolean known(String name) {
         return TARGETS.contains(name) || OTHERS.contains(name) || OF_STANDBYS.contains(name);
     }
