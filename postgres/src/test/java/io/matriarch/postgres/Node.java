@@ -190,6 +190,11 @@ public final class Node implements AutoCloseable {
                 .orElseThrow(() -> new IllegalStateException("no PostgreSQL in " + PACKAGED));
     }
 
+    /** The major version of the data directory. */
+    public int major() {
+        return new DataDirectory(data()).major();
+    }
+
     /**
      * It has met WAL of a primary that has more of some parameter: from version 14 on a standby
      * stops its replay then, and an older one ends.

@@ -249,11 +249,15 @@ class SettingsTest {
             b.parameters.put("work_mem", "7MB");
             b.postgres.apply(settings(Map.of("x", 1)), Optional.empty());
             await().atMost(LIMIT).until(() -> b.sql("SHOW work_mem").equals("7MB"));
-            assertThat(Files.readString(b.home.resolve("server.log")))
-                    .doesNotContain("cannot be changed without restarting");
-            assertThat(b.sql("SELECT count(*) FROM pg_settings WHERE pending_restart"))
-                    .isEqualTo("0");
-            assertThat(b.sql("SHOW primary_conninfo")).isEmpty();
+            assertThat(b.observe().pendingRestart()).isEmpty();
+            // PostgreSQL 12 keeps primary_conninfo until its next start, and logs that.
+            if (b.major() > 12) {
+                assertThat(Files.readString(b.home.resolve("server.log")))
+                        .doesNotContain("cannot be changed without restarting");
+                assertThat(b.sql("SELECT count(*) FROM pg_settings WHERE pending_restart"))
+                        .isEqualTo("0");
+                assertThat(b.sql("SHOW primary_conninfo")).isEmpty();
+            }
         }
     }
 

@@ -66,16 +66,18 @@ class LifeCycleTest {
             b.sql("SELECT pg_create_physical_replication_slot('a_1', true)");
             b.sql("INSERT INTO t VALUES (1)");
 
+            // PostgreSQL 12 reads primary_conninfo only at its start.
+            boolean reloads = c.major() > 12;
             long started = c.postmaster().startTicks();
             c.mustRun(new PostgresAction.Follow(Optional.of(b.upstream())));
             streams(c);
-            assertThat(c.postmaster().startTicks()).as("by reload").isEqualTo(started);
+            assertThat(c.postmaster().startTicks() == started).as("by reload").isEqualTo(reloads);
             await().atMost(LIMIT).until(() -> c.sql("SELECT count(*) FROM t").equals("1"));
 
             c.mustRun(new PostgresAction.Follow(Optional.empty()));
             await().atMost(LIMIT).until(() -> !c.observe().status().orElseThrow().streaming());
             assertThat(c.observe().upstream()).as("as with the tag nostream").isEmpty();
-            assertThat(c.postmaster().startTicks()).as("by reload").isEqualTo(started);
+            assertThat(c.postmaster().startTicks() == started).as("by reload").isEqualTo(reloads);
 
             divergedPrimaryRejoins(a, b);
         }

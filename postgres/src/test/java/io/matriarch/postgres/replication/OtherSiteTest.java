@@ -1,5 +1,7 @@
 package io.matriarch.postgres.replication;
 
+import java.util.ArrayList;
+import io.matriarch.engine.model.Lsn;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -80,17 +82,15 @@ class OtherSiteTest {
             stop(site);
             node.mustRun(new PostgresAction.Promote(0));
             assertThat(node.sql("SELECT sum(a) FROM t")).isEqualTo("3");
-            await().atMost(LIMIT)
-                    .until(
-                            () ->
-                                    Files.readAllLines(calls)
-                                            .equals(
-                                                    List.of(
-                                                            "on_start standby_leader demo",
-                                                            "on_restart standby_leader demo",
-                                                            "on_start standby_leader demo",
-                                                            "on_start standby_leader demo",
-                                                            "on_role_change primary demo")));
+            await().atMost(LIMIT).until(() -> Files.readString(calls).contains("on_role_change"));
+            // PostgreSQL 12 needs a restart to connect to the source of the last WAL.
+            List<String> events = new ArrayList<>(List.of("on_start", "on_restart", "on_start", "on_start"));
+            if (node.major() == 12) {
+                events.add("on_restart");
+            }
+            events.replaceAll(event -> event + " standby_leader demo");
+            events.add("on_role_change primary demo");
+            assertThat(Files.readAllLines(calls)).isEqualTo(events);
         }
     }
 
@@ -137,6 +137,7 @@ class OtherSiteTest {
             stop(heir);
             heir.mustRun(start(Optional.empty()));
 
+            Lsn received = node.observe().status().orElseThrow().received();
             assertThat(node.run(new PostgresAction.CatchUp(Upstream.otherSite(heir.url()))))
                     .isInstanceOfSatisfying(
                             ActionResult.Behind.class,
@@ -147,11 +148,7 @@ class OtherSiteTest {
                                                     line -> {
                                                         assertThat(line.timeline()).isEqualTo(1);
                                                         assertThat(line.switchedAt())
-                                                                .isLessThan(
-                                                                        node.observe()
-                                                                                .status()
-                                                                                .orElseThrow()
-                                                                                .received());
+                                                                .isLessThan(received);
                                                     }));
         }
     }

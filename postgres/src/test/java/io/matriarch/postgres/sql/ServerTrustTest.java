@@ -86,10 +86,13 @@ class ServerTrustTest {
             for (Map.Entry<Map<String, String>, Boolean> each : cases.entrySet()) {
                 Map<String, String> all = new HashMap<>(keys);
                 all.putAll(each.getKey());
-                String answer = psql(all);
-                assertThat(answer.startsWith("connected"))
-                        .as("psql with " + each.getKey() + ": " + answer)
-                        .isEqualTo(each.getValue());
+                // libpq has had sslcrldir since version 14.
+                if (node.major() >= 14 || !all.containsKey("sslcrldir")) {
+                    String answer = psql(all);
+                    assertThat(answer.startsWith("connected"))
+                            .as("psql with " + each.getKey() + ": " + answer)
+                            .isEqualTo(each.getValue());
+                }
                 assertThat(connects(all)).as("with " + each.getKey()).isEqualTo(each.getValue());
             }
             keys.putAll(listed(ca, "sslcrl", text("server.crl")));
