@@ -70,6 +70,7 @@ class OpenApiTest {
         restarts();
         failsafe();
         statusPage();
+        maintenanceRun();
         upgrade();
         assertThat(succeeded).as("operations that succeeded").isEqualTo(file.operations());
         assertThat(fieldsSeen).as("fields sent or received").containsAll(file.fields());
@@ -159,6 +160,17 @@ class OpenApiTest {
             expect(200, request, names + "}");
             api.put("leader", "pg1");
         }
+    }
+
+    private void maintenanceRun() {
+        api.put(
+                        "config",
+                        """
+                        {"maintenance_run": {"procedure": "rolling restart", "owner": "postgres",
+                         "steps": [{"id": "a", "title": "restart pg2", "done": false}]}}
+                        """)
+                .seen();
+        expect(200, "GET /cluster", null);
     }
 
     private void poolers() {
