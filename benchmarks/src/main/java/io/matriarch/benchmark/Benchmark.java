@@ -1,5 +1,6 @@
 package io.matriarch.benchmark;
 
+import io.matriarch.benchmark.switchover.SwitchoverBenchmark;
 import io.matriarch.benchmark.costs.Costs;
 import io.matriarch.benchmark.load.Managed;
 import io.matriarch.benchmark.measuring.Environment;
@@ -44,6 +45,7 @@ import picocli.CommandLine.Option;
             Moves.class,
             Rest.class,
             StatusPageLoad.class,
+            SwitchoverBenchmark.class,
             UpgradeBenchmark.class
         },
         description =

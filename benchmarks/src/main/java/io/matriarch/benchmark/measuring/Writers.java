@@ -1,4 +1,4 @@
-package io.matriarch.benchmark;
+package io.matriarch.benchmark.measuring;
 
 import io.matriarch.lab.Ending;
 import io.matriarch.lab.Lab;
@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A client for each member that tries to write every 5 ms, from now until it is told to end. */
-final class Writers {
+public final class Writers {
     private static final Duration END = Duration.ofSeconds(8);
 
     private final Ending ending = new Ending();
@@ -18,7 +18,7 @@ final class Writers {
 
     private Writers() {}
 
-    static Writers start(Lab lab, Ledger ledger) {
+    public static Writers start(Lab lab, Ledger ledger) {
         Writers writers = new Writers();
         for (LabMember member : lab.members()) {
             Thread thread =
@@ -32,7 +32,7 @@ final class Writers {
         return writers;
     }
 
-    void end() {
+    public void end() {
         ending.tell();
         try {
             for (Thread thread : threads) {
