@@ -93,7 +93,7 @@ public final class Demo implements Callable<Integer> {
         }
         try (Lab cluster =
                 Lab.prepare(
-                        LabPlan.three().on(store).withCables(drill && store.isApart()),
+                        LabPlan.demo(store).withCables(drill && store.isApart()),
                         Path.of(home))) {
             Runtime.getRuntime().addShutdownHook(new Thread(() -> endAll(cluster), "end"));
             return run(cluster);
@@ -122,7 +122,7 @@ public final class Demo implements Callable<Integer> {
         DrillReport report = new Drill(cluster, screen, ending).run();
         screen.say(report.text());
         if (json.isPresent()) {
-            report.writeJson(json.get());
+            report.writeJson(json.get(), LabPlan.demo(store));
         }
         return report.isSafe() ? 0 : 1;
     }

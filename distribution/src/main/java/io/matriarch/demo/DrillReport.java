@@ -77,14 +77,14 @@ record DrillReport(String serverVersion, List<Step> steps, long rows, long lost,
         return text.toString();
     }
 
-    void writeJson(Path file) throws IOException {
+    void writeJson(Path file, LabPlan plan) throws IOException {
         ObjectMapper mapper = new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT);
         ObjectNode root = mapper.createObjectNode();
         root.put("postgresql", serverVersion);
         root.putObject("settings")
-                .put("ttl", LabPlan.three().ttl())
-                .put("loop_wait", LabPlan.three().loopWait())
-                .put("retry_timeout", LabPlan.three().retryTimeout());
+                .put("ttl", plan.ttl())
+                .put("loop_wait", plan.loopWait())
+                .put("retry_timeout", plan.retryTimeout());
         for (Step step : steps) {
             root.withObjectProperty("steps")
                     .putObject(step.key())

@@ -28,6 +28,8 @@ public record LabPlan(
     /** What the peer takes. */
     static final int LEAST_TTL = 20;
 
+    private static final int DEMO_TTL = 10;
+
     /** Whose daemon. Both read the same file. */
     public enum Product {
         MATRIARCH,
@@ -62,6 +64,17 @@ public record LabPlan(
     public static LabPlan three() {
         return new LabPlan(
                 Store.ETCD3, Product.MATRIARCH, 3, 20, 5, 5, false, (name, yaml) -> yaml);
+    }
+
+    /** The demo's cluster. It has the lease of the sample configuration if the DCS allows that. */
+    public static LabPlan demo(Store store) {
+        LabPlan plan = three().on(store);
+        return store == Store.CONSUL
+                ? plan
+                : plan.timed(
+                        DEMO_TTL,
+                        plan.loopWait(),
+                        plan.retryTimeout());
     }
 
     List<String> names() {

@@ -31,7 +31,16 @@ class ShortLeaseTest {
 
     @Test
     void theLeaderLeadsOn() throws Exception {
-        try (Lab lab = Product.lab(LabPlan.three().timed(3, 5, 5))) {
+        keepsItsLeader(LabPlan.three().timed(3, 5, 5));
+    }
+
+    @Test
+    void theLeaseOfNewClustersHoldsOnEmbeddedRaft() throws Exception {
+        keepsItsLeader(LabPlan.demo(LabPlan.Store.RAFT));
+    }
+
+    private static void keepsItsLeader(LabPlan plan) throws Exception {
+        try (Lab lab = Product.lab(plan)) {
             lab.start();
             Reign before = reign(lab);
             int port = lab.member(before.leader()).postgresPort();

@@ -20,6 +20,9 @@ final class Draft {
 
     static final String REPLICATION = "replicator";
 
+    /** In seconds. Decision 0043 explains the value. */
+    private static final int SHORT_TTL = 10;
+
     private final String address = OwnHost.address().or(OwnHost::name).orElse(OPEN);
 
     /**
@@ -38,6 +41,12 @@ final class Draft {
         document.put("postgresql", postgresql());
         document.put("tags", map("failover_priority", 1, "sync_priority", 1, "clonefrom", true));
         return DynamicConfig.patch(document, environment);
+    }
+
+    /** The sample with a short lease, except on Consul, which by default grants none below 20 s. */
+    Map<String, Object> forNewCluster(Map<String, Object> environment) {
+        Map<String, Object> lease = map("bootstrap", map("dcs", map("short_ttl", SHORT_TTL)));
+        return sample(environment.containsKey("consul") ? environment : DynamicConfig.patch(lease, environment));
     }
 
     private Map<String, Object> restapi() {

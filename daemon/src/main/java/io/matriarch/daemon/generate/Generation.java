@@ -33,7 +33,7 @@ public record Generation(
 
     /** For a new cluster. */
     public void sample(PrintStream out) {
-        write(new Draft().sample(settings), out);
+        write(new Draft().forNewCluster(settings), out);
     }
 
     /**

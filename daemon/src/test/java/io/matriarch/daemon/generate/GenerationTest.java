@@ -29,6 +29,13 @@ class GenerationTest {
     }
 
     @Test
+    void theSampleHasAShortLease() {
+        Path file = directory.resolve("a.yml");
+        new Generation(Optional.of(file), Map.of(), Map.of()).sample(System.out);
+        assertThat(checked(file).value("bootstrap.dcs.short_ttl")).contains(10);
+    }
+
+    @Test
     void theSampleIsAGoodFileThatOthersMayNotRead() throws IOException {
         Path file = directory.resolve("new/a.yml");
         Map<String, String> variables =
@@ -44,6 +51,7 @@ class GenerationTest {
         assertThat(check.document()).containsEntry("scope", "demo").containsKey("consul");
         assertThat(check.document()).doesNotContainKey("etcd3");
         assertThat(check.value("bootstrap.dcs.ttl")).contains(30);
+        assertThat(check.value("bootstrap.dcs.short_ttl")).as("on Consul").isEmpty();
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
                 .isEqualTo("rw-------");
         String first = Files.readString(file);
