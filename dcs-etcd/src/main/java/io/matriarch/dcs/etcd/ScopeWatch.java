@@ -53,7 +53,7 @@ final class ScopeWatch implements AutoCloseable {
     private volatile Duration rediscovery;
 
     /**
-     * How often the watch is asked for a sign of life. With the {@link #patience} that is a quarter
+     * How long the watch may be silent before it is asked for a sign of life. With the {@link #patience} that is a quarter
      * of the ttl, after which an endpoint that froze is left: what happens meanwhile is told that
      * late. Each member asks so often for as long as it runs, so it is not asked more often than
      * that.
@@ -159,7 +159,19 @@ final class ScopeWatch implements AutoCloseable {
                 discovered = ticker.nanos();
                 topology.discover();
             }
-        } while (!stream.ended.await(check.toNanos(), TimeUnit.NANOSECONDS));
+        } while (awaitSilence(stream));
+    }
+
+    /** An event also shows that the server is alive. Returns false if the stream has ended. */
+    private boolean awaitSilence(Stream stream) throws InterruptedException {
+        long since = ticker.nanos();
+        while (!stream.ended.await(since + check.toNanos() - ticker.nanos(), TimeUnit.NANOSECONDS)) {
+            if (stream.receivedAt - since <= 0) {
+                return true;
+            }
+            since = stream.receivedAt;
+        }
+        return false;
     }
 
     /** The thread ends when its connection does, which the owner closes. */
@@ -177,6 +189,8 @@ final class ScopeWatch implements AutoCloseable {
 
         /** Falls with whatever comes on this stream, its end too. */
         private volatile CountDownLatch heard = new CountDownLatch(1);
+
+        private volatile long receivedAt = ticker.nanos();
 
         /** Whether etcd has responded to a progress request on this stream. */
         private volatile boolean reportsProgress;
@@ -253,6 +267,7 @@ final class ScopeWatch implements AutoCloseable {
 
         @Override
         public void onNext(WatchResponse response) {
+            receivedAt = ticker.nanos();
             heard.countDown();
             if (response.isCreatedNotify()) {
                 opened.complete(this);

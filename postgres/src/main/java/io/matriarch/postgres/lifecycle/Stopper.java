@@ -218,7 +218,7 @@ public final class Stopper {
                 return killer.anyLeft() ? Optional.empty() : Optional.of(true);
             }
             boolean late = limit.filter(l -> System.nanoTime() - start > l.toNanos()).isPresent();
-            if (late || !worthWaiting.getAsBoolean() || !cancellation.tick()) {
+            if (late || !worthWaiting.getAsBoolean() || !cancellation.urgentTick(start)) {
                 return Optional.empty();
             }
         }

@@ -9,6 +9,9 @@ public final class Cancellation {
     /** How often another process's state is looked at: it has no way to tell us. */
     public static final Duration TICK = Duration.ofMillis(20);
 
+    private static final Duration URGENT_TICK = Duration.ofMillis(3);
+    private static final Duration URGENT_FOR = Duration.ofSeconds(1);
+
     private final CountDownLatch cancelled = new CountDownLatch(1);
 
     public void cancel() {
@@ -33,6 +36,16 @@ public final class Cancellation {
             Thread.currentThread().interrupt();
             return false;
         }
+    }
+
+    /**
+     * Like {@link #tick}, for a wait during which clients cannot write. Such a wait is usually
+     * short, so it polls quickly at first.
+     *
+     * @param since when the wait began, by {@link System#nanoTime}
+     */
+    public boolean urgentTick(long since) {
+        return pause(System.nanoTime() - since < URGENT_FOR.toNanos() ? URGENT_TICK : TICK);
     }
 
     public boolean tick() {
