@@ -61,11 +61,21 @@ public record RaftFlow(RaftAdministration raft, Console console, Format format, 
                                     .formatted(String.join(", ", survivors)));
                     raft.recover(first, clock.instant());
                     console.line("Created a new Raft group from the data of " + first + ".");
-                    survivors.subList(1, survivors.size()).forEach(this::addVoter);
+                    survivors.subList(1, survivors.size()).forEach(this::addSurvivor);
                     console.line(
                             "Check the dynamic configuration with show-config. Then add voters"
                                     + " with raft add.");
                 });
+    }
+
+    /** The group has been replaced by now, so a failure here does not undo the recovery. */
+    private void addSurvivor(String address) {
+        try {
+            addVoter(address);
+        } catch (RaftAdministration.NotDone e) {
+            console.errorLine(
+                    "Could not add %s: %s. Add it later with raft add.".formatted(address, e.getMessage()));
+        }
     }
 
     private void confirm(String question) {

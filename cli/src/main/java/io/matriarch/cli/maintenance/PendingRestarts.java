@@ -33,6 +33,7 @@ public final class PendingRestarts {
         }
         List<Member> pending = new ArrayList<>();
         boolean leaderFirst = false;
+        boolean raises = false;
         for (Member member : members) {
             MemberStatus status =
                     asked.contains(member)
@@ -40,9 +41,16 @@ public final class PendingRestarts {
                             : new MemberStatus(picture.record(member.name()), Optional.empty());
             if (status.isRestartPending() || picture.isRestartPending(member.name())) {
                 pending.add(member);
+                raises |= !status.raisedLimits().isEmpty();
                 leaderFirst |=
                         picture.view().isLeader(member.name()) && !status.loweredLimits().isEmpty();
             }
+        }
+        if (leaderFirst && raises) {
+            surroundings
+                    .console()
+                    .errorLine(
+                            "One limit is lowered and another is raised, so the replicas stop replaying WAL until they restart. --rolling avoids that.");
         }
         Comparator<Member> leaderLast =
                 Comparator.comparing(member -> picture.view().isLeader(member.name()));

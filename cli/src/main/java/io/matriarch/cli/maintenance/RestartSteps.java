@@ -56,7 +56,7 @@ final class RestartSteps {
         }
         String action = "restart " + name;
         Member member = health.view().members().get(name);
-        expectSuccess(action, post(action, member, "/restart", Map.of()));
+        expectSuccess(action, post(action, member, "/restart", Map.of("timeout", timeout.toSeconds())));
         awaitHealthy(context);
     }
 
@@ -129,7 +129,7 @@ final class RestartSteps {
 
     private ApiAnswer post(String action, Member member, String path, Map<String, Object> body) {
         try {
-            return api.send(member, "POST", path, Optional.of(body), timeout);
+            return api.send(member, "POST", path, Optional.of(body), timeout.plus(MemberApi.SHORT));
         } catch (ApiException e) {
             String doubt = e.mayHaveArrived() ? "; the request may still be in progress" : "";
             throw new StepFailure("could not " + action + ": " + e.getMessage() + doubt, e);

@@ -95,6 +95,13 @@ class RaftFlowTest {
     }
 
     @Test
+    void aSurvivorThatCannotBeAddedDoesNotFailTheRecovery() {
+        responses.put("add", Map.of("refused", "c:1 does not respond"));
+        assertThat(flow("y\n").recover(CLOCK)).isEqualTo(Verdict.DONE);
+        assertThat(output.toString(UTF_8)).contains("Could not add c:1", "later with raft add");
+    }
+
+    @Test
     void aRefusalDiffersFromAnUnknownResult() {
         responses.put("check-remove", Map.of("refused", "the quorum would be lost"));
         assertThat(flow("").remove("a:1")).isEqualTo(Verdict.REFUSED);

@@ -28,11 +28,18 @@ final class GroupMonitor {
     private final Address self;
     private final Wire wire;
     private long checksWithoutLeader;
+    private List<Address> contacts;
 
     GroupMonitor(RaftSettings settings, Wire wire) {
         this.settings = settings;
         this.self = settings.self().orElseThrow();
         this.wire = wire;
+        this.contacts = settings.partners();
+    }
+
+    /** The configured partners, and the voters of the last {@link #poll}. */
+    List<Address> contacts() {
+        return contacts;
     }
 
     /**
@@ -72,7 +79,8 @@ final class GroupMonitor {
 
     /** Asks the other members for a newer group. Their responses update the {@link NewestGroup}. */
     void poll(RaftServer.Division member) {
-        others(member).forEach(other -> wire.admin().identify(other, TIMEOUT));
+        contacts = others(member);
+        contacts.forEach(other -> wire.admin().identify(other, TIMEOUT));
     }
 
     /** Whether a leader with a quorum confirms that the member is no voter. Can take seconds. */

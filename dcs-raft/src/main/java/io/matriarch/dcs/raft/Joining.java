@@ -82,12 +82,16 @@ final class Joining {
         this.over = over;
     }
 
-    /** Returns when this member takes part, or cannot any more. */
-    void run() throws InterruptedException {
+    /**
+     * Returns when this member takes part, or cannot any more.
+     *
+     * @param contacts the members to ask for the group
+     */
+    void run(List<Address> contacts) throws InterruptedException {
         while (!over.getAsBoolean()) {
             pause = PAUSE;
             try {
-                if (round()) {
+                if (round(contacts)) {
                     return;
                 }
             } catch (IOException e) {
@@ -107,10 +111,10 @@ final class Joining {
         }
     }
 
-    private boolean round() throws IOException {
+    private boolean round(List<Address> contacts) throws IOException {
         List<Address> silent = new ArrayList<>();
         boolean established = false;
-        for (Address partner : settings.partners()) {
+        for (Address partner : contacts) {
             try {
                 Optional<GroupInfoReply> info = wire.admin().info(partner, QUESTION);
                 if (info.isEmpty()) {
@@ -127,11 +131,11 @@ final class Joining {
             return false;
         }
         if (established) {
-            return join();
+            return join(contacts);
         }
         if (MemberFolder.hasLeft(folder) || !group.equals(GroupIdentity.ORIGINAL)) {
             throw new IOException(
-                    "no voter responds; check raft.partner_addrs, and run matriarchctl raft status");
+                    "no voter responds; check matriarchctl raft status, or correct raft.partner_addrs and restart this daemon");
         }
         if (!silent.isEmpty()) {
             tell(
@@ -161,9 +165,9 @@ final class Joining {
                 || info.getLogInfoProto().getLastSnapshot().getIndex() > 0;
     }
 
-    private boolean join() throws IOException {
+    private boolean join(List<Address> contacts) throws IOException {
         if (membership.isEmpty()) {
-            membership = Optional.of(new Membership(wire, settings.partners(), settings));
+            membership = Optional.of(new Membership(wire, contacts, settings));
         }
         Membership raft = membership.get();
         List<RaftPeer> members = raft.voters();

@@ -178,6 +178,19 @@ class RaftAdminTest {
     }
 
     @Test
+    void aSurvivorRejoinsThroughAVoterThatItsConfigurationLacks() throws Exception {
+        int added = cluster.startAnother();
+        cluster.awaitLog(added, WAITING);
+        admin.add(address(added));
+        awaitReplication();
+        cluster.stop(1);
+        cluster.stop(2);
+        admin.recover(address(added), Instant.now());
+        admin.add(address(0));
+        assertThat(voters()).containsExactlyInAnyOrder(address(0), address(added));
+    }
+
+    @Test
     void aRemovedMemberCannotReplaceTheGroup() throws Exception {
         write(EntryKind.CONFIG, "kept");
         admin.remove(address(2));

@@ -1,5 +1,6 @@
 package io.matriarch.postgres.pooler;
 
+import java.net.UnknownHostException;
 import io.matriarch.engine.config.PoolersConfig;
 import io.matriarch.engine.config.value.HostPort;
 import io.matriarch.engine.port.PoolerStatus;
@@ -207,6 +208,7 @@ final class AdminConsole implements AutoCloseable {
     static boolean isUnreachable(SQLException failure) {
         return failure.getCause() instanceof SocketException
                 || failure.getCause() instanceof SocketTimeoutException
+                || failure.getCause() instanceof UnknownHostException
                 || failure.getCause() instanceof EOFException;
     }
 
