@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
 
 /** A cluster of ours and one of the peer, which go through the same steps at the same time. */
 final class Both implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final String FIRST = "node1";
     private static final Pattern LEADER =
             Pattern.compile("\"name\": \"(\\w+)\", \"role\": \"(standby_)?leader\"");

@@ -148,9 +148,15 @@ final class MeantDifferences {
                             "promote-cluster",
                             "\\+ .* - WARNING - (Could not connect to the primary cluster"
                                     + "|Cluster \\S+ was promoted while the primary cluster was"
-                                    + " unreachable).*",
+                                    + " unreachable).*"
+                                    + "|\\+ The primary cluster does not respond; retrying .*",
                             "warns of data loss and split-brain if the primary cluster is"
                                     + " unreachable"),
+                    better(
+                            Section.TOOL,
+                            "restart( --pending| --force)?",
+                            "order Success: restart on member .*",
+                            "with `--pending`, restarts the leader last, unless it lowers a limit"),
                     later(Section.TOOL, ".* --group", ONLY_THERE, "used only for Citus"),
                     added(
                             Section.TOOL,

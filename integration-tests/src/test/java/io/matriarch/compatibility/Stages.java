@@ -5,6 +5,7 @@ import io.matriarch.lab.Lab;
 import io.matriarch.lab.MemberFile;
 import io.matriarch.lab.MemberWriter;
 import io.matriarch.lab.Signals;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -161,8 +162,19 @@ final class Stages {
         sights.add(RestSights.order("node3", "DELETE", "/restart"));
         sights.add(RestSights.order("node2", "POST", "/reinitialize"));
         sights.add(RestSights.order("node2", "POST", "/failsafe", "{\"name\":\"node1\"}"));
-        for (String path : List.of("/sigterm", "/citus", "/mpp", "/explain", "/config-check")) {
+        for (String path :
+                List.of(
+                        "/sigterm",
+                        "/citus",
+                        "/mpp",
+                        "/explain",
+                        "/config-check",
+                        "/poolers",
+                        "/upgrade")) {
             sights.add(RestSights.order("node2", "POST", path, "{\"type\":\"none\"}"));
+        }
+        for (String path : List.of("/problems", "/overview", "/ui")) {
+            sights.add(RestSights.order("node2", "GET", path));
         }
         for (String method : List.of("POST", "PUT", "PATCH", "DELETE")) {
             sights.add(RestSights.order("node2", method, "/anything-else", "{}"));
@@ -351,8 +363,15 @@ final class Stages {
 
     /** Nothing can be compared after it. */
     private void removed() throws Exception {
+        // A base backup can be over before the first poll, so its effect is awaited.
+        both.each(lab -> Files.createFile(lab.directory().resolve("node3/old-data")));
         comparison.once(RUNNING, RestSights.order("node3", "POST", "/reinitialize", "{}"));
-        both.awaitCluster("a copy of node3", isIn("node3", "creating replica"));
+        both.each(
+                lab ->
+                        lab.await(
+                                "a new base backup of node3",
+                                Both.PATIENCE,
+                                any -> Files.notExists(lab.directory().resolve("node3/old-data"))));
         both.awaitLeader("node2");
         does(CLUSTER + "\nYes I am aware\nnode2\n", "remove", CLUSTER, "-f", "tsv");
     }

@@ -1,8 +1,7 @@
 package io.matriarch.endtoend;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.matriarch.lab.Lab;
@@ -10,6 +9,7 @@ import io.matriarch.lab.LabPlan;
 import io.matriarch.lab.Pgbench;
 import io.matriarch.lab.Signals;
 import io.matriarch.lab.ToolRun;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -18,6 +18,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.time.OffsetDateTime;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -134,13 +135,17 @@ class PoolersTest {
     @Test
     void aPrimaryWithoutAFreeConnectionSlotCanBeRestarted() throws Exception {
         String leader = COURSE.leader();
-        String url = "jdbc:postgresql://127.0.0.1:" + COURSE.lab().member(leader).postgresPort() + "/postgres";
+        String url =
+                "jdbc:postgresql://127.0.0.1:"
+                        + COURSE.lab().member(leader).postgresPort()
+                        + "/postgres";
         List<Connection> sessions = new ArrayList<>();
         try {
             assertThatThrownBy(
                             () -> {
                                 while (true) {
-                                    sessions.add(DriverManager.getConnection(url, "app", APP_PASSWORD));
+                                    sessions.add(
+                                            DriverManager.getConnection(url, "app", APP_PASSWORD));
                                 }
                             })
                     .hasMessageContaining("connection slots");
@@ -229,7 +234,10 @@ class PoolersTest {
                 COURSE.lab().startDaemon(COURSE.lab().member(leader));
             } else {
                 Signals.thaw(daemon.pid());
-                COURSE.post(leader, "/reload", "");
+                // The thawed daemon first closes the connections that have become idle.
+                await().atMost(Course.PATIENCE)
+                        .ignoreException(IOException.class)
+                        .until(() -> COURSE.post(leader, "/reload", "").code() == 202);
             }
         }
         request.join();

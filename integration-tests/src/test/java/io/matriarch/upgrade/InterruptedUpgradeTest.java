@@ -1,12 +1,12 @@
 package io.matriarch.upgrade;
 
-import java.nio.file.Path;
-import java.nio.file.Files;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.election.Node;
 import io.matriarch.election.TestCluster;
 import io.matriarch.lab.LabPlan;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -97,7 +97,10 @@ class InterruptedUpgradeTest {
         cluster.await("the callback", () -> Files.exists(lab.directory().resolve("held")));
         loseNode(leader, rollback);
 
-        assertThat(lab.shell("answer=n; ! matriarchctl upgrade demo --rollback --skip " + leader.name()))
+        assertThat(
+                        lab.shell(
+                                "answer=n; ! matriarchctl upgrade demo --rollback --skip "
+                                        + leader.name()))
                 .contains("started the primary on " + leader.name(), "WILL BE LOST");
     }
 
@@ -107,7 +110,12 @@ class InterruptedUpgradeTest {
         Files.writeString(
                 hook,
                 "[ $PG_MAJOR = 15 ] || exit 0; touch $(dirname $0)/held; while kill -0 $PPID; do sleep 1; done");
-        lab.ctl("edit-config", "demo", "--force", "-s", "postgresql.callbacks.on_major_upgrade=sh " + hook)
+        lab.ctl(
+                        "edit-config",
+                        "demo",
+                        "--force",
+                        "-s",
+                        "postgresql.callbacks.on_major_upgrade=sh " + hook)
                 .succeed();
     }
 
@@ -118,7 +126,10 @@ class InterruptedUpgradeTest {
         Node survivor = cluster.others(node).get(0);
         cluster.await(
                 "the end of the key of " + node.name(),
-                () -> !survivor.request("GET", "/cluster", "").body().contains("\"name\": \"" + node.name()));
+                () ->
+                        !survivor.request("GET", "/cluster", "")
+                                .body()
+                                .contains("\"name\": \"" + node.name()));
     }
 
     /** Each step is followed by a resumption or by a rollback, chosen at random. */

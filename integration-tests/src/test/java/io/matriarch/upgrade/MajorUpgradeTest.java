@@ -107,22 +107,34 @@ class MajorUpgradeTest {
         String psql = bin + "/psql '" + publisher + "'";
         lab.shell(bin + "/initdb --no-sync -U postgres -A trust publisher");
         Process server =
-                lab.background("exec " + bin + "/postgres -D publisher -h '' -k $PWD -p 5432 -c wal_level=logical");
+                lab.background(
+                        "exec "
+                                + bin
+                                + "/postgres -D publisher -h '' -k $PWD -p 5432 -c wal_level=logical");
         lab.shell(
                 "until %1$s -c 'select 1'; do sleep 1; done; %1$s -c 'create table counter (n int primary key); insert into counter values (0); create publication counting for all tables'"
                         .formatted(psql));
         leader.execute("create table counter (n int primary key)");
-        leader.execute("create subscription counting connection '" + publisher + "' publication counting");
-        lab.background("printf '%s\\n' 'update counter set n = n + 1 \\watch 0.2' | " + psql + " >/dev/null");
-        cluster.await("replicated rows", () -> "t".equals(leader.value("select max(n) > 0 from counter")));
+        leader.execute(
+                "create subscription counting connection '" + publisher + "' publication counting");
+        lab.background(
+                "printf '%s\\n' 'update counter set n = n + 1 \\watch 0.2' | "
+                        + psql
+                        + " >/dev/null");
+        cluster.await(
+                "replicated rows",
+                () -> "t".equals(leader.value("select max(n) > 0 from counter")));
 
-        assertThat(lab.ctl("upgrade", "demo", "--bin-dir", UpgradeLab.binDir(17), "--force").succeed())
+        assertThat(
+                        lab.ctl("upgrade", "demo", "--bin-dir", UpgradeLab.binDir(17), "--force")
+                                .succeed())
                 .doesNotContain("base backup");
         Node spare = lab.spare();
         assertThat(lab.ctl("upgrade", "demo", "--finish", "--force").succeed())
                 .doesNotContain("base backup");
         lab.verify(17, cluster.nodes());
-        assertThat(spare.value("select n from counter")).isEqualTo(leader.value("select n from counter"));
+        assertThat(spare.value("select n from counter"))
+                .isEqualTo(leader.value("select n from counter"));
         assertThat(server.isAlive()).as("the publisher has kept running").isTrue();
         failOver(leader, cluster.others(leader));
         verifyUpgraded(17, spare);
@@ -138,7 +150,9 @@ class MajorUpgradeTest {
                         "slots: {consumer: {type: logical, database: postgres, plugin: test_decoding}}");
         cluster.await(
                 "the slot",
-                () -> leader.column("select slot_name from pg_replication_slots").contains("consumer"));
+                () ->
+                        leader.column("select slot_name from pg_replication_slots")
+                                .contains("consumer"));
         lab.background(
                 "PGPASSWORD=%s exec %s/pg_recvlogical -h 127.0.0.1 -p %d -U postgres -d postgres --slot consumer --start --file changes"
                         .formatted(
@@ -148,7 +162,9 @@ class MajorUpgradeTest {
         Path changes = lab.directory().resolve("changes");
         cluster.await("the consumer", () -> Files.exists(changes));
 
-        assertThat(lab.ctl("upgrade", "demo", "--bin-dir", UpgradeLab.binDir(18), "--force").succeed())
+        assertThat(
+                        lab.ctl("upgrade", "demo", "--bin-dir", UpgradeLab.binDir(18), "--force")
+                                .succeed())
                 .doesNotContain("base backup", "could not");
         Node spare = lab.spare();
         lab.ctl("upgrade", "demo", "--finish", "--force").succeed();
@@ -158,7 +174,9 @@ class MajorUpgradeTest {
                 () -> {
                     String received = Files.readString(changes);
                     long first = firstId(received);
- return commits.stream().filter(id -> id > first).allMatch(id -> received.contains("id[bigint]:" + id + "\n"));
+                    return commits.stream()
+                            .filter(id -> id > first)
+                            .allMatch(id -> received.contains("id[bigint]:" + id + "\n"));
                 });
         failOver(leader, cluster.others(leader));
         verifyUpgraded(18, spare);

@@ -74,7 +74,8 @@ public record RaftFlow(RaftAdministration raft, Console console, Format format, 
             addVoter(address);
         } catch (RaftAdministration.NotDone e) {
             console.errorLine(
-                    "Could not add %s: %s. Add it later with raft add.".formatted(address, e.getMessage()));
+                    "Could not add %s: %s. Add it later with raft add."
+                            .formatted(address, e.getMessage()));
         }
     }
 

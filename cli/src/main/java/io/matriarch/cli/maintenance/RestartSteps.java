@@ -56,7 +56,8 @@ final class RestartSteps {
         }
         String action = "restart " + name;
         Member member = health.view().members().get(name);
-        expectSuccess(action, post(action, member, "/restart", Map.of("timeout", timeout.toSeconds())));
+        expectSuccess(
+                action, post(action, member, "/restart", Map.of("timeout", timeout.toSeconds())));
         awaitHealthy(context);
     }
 

@@ -53,7 +53,10 @@ public final class Finish implements Procedure {
         }
         UpgradePlan upgrade = members.plan().get();
         boolean switched =
-                picture.view().systemId().filter(id -> !id.equals(upgrade.oldSystemId())).isPresent();
+                picture.view()
+                        .systemId()
+                        .filter(id -> !id.equals(upgrade.oldSystemId()))
+                        .isPresent();
         if (members.states().values().stream().anyMatch(state -> state.phase().isRollback())) {
             return switched && Rollback.source(members, upgrade).isEmpty()
                     ? addSteps(giveUpRollback(plan, members, upgrade), members, upgrade)
@@ -82,7 +85,9 @@ public final class Finish implements Procedure {
                 context -> {
                     Participants.onEach(
                             all,
-                            name -> members.run(name, "give-up-rollback", upgrade, Participants.HOURS));
+                            name ->
+                                    members.run(
+                                            name, "give-up-rollback", upgrade, Participants.HOURS));
                     members.setPaused(all.get(0), false);
                     context.await(Participants.MINUTES, Finish::missingPrimary);
                 });

@@ -1,8 +1,8 @@
 package io.matriarch.cli.upgrade;
 
-import io.matriarch.engine.model.MaintenanceRun;
 import io.matriarch.cli.maintenance.Plan;
 import io.matriarch.cli.maintenance.RunContext;
+import io.matriarch.engine.model.MaintenanceRun;
 import io.matriarch.engine.model.UpgradePlan;
 import java.util.List;
 import java.util.Map;

@@ -128,7 +128,8 @@ final class StoreMember implements AutoCloseable, RatisMachine.Events {
         Optional<RaftServer> server = start(folder, known);
         if (server.isPresent() && !known) {
             LOG.info("Raft member {} has no data yet; contacting the other members", self);
-            new Joining(settings, folder, group, server.get(), wire, this::mustStopJoining).run(monitor.contacts());
+            new Joining(settings, folder, group, server.get(), wire, this::mustStopJoining)
+                    .run(monitor.contacts());
         }
         if (!isOver()) {
             LOG.info("embedded Raft started on {}", self);

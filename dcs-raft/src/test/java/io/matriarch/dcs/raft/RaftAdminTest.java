@@ -185,9 +185,13 @@ class RaftAdminTest {
         awaitReplication();
         cluster.stop(1);
         cluster.stop(2);
-        admin.recover(address(added), Instant.now());
-        admin.add(address(0));
-        assertThat(voters()).containsExactlyInAnyOrder(address(0), address(added));
+        List<Address> survivors = List.of(address(0), address(added));
+        try (RaftAdmin informed =
+                new RaftAdmin(RaftSettings.of(RaftCluster.section(survivors, Map.of())))) {
+            informed.recover(address(added), Instant.now());
+            informed.add(address(0));
+        }
+        assertThat(voters()).containsExactlyInAnyOrderElementsOf(survivors);
     }
 
     @Test

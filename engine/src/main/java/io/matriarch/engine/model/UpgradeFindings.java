@@ -11,7 +11,8 @@ import java.util.List;
  * @param obstacles what prevents the upgrade, each with its remedy
  * @param notes what the operator should know before the upgrade
  */
-public record UpgradeFindings(int from, int to, boolean checksums, List<String> obstacles, List<String> notes) {
+public record UpgradeFindings(
+        int from, int to, boolean checksums, List<String> obstacles, List<String> notes) {
     public UpgradeFindings {
         obstacles = List.copyOf(obstacles);
         notes = List.copyOf(notes);

@@ -1,6 +1,5 @@
 package io.matriarch.postgres.pooler;
 
-import java.net.UnknownHostException;
 import io.matriarch.engine.config.PoolersConfig;
 import io.matriarch.engine.config.value.HostPort;
 import io.matriarch.engine.port.PoolerStatus;
@@ -10,6 +9,7 @@ import io.matriarch.postgres.sql.SqlErrors;
 import java.io.EOFException;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;

@@ -1,14 +1,14 @@
 package io.matriarch.postgres.upgrade;
 
-import io.matriarch.postgres.server.ControlFile;
-import java.util.Optional;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.UpgradeState;
 import io.matriarch.engine.model.UpgradeState.Phase;
 import io.matriarch.postgres.os.Cancellation;
+import io.matriarch.postgres.server.ControlFile;
 import io.matriarch.postgres.server.Instance;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

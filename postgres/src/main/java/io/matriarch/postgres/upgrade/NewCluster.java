@@ -90,7 +90,13 @@ final class NewCluster {
         Path serverLog = tools.directory().resolve("private.log");
         Files.deleteIfExists(serverLog);
         String options =
-                serverOptions() + " -b -p " + PORT + " -h '' -k '" + tools.directory() + "'" + moreOptions;
+                serverOptions()
+                        + " -b -p "
+                        + PORT
+                        + " -h '' -k '"
+                        + tools.directory()
+                        + "'"
+                        + moreOptions;
         List<String> start =
                 List.of(
                         "start",
@@ -110,7 +116,14 @@ final class NewCluster {
     }
 
     private void stop() throws IOException {
-        tools.run(binDir.resolve("pg_ctl"), "stop", "--wait", "--timeout=600", "--mode=fast", "-D", data.toString());
+        tools.run(
+                binDir.resolve("pg_ctl"),
+                "stop",
+                "--wait",
+                "--timeout=600",
+                "--mode=fast",
+                "-D",
+                data.toString());
     }
 
     /** Fails if the new version cannot start with these authentication rules. */

@@ -21,7 +21,8 @@ final class OptimizerStatistics {
 
     private OptimizerStatistics() {}
 
-    static void collect(Instance instance, UpgradeTools tools, UpgradePlan plan) throws IOException {
+    static void collect(Instance instance, UpgradeTools tools, UpgradePlan plan)
+            throws IOException {
         Map<String, String> keys =
                 new LinkedHashMap<>(
                         Addresses.local(instance.config(), instance.config().superuser()));

@@ -1,11 +1,10 @@
 package io.matriarch.postgres.replication;
 
-import java.util.ArrayList;
-import io.matriarch.engine.model.Lsn;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.matriarch.conformance.server.LoopbackPorts;
+import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.OtherSite;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.port.ActionResult;
@@ -18,6 +17,7 @@ import io.matriarch.postgres.clone.UnfinishedCopyTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -84,7 +84,8 @@ class OtherSiteTest {
             assertThat(node.sql("SELECT sum(a) FROM t")).isEqualTo("3");
             await().atMost(LIMIT).until(() -> Files.readString(calls).contains("on_role_change"));
             // PostgreSQL 12 needs a restart to connect to the source of the last WAL.
-            List<String> events = new ArrayList<>(List.of("on_start", "on_restart", "on_start", "on_start"));
+            List<String> events =
+                    new ArrayList<>(List.of("on_start", "on_restart", "on_start", "on_start"));
             if (node.major() == 12) {
                 events.add("on_restart");
             }

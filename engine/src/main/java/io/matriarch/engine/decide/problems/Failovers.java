@@ -127,7 +127,8 @@ final class Failovers {
         List<String> next = prospects.stream().filter(Prospect::first).map(Prospect::name).toList();
         if (next.isEmpty()) {
             String obstacles = obstacles(prospects);
-            return finding.withEvidence(obstacles.isEmpty() ? evidence : evidence + "; " + obstacles)
+            return finding.withEvidence(
+                            obstacles.isEmpty() ? evidence : evidence + "; " + obstacles)
                     .withRemedy(
                             "no member can take over automatically; bring the former leader back, or accept data loss and fail over manually, after a dry run with \"%s --dry-run\""
                                     .formatted(Commands.failover(s, "NAME")));
