@@ -178,6 +178,23 @@ class RaftAdminTest {
     }
 
     @Test
+    void aSurvivorRejoinsThroughAVoterThatItsConfigurationLacks() throws Exception {
+        int added = cluster.startAnother();
+        cluster.awaitLog(added, WAITING);
+        admin.add(address(added));
+        awaitReplication();
+        cluster.stop(1);
+        cluster.stop(2);
+        List<Address> survivors = List.of(address(0), address(added));
+        try (RaftAdmin informed =
+                new RaftAdmin(RaftSettings.of(RaftCluster.section(survivors, Map.of())))) {
+            informed.recover(address(added), Instant.now());
+            informed.add(address(0));
+        }
+        assertThat(voters()).containsExactlyInAnyOrderElementsOf(survivors);
+    }
+
+    @Test
     void aRemovedMemberCannotReplaceTheGroup() throws Exception {
         write(EntryKind.CONFIG, "kept");
         admin.remove(address(2));

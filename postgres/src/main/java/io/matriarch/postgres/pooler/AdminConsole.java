@@ -9,6 +9,7 @@ import io.matriarch.postgres.sql.SqlErrors;
 import java.io.EOFException;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -207,6 +208,7 @@ final class AdminConsole implements AutoCloseable {
     static boolean isUnreachable(SQLException failure) {
         return failure.getCause() instanceof SocketException
                 || failure.getCause() instanceof SocketTimeoutException
+                || failure.getCause() instanceof UnknownHostException
                 || failure.getCause() instanceof EOFException;
     }
 
