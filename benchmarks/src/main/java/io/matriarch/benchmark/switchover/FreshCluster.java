@@ -60,6 +60,7 @@ final class FreshCluster {
         long since = System.nanoTime();
         Optional<String> leader = health.leaderOfWhole();
         while (leader.isEmpty()) {
+            lab.checkDaemons();
             poll(since, "the standbys to stream");
             leader = health.leaderOfWhole();
         }

@@ -169,8 +169,9 @@ final class EtcdDcs implements Dcs {
     public Outcome<Lease> acquire(Snapshot judged, Deadline deadline) {
         Membership me = member();
         refuseBesideOldKeys(deadline);
+        boolean free = judged.entry(EntryKind.LEADER).isEmpty();
         return answered(
-                () -> me.leader().claim("acquire the leader lease", LeaderUpdate.NONE, deadline));
+                () -> me.leader().claim("acquire the leader lease", LeaderUpdate.NONE, free, deadline));
     }
 
     @Override
@@ -180,7 +181,7 @@ final class EtcdDcs implements Dcs {
         if (!me.leader().holds() || oldKeys.filter(OldKeySpace::inUse).isPresent()) {
             refuseBesideOldKeys(deadline);
         }
-        return answered(() -> me.leader().claim("renew the leader lease", update, deadline));
+        return answered(() -> me.leader().claim("renew the leader lease", update, false, deadline));
     }
 
     @Override

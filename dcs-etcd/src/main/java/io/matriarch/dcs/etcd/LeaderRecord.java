@@ -81,9 +81,13 @@ final class LeaderRecord {
         return held.isPresent();
     }
 
-    /** Takes the record if it is free or carries my name, and proves it. */
-    Outcome<Lease> claim(String what, LeaderUpdate update, Deadline deadline) {
-        Claim claim = new Claim(what, update, deadline);
+    /**
+     * Takes the record if it is free or carries my name, and proves it.
+     *
+     * @param seemsFree saves a read if it is right
+     */
+    Outcome<Lease> claim(String what, LeaderUpdate update, boolean seemsFree, Deadline deadline) {
+        Claim claim = new Claim(what, update, seemsFree, deadline);
         return lateWrites.over(claim.doubt, claim::run);
     }
 
@@ -93,11 +97,13 @@ final class LeaderRecord {
         private final LeaderUpdate update;
         private final Deadline deadline;
         private boolean withExtras = true;
+        private boolean assumesFree;
 
         /** Whether this call wrote something, or an attempt whose reply was lost may have. */
         private final Doubt doubt = new Doubt();
 
-        Claim(String what, LeaderUpdate update, Deadline deadline) {
+        Claim(String what, LeaderUpdate update, boolean assumesFree, Deadline deadline) {
+            this.assumesFree = assumesFree;
             this.what = what;
             this.update = update;
             this.deadline = deadline;
@@ -159,7 +165,9 @@ final class LeaderRecord {
                 }
                 seen = Stored.first(answer.getGetResponses());
             } else {
-                seen = Stored.first(store.get(key, what, deadline));
+                // The transaction checks that the key is absent, and otherwise returns it.
+                seen = assumesFree ? Optional.empty() : Stored.first(store.get(key, what, deadline));
+                assumesFree = false;
             }
             return take(seen, alive);
         }
@@ -312,7 +320,10 @@ final class LeaderRecord {
         }
 
         Outcome<Outcome.Done> run() {
-            Optional<Stored> seen = look();
+            // The deletion is conditional, so the revision that is known needs no read.
+            Optional<Stored> seen =
+                    held.map(record -> new Stored(name, record.revision(), record.lease()))
+                            .or(this::look);
             while (seen.isPresent()) {
                 if (!seen.get().text().equals(name)) {
                     held = Optional.empty();

@@ -40,6 +40,7 @@ import java.util.function.Consumer;
  * lane.
  */
 final class Bookkeeper {
+    private static final Duration HANDOVER = Duration.ofSeconds(1);
     private static final Duration RETRY = Duration.ofSeconds(1);
 
     private static final Set<MemberState> WITH_POSITION =
@@ -139,6 +140,14 @@ final class Bookkeeper {
         return publisher.failure();
     }
 
+    /** Routine work on the server waits for a moment after a switchover has freed the lease. */
+    private static boolean isBeforePromotion(Situation s) {
+        boolean justFreed =
+                s.view().filter(view -> view.isUnlocked() && view.failover().isPresent()).isPresent()
+                        && s.isWithin(s.memory().election().vacancy().freeSince(), HANDOVER);
+        return justFreed || s.leading() && !s.primary() && !s.memory().terms().isAnnounced();
+    }
+
     void after(Entry entry) {
         Situation s = entry.situation();
         s.term().ifPresent(announcer::save);
@@ -147,7 +156,8 @@ final class Bookkeeper {
         Optional<ClusterView> view = told.isEmpty() ? s.view() : s.view().or(s::lastView);
         // While something may be missing here PostgreSQL is left as it was set up to follow.
         // A server that refuses the daemon's connection needs the corrected configuration too.
-        if (idle && view.isPresent() && s.local().postmasterAlive() && !s.leavesOtherSite()) {
+        boolean reachable = view.isPresent() && s.local().postmasterAlive();
+        if (idle && reachable && !s.leavesOtherSite() && !isBeforePromotion(s)) {
             Optional<ClusterView> shown = view.map(seen -> retained.shownTo(s.me().name(), seen));
             postgres.apply(configuration.settings(), shown.map(this::withTold));
         }

@@ -304,8 +304,12 @@ final class Executor {
             pace.succeeded(EntryKind.LEADER);
             views.tookLease(me);
             member.decide();
-            // What that writes is on the way to the promotion, and does not wait for this.
-            member.afterwards(() -> answerFailover(judged, me));
+            // What that writes is on the way to the promotion, and does not wait for these.
+            member.afterwards(
+                    () -> {
+                        views.refresh();
+                        answerFailover(judged, me);
+                    });
             return;
         }
         LOG.info("Could not take out TTL lock: {}", answer.describe());

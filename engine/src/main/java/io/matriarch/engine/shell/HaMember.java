@@ -1,5 +1,7 @@
 package io.matriarch.engine.shell;
 
+import io.matriarch.engine.model.FailoverRequest;
+import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Problem;
 import io.matriarch.engine.model.ScheduledRestart;
 import io.matriarch.engine.port.DiagnosticsPort;
@@ -109,12 +111,28 @@ public final class HaMember implements MemberControl, DcsListener, PostgresPort.
     public void changed(Set<EntryKind> hint) {
         scheduler.execute(
                 () -> {
-                    if (!hint.isEmpty() && CHATTER.containsAll(hint)) {
+                    if (!hint.isEmpty() && CHATTER.containsAll(hint) || isBystander()) {
                         lookAfterChatter();
                     } else {
                         parts.views.refresh();
                     }
                 });
+    }
+
+    /**
+     * Whether a switchover is under way in which this member has no part any more, or never had
+     * one. Its reads of the DCS would only compete with those of the candidate.
+     */
+    private boolean isBystander() {
+        String me = parts.configuration.options().name();
+        return parts.views
+                .current()
+                .filter(view -> !view.isLeader(me))
+                .flatMap(ClusterView::failover)
+                .filter(request -> !request.isScheduled())
+                .flatMap(FailoverRequest::candidate)
+                .filter(candidate -> !candidate.equals(me))
+                .isPresent();
     }
 
     private void lookAfterChatter() {

@@ -105,7 +105,6 @@ final class Views {
     void tookLease(String me) {
         current = current.map(view -> ledBy(view, me));
         last = current.or(() -> last);
-        refresh();
     }
 
     /**

@@ -12,7 +12,7 @@ public final class Answers {
     public static final Duration FRESH = Duration.ofSeconds(1);
 
     /** Where a position must have been reached, an older answer only says that it was not yet. */
-    public static final Duration JUST_ASKED = Duration.ofMillis(50);
+    public static final Duration JUST_ASKED = Duration.ofMillis(20);
 
     /** The longest that an answer is awaited, and as long as one is good for. */
     private static final Duration SILENT = Duration.ofSeconds(3);
