@@ -23,7 +23,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * version. An option such as {@code -Dupgrade.rounds=leader:3:resume,cli:finish} replaces the
  * rounds.
  */
-@Tag("long")
 class InterruptedUpgradeTest {
     private static final int STEP_CONVERT = 3;
     private static final int STEP_START = 4;
@@ -33,21 +32,25 @@ class InterruptedUpgradeTest {
     private final Random random = new Random();
 
     @Test
+    @Tag("long")
     void survivesTheDeathOfTheCli() throws Exception {
         inEachStep("cli");
     }
 
     @Test
+    @Tag("long")
     void survivesTheDeathOfTheLeadersDaemon() throws Exception {
         inEachStep("leader");
     }
 
     @Test
+    @Tag("long")
     void survivesTheDeathOfAStandby() throws Exception {
         inEachStep("standby");
     }
 
     @Test
+    @Tag("long")
     void rollsBackWithoutALostLeader() throws Exception {
         Node leader = lab.start(LabPlan.Store.ETCD3, 15);
         UpgradeLab.Command command = beginUpgrade();
@@ -73,6 +76,7 @@ class InterruptedUpgradeTest {
     }
 
     @Test
+    @Tag("long")
     void finishesIfTheSpareIsLostDuringARollback() throws Exception {
         lab.start(LabPlan.Store.ETCD3, 15);
         holdRollback();
@@ -87,6 +91,7 @@ class InterruptedUpgradeTest {
     }
 
     @Test
+    @Tag("long")
     void warnsIfAnotherMemberMayHaveAcceptedWritesInAnEarlierRollback() throws Exception {
         Node leader = lab.start(LabPlan.Store.ETCD3, 15);
         holdRollback();
