@@ -17,7 +17,6 @@ import org.junit.jupiter.api.Test;
 
 /** The shortest lease on a machine that has too much to do: nobody stops a primary that is well. */
 @Tag("real")
-@Tag("long")
 class ShortLeaseTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final Duration LOAD =
@@ -30,11 +29,13 @@ class ShortLeaseTest {
     private record Reign(String leader, String started) {}
 
     @Test
+    @Tag("long")
     void theLeaderLeadsOn() throws Exception {
         keepsItsLeader(LabPlan.three().timed(3, 5, 5));
     }
 
     @Test
+    @Tag("long")
     void theLeaseOfNewClustersHoldsOnEmbeddedRaft() throws Exception {
         keepsItsLeader(LabPlan.demo(LabPlan.Store.RAFT));
     }
