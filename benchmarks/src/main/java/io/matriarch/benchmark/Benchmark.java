@@ -1,12 +1,12 @@
 package io.matriarch.benchmark;
 
-import io.matriarch.benchmark.switchover.SwitchoverBenchmark;
 import io.matriarch.benchmark.costs.Costs;
 import io.matriarch.benchmark.load.Managed;
 import io.matriarch.benchmark.measuring.Environment;
 import io.matriarch.benchmark.rest.Rest;
 import io.matriarch.benchmark.rest.StatusPageLoad;
 import io.matriarch.benchmark.sites.Moves;
+import io.matriarch.benchmark.switchover.SwitchoverBenchmark;
 import io.matriarch.benchmark.upgrade.UpgradeBenchmark;
 import io.matriarch.lab.Ending;
 import io.matriarch.lab.Lab;

@@ -1,7 +1,7 @@
 package io.matriarch.benchmark;
 
-import io.matriarch.benchmark.measuring.Writers;
 import io.matriarch.benchmark.measuring.Health;
+import io.matriarch.benchmark.measuring.Writers;
 import io.matriarch.lab.ClusterPicture;
 import io.matriarch.lab.Ending;
 import io.matriarch.lab.Lab;

@@ -93,8 +93,7 @@ public final class Demo implements Callable<Integer> {
         }
         try (Lab cluster =
                 Lab.prepare(
-                        LabPlan.demo(store).withCables(drill && store.isApart()),
-                        Path.of(home))) {
+                        LabPlan.demo(store).withCables(drill && store.isApart()), Path.of(home))) {
             Runtime.getRuntime().addShutdownHook(new Thread(() -> endAll(cluster), "end"));
             return run(cluster);
         } catch (LabException | IOException e) {

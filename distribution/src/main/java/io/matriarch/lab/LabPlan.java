@@ -71,10 +71,7 @@ public record LabPlan(
         LabPlan plan = three().on(store);
         return store == Store.CONSUL
                 ? plan
-                : plan.timed(
-                        DEMO_TTL,
-                        plan.loopWait(),
-                        plan.retryTimeout());
+                : plan.timed(DEMO_TTL, plan.loopWait(), plan.retryTimeout());
     }
 
     List<String> names() {

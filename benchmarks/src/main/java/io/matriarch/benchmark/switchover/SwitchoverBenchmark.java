@@ -88,7 +88,8 @@ public final class SwitchoverBenchmark implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         if (rounds < 1 || settle < 0) {
-            System.err.println("benchmarks/run: --rounds must be at least 1, and --settle at least 0");
+            System.err.println(
+                    "benchmarks/run: --rounds must be at least 1, and --settle at least 0");
             return 2;
         }
         Runtime.getRuntime().addShutdownHook(new Thread(this::closeClusters, "end"));
@@ -115,7 +116,8 @@ public final class SwitchoverBenchmark implements Callable<Integer> {
         List<Contender> all = new ArrayList<>();
         all.add(new Contender(MATRIARCH, Product.MATRIARCH, home, trigger));
         release.ifPresent(
-                other -> all.add(new Contender("Other release", Product.MATRIARCH, other, trigger)));
+                other ->
+                        all.add(new Contender("Other release", Product.MATRIARCH, other, trigger)));
         if (!withoutPatroni && Environment.peerVersion().isPresent()) {
             all.add(new Contender(PATRONI, Product.PEER, home, trigger));
         }
@@ -195,7 +197,11 @@ public final class SwitchoverBenchmark implements Callable<Integer> {
                     "Matriarch / %s: %.2f%s",
                     other,
                     ratio,
-                    target.map(limit -> " (target: at most " + limit + (missed ? ", MISSED)" : ", met)"))
+                    target.map(
+                                    limit ->
+                                            " (target: at most "
+                                                    + limit
+                                                    + (missed ? ", MISSED)" : ", met)"))
                             .orElse(""));
             met &= !missed;
         }
@@ -211,7 +217,11 @@ public final class SwitchoverBenchmark implements Callable<Integer> {
             try {
                 lab.close();
             } catch (IOException e) {
-                System.err.println("benchmarks/run: could not remove " + lab.directory() + ": " + e.getMessage());
+                System.err.println(
+                        "benchmarks/run: could not remove "
+                                + lab.directory()
+                                + ": "
+                                + e.getMessage());
             }
         }
     }

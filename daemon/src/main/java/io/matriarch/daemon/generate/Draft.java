@@ -46,7 +46,10 @@ final class Draft {
     /** The sample with a short lease, except on Consul, which by default grants none below 20 s. */
     Map<String, Object> forNewCluster(Map<String, Object> environment) {
         Map<String, Object> lease = map("bootstrap", map("dcs", map("short_ttl", SHORT_TTL)));
-        return sample(environment.containsKey("consul") ? environment : DynamicConfig.patch(lease, environment));
+        return sample(
+                environment.containsKey("consul")
+                        ? environment
+                        : DynamicConfig.patch(lease, environment));
     }
 
     private Map<String, Object> restapi() {

@@ -171,7 +171,13 @@ final class EtcdDcs implements Dcs {
         refuseBesideOldKeys(deadline);
         boolean free = judged.entry(EntryKind.LEADER).isEmpty();
         return answered(
-                () -> me.leader().claim("acquire the leader lease", LeaderUpdate.NONE, free, deadline));
+                () ->
+                        me.leader()
+                                .claim(
+                                        "acquire the leader lease",
+                                        LeaderUpdate.NONE,
+                                        free,
+                                        deadline));
     }
 
     @Override

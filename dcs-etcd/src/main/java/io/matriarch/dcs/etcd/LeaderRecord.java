@@ -166,7 +166,10 @@ final class LeaderRecord {
                 seen = Stored.first(answer.getGetResponses());
             } else {
                 // The transaction checks that the key is absent, and otherwise returns it.
-                seen = assumesFree ? Optional.empty() : Stored.first(store.get(key, what, deadline));
+                seen =
+                        assumesFree
+                                ? Optional.empty()
+                                : Stored.first(store.get(key, what, deadline));
                 assumesFree = false;
             }
             return take(seen, alive);

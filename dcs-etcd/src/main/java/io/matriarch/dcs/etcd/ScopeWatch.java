@@ -53,10 +53,10 @@ final class ScopeWatch implements AutoCloseable {
     private volatile Duration rediscovery;
 
     /**
-     * How long the watch may be silent before it is asked for a sign of life. With the {@link #patience} that is a quarter
-     * of the ttl, after which an endpoint that froze is left: what happens meanwhile is told that
-     * late. Each member asks so often for as long as it runs, so it is not asked more often than
-     * that.
+     * How long the watch may be silent before it is asked for a sign of life. With the {@link
+     * #patience} that is a quarter of the ttl, after which an endpoint that froze is left: what
+     * happens meanwhile is told that late. Each member asks so often for as long as it runs, so it
+     * is not asked more often than that.
      */
     private volatile Duration check;
 
@@ -165,7 +165,8 @@ final class ScopeWatch implements AutoCloseable {
     /** An event also shows that the server is alive. Returns false if the stream has ended. */
     private boolean awaitSilence(Stream stream) throws InterruptedException {
         long since = ticker.nanos();
-        while (!stream.ended.await(since + check.toNanos() - ticker.nanos(), TimeUnit.NANOSECONDS)) {
+        while (!stream.ended.await(
+                since + check.toNanos() - ticker.nanos(), TimeUnit.NANOSECONDS)) {
             if (stream.receivedAt - since <= 0) {
                 return true;
             }

@@ -143,7 +143,9 @@ final class Bookkeeper {
     /** Routine work on the server waits for a moment after a switchover has freed the lease. */
     private static boolean isBeforePromotion(Situation s) {
         boolean justFreed =
-                s.view().filter(view -> view.isUnlocked() && view.failover().isPresent()).isPresent()
+                s.view()
+                                .filter(view -> view.isUnlocked() && view.failover().isPresent())
+                                .isPresent()
                         && s.isWithin(s.memory().election().vacancy().freeSince(), HANDOVER);
         return justFreed || s.leading() && !s.primary() && !s.memory().terms().isAnnounced();
     }

@@ -1,7 +1,7 @@
 package io.matriarch.engine.shell;
 
-import io.matriarch.engine.model.FailoverRequest;
 import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.FailoverRequest;
 import io.matriarch.engine.model.Problem;
 import io.matriarch.engine.model.ScheduledRestart;
 import io.matriarch.engine.port.DiagnosticsPort;
