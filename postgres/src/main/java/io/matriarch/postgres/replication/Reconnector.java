@@ -1,5 +1,7 @@
 package io.matriarch.postgres.replication;
 
+import io.matriarch.engine.model.MemberState;
+import java.util.function.Predicate;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.port.Upstream;
@@ -29,9 +31,9 @@ import org.slf4j.LoggerFactory;
  * server nor its log notice it. A shorter interval would also call {@code restore_command} so
  * often, for ever, where there is nobody to stream from.
  *
- * <p>Ever more rarely: after some twenty seconds the server's own pace is all that is left, until
- * the cluster's picture shows that the upstream runs again. What it shows before that does not
- * count: it may be as old as a loop, and a server that was restarted is stopped there for so long.
+ * <p>The pauses grow, and after 100 s the retries are left to the server. They begin again after
+ * the standby has streamed, and when the DCS shows that the upstream is starting or has started.
+ * The DCS is no reason to skip a retry, because its data can be one HA loop cycle old.
  *
  * <p>Who looks at the member shall not learn a loop later that it streams again: that is told at
  * once. Used by one lane.
@@ -39,6 +41,7 @@ import org.slf4j.LoggerFactory;
 public final class Reconnector {
     private static final Logger log = LoggerFactory.getLogger(Reconnector.class);
     private static final Pattern RECEIVER = title("walreceiver");
+    private static final Pattern STREAMING = title("walreceiver +streaming");
     private static final Pattern STARTUP = title("startup");
 
     private static final Duration FIRST_PAUSE = Duration.ofMillis(250);
@@ -47,7 +50,7 @@ public final class Reconnector {
     private static final Duration LAST_PAUSE = Duration.ofSeconds(5);
 
     /** A pause is this part of the time that was waited already. */
-    private static final int PART = 4;
+    private static final int PART = 20;
 
     private final Instance instance;
     private final Exits exits;
@@ -130,7 +133,7 @@ public final class Reconnector {
         }
         // One that is still connecting looks the same: to a machine that is off that takes seconds.
         long connected = System.nanoTime() - receiverSince;
-        if (connected >= LAST_PAUSE.toNanos()) {
+        if (connected >= LAST_PAUSE.toNanos() || isStreaming(receiver.get())) {
             waitingSince = OptionalLong.empty();
         }
         if (connected >= FIRST_PAUSE.toNanos() && !told) {
@@ -141,6 +144,11 @@ public final class Reconnector {
         if (connected < LAST_PAUSE.toNanos() || !hearOfItsEnd(receiver.get())) {
             lookAgainAfter(FIRST_PAUSE.toNanos());
         }
+    }
+
+    /** False also if update_process_title is off. */
+    private static boolean isStreaming(ServerProcess receiver) {
+        return STREAMING.matcher(ProcFs.title(receiver.pid())).matches();
     }
 
     private boolean hearOfItsEnd(ServerProcess process) {
@@ -165,7 +173,7 @@ public final class Reconnector {
             return;
         }
         long now = System.nanoTime();
-        boolean runs = upstreamRuns();
+        boolean runs = upstreamIs(Member::isRunning);
         boolean lost = waitingSince.isEmpty();
         if (lost || (runs && !upstreamRan)) {
             waitingSince = OptionalLong.of(now);
@@ -174,6 +182,9 @@ public final class Reconnector {
                     from.get().member().isEmpty() ? from.get().connUrl() : from.get().member());
         }
         upstreamRan = runs;
+        if (upstreamIs(Reconnector::isStarting)) {
+            waitingSince = OptionalLong.of(now);
+        }
         if (lost) {
             // The server has just tried by itself; and in a switchover there is enough to do.
             lookAgainAfter(FIRST_PAUSE.toNanos());
@@ -197,10 +208,14 @@ public final class Reconnector {
                 .findFirst();
     }
 
-    private boolean upstreamRuns() {
+    private static boolean isStarting(Member member) {
+        return MemberState.parse(member.state()).filter(MemberState::isStarting).isPresent();
+    }
+
+    private boolean upstreamIs(Predicate<Member> state) {
         return upstream.get()
                 .flatMap(from -> view.map(seen -> seen.members().get(from.member())))
-                .filter(Member::isRunning)
+                .filter(state)
                 .isPresent();
     }
 }

@@ -1,5 +1,10 @@
 package io.matriarch.postgres.replication;
 
+import org.slf4j.LoggerFactory;
+import ch.qos.logback.core.read.ListAppender;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -52,6 +57,37 @@ class ReconnectorTest {
             // Likewise when nobody looks at it all the time any more.
             Wakes.awaitRest("postgres-apply-");
             restart(a, b);
+        }
+    }
+
+    /** The retries after one crash must not lengthen the pauses after the next. */
+    @Test
+    void eachCrashOfTheUpstreamBeginsANewSeriesOfRetries() throws Exception {
+        Logger logger = (Logger) LoggerFactory.getLogger(Reconnector.class);
+        ListAppender<ILoggingEvent> series = new ListAppender<>();
+        series.start();
+        try (Node a = new Node(base, "a");
+                Node b = new Node(base, "b")) {
+            b.useSlots = false;
+            b.reopen();
+            a.mustRun(new PostgresAction.Bootstrap());
+            b.mustRun(new PostgresAction.Clone(a.member(Role.PRIMARY), true, a.upstream()));
+            awaitStreaming(b);
+            new Cluster(a).with(b).with("a").apply(b, Map.of());
+            logger.setLevel(Level.INFO);
+            logger.addAppender(series);
+            for (int crash = 1; crash <= 3; crash++) {
+                a.mustRun(new PostgresAction.Stop(StopMode.IMMEDIATE, false, Optional.empty(), "crash"));
+                int expected = crash;
+                await().atMost(LIMIT).until(() -> series.list.size() >= expected);
+                b.events.clear();
+                a.mustRun(new PostgresAction.StartPrimary(LIMIT));
+                await().atMost(LIMIT).until(() -> b.events.contains("the standby is streaming"));
+            }
+            assertThat(series.list).hasSize(3);
+        } finally {
+            logger.detachAppender(series);
+            logger.setLevel(null);
         }
     }
 
