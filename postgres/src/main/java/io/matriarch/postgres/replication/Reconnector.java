@@ -1,9 +1,8 @@
 package io.matriarch.postgres.replication;
 
-import io.matriarch.engine.model.MemberState;
-import java.util.function.Predicate;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Member;
+import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.port.Upstream;
 import io.matriarch.postgres.os.Exits;
 import io.matriarch.postgres.os.ProcFs;
@@ -17,6 +16,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;

@@ -1,13 +1,12 @@
 package io.matriarch.postgres.replication;
 
-import org.slf4j.LoggerFactory;
-import ch.qos.logback.core.read.ListAppender;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.StopMode;
@@ -32,6 +31,7 @@ import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /** A standby whose upstream was restarted does not wait for PostgreSQL's own next attempt. */
 @Tag("real")
@@ -77,7 +77,9 @@ class ReconnectorTest {
             logger.setLevel(Level.INFO);
             logger.addAppender(series);
             for (int crash = 1; crash <= 3; crash++) {
-                a.mustRun(new PostgresAction.Stop(StopMode.IMMEDIATE, false, Optional.empty(), "crash"));
+                a.mustRun(
+                        new PostgresAction.Stop(
+                                StopMode.IMMEDIATE, false, Optional.empty(), "crash"));
                 int expected = crash;
                 await().atMost(LIMIT).until(() -> series.list.size() >= expected);
                 b.events.clear();
