@@ -43,6 +43,7 @@ public final class Bootstrapper {
     private static final Logger log = LoggerFactory.getLogger(Bootstrapper.class);
     private static final Duration LIMIT = Duration.ofDays(7);
     private static final Duration FIRST_START = Duration.ofMinutes(10);
+    private static final int CONNECT_ATTEMPTS = 5;
 
     private final Instance instance;
     private final ConfigFiles files;
@@ -211,11 +212,25 @@ public final class Bootstrapper {
     private void afterFirstStart(BootstrapConfig config, Cancellation cancellation)
             throws SQLException, IOException, BootstrapFailure {
         PostgresConfig postgres = instance.config();
-        try (Connection connection =
-                Sql.unhurried(Addresses.local(postgres, postgres.superuser()))) {
+        try (Connection connection = connect(postgres, cancellation)) {
             Roles.superuser(connection, postgres);
             postBootstrap(config, cancellation);
             Roles.others(connection, postgres);
+        }
+    }
+
+    /** On a busy machine, the first TLS handshake of a JVM can exceed the connection timeout. */
+    private static Connection connect(PostgresConfig postgres, Cancellation cancellation)
+            throws SQLException {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return Sql.unhurried(Addresses.local(postgres, postgres.superuser()));
+            } catch (SQLException e) {
+                if (!Sql.connectionLost(e) || attempt == CONNECT_ATTEMPTS || !cancellation.tick()) {
+                    throw e;
+                }
+                log.warn("could not connect to the new server: {}; retrying", e.getMessage());
+            }
         }
     }
 
