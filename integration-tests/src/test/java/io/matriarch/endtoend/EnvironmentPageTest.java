@@ -40,7 +40,7 @@ class EnvironmentPageTest {
     /** A name in a constant or a list, recognized by its prefix. */
     private static final Pattern LITERAL =
             Pattern.compile(
-                    "\"((?:PATRONI|MATRIARCH)(?:CTL)?_[A-Z_]*[A-Z]|PG[A-Z]+|LOGLEVEL"
+                    "\"((?:PATRONI|MATRIARCH)(?:CTL)?_[A-Z_]*[A-Z]|PG[A-Z]+|PG_MAJOR|LOGLEVEL"
                             + "|(?:KUBERNETES|NOTIFY|WATCHDOG|XDG)_[A-Z_]+)\"");
 
     private static final Pattern SHELL = Pattern.compile("\\$\\{?(?!BASH_)([A-Z][A-Z_]+)");
