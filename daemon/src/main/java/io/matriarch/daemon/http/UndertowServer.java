@@ -4,6 +4,7 @@ import io.matriarch.engine.codec.InputLimits;
 import io.matriarch.engine.config.RestApiConfig;
 import io.matriarch.engine.rest.TlsContexts;
 import io.undertow.UndertowOptions;
+import io.undertow.protocols.ssl.UndertowXnioSsl;
 import io.undertow.server.DefaultByteBufferPool;
 import io.undertow.server.protocol.http.HttpOpenListener;
 import java.io.IOException;
@@ -19,6 +20,7 @@ import javax.net.ssl.SSLContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.xnio.ChannelListener;
+import org.xnio.ChannelListeners;
 import org.xnio.IoUtils;
 import org.xnio.OptionMap;
 import org.xnio.Options;
@@ -120,21 +122,27 @@ final class UndertowServer implements HttpServer {
                         : new InetSocketAddress(InetAddress.getByName(host), port);
         OptionMap.Builder options =
                 OptionMap.builder()
+                        .set(Options.REUSE_ADDRESSES, true)
                         .set(Options.TCP_NODELAY, true)
                         .set(Options.WRITE_TIMEOUT, millis(limits.write()))
                         .set(Options.BACKLOG, config.mostUnaccepted())
                         .set(Options.CONNECTION_HIGH_WATER, limits.connections())
                         .set(Options.CONNECTION_LOW_WATER, limits.connections());
         if (config.certFile().isEmpty()) {
-            return Listeners.plain(worker, address, options.getMap(), serve);
+            return worker.createStreamConnectionServer(
+                    address, ChannelListeners.openListenerAdapter(serve), options.getMap());
         }
         SSLContext context = TlsContexts.server(config);
-        return Listeners.tls(
-                worker,
-                address,
-                options.addAll(tlsOptions(config, context)).getMap(),
-                context,
-                serve);
+        options.addAll(tlsOptions(config, context));
+        return new UndertowXnioSsl(
+                        worker.getXnio(),
+                        OptionMap.create(Options.USE_DIRECT_BUFFERS, true),
+                        context)
+                .createSslConnectionServer(
+                        worker,
+                        address,
+                        ChannelListeners.openListenerAdapter(serve),
+                        options.getMap());
     }
 
     private static OptionMap tlsOptions(RestApiConfig config, SSLContext context) {
