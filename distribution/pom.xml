@@ -133,7 +133,6 @@
               <resources>
                 <resource><directory>src/main/launchers</directory><targetPath>bin</targetPath></resource>
                 <resource><directory>../postgres/target/guardian</directory><targetPath>bin</targetPath></resource>
-                <resource><directory>src/main/classes</directory></resource>
                 <resource><directory>src/main/plugins</directory><targetPath>plugins</targetPath></resource>
                 <resource><directory>../dcs-etcd/target/plugin</directory><targetPath>dcs/etcd3</targetPath></resource>
                 <resource><directory>../dcs-consul/target/plugin</directory><targetPath>dcs/consul</targetPath></resource>

@@ -1,22 +1,38 @@
 package io.matriarch.daemon;
 
+import io.matriarch.daemon.logging.Logs;
+import io.matriarch.daemon.wiring.TrainingRun;
 import io.matriarch.engine.plugin.DcsProviders;
+import picocli.CommandLine;
 
-/**
- * Loads what the plug-ins of the stores need, without opening one: the launcher has Java keep it in
- * an archive, so that a start, and the first switchover of a life, need not read it from the jars.
- * Nothing of the operator's is read, and nobody is called.
- */
+/** The daemon's training runs, from which {@code java-setup} creates the CDS archives. */
 final class Warmup {
-    /** Kept until the archive is written: classes go with their loaders. */
+    /** A field, because Java unloads the classes of a loader that is no longer reachable. */
     private static DcsProviders providers;
 
     private Warmup() {}
 
-    /** Ends with 0 if the classes are worth keeping. */
+    /**
+     * Exits with 0 if the run succeeded.
+     *
+     * @param arguments {@code member} for the base archive, or {@code plug-ins} for the second one
+     */
     public static void main(String[] arguments) {
-        providers = DcsProviders.find(Main.home());
-        providers.loadAhead();
-        System.exit(0);
+        new CommandLine(new Main()).parseArgs("run", "matriarch.yml");
+        Logs.neverWait();
+        int code =
+                Main.guarded(
+                        () -> {
+                            providers = DcsProviders.find(Main.home());
+                            if (arguments[0].equals("member")) {
+                                TrainingRun.member(providers);
+                            } else {
+                                providers.loadAhead();
+                                TrainingRun.etcdClient(providers);
+                            }
+                            return 0;
+                        });
+        Logs.drain();
+        System.exit(code);
     }
 }

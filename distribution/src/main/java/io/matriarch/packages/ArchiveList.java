@@ -41,20 +41,28 @@ final class ArchiveList {
     private ArchiveList() {}
 
     /**
-     * @param arguments a list that Java has written, which is replaced; the folder of the jars
+     * @param arguments the class lists of the training runs in one file, which is replaced; the
+     *     directory of the jars
      */
     public static void main(String[] arguments) throws IOException {
         Path list = Path.of(arguments[0]);
         Path lib = Path.of(arguments[1]);
         Set<String> lines = new LinkedHashSet<>();
-        // Newer releases number the classes, and refuse one that comes again without its number.
-        Files.readAllLines(list).forEach(line -> lines.add(line.replaceFirst(" id: .*", "")));
-        lines.addAll(Files.readAllLines(lib.resolve("classes.txt")));
+        for (String line : Files.readAllLines(list)) {
+            // Only classes of plug-ins have a source. They belong in the second archive.
+            if (!line.contains(" source: ")) {
+                // Newer releases number the classes, and refuse a duplicate without its number.
+                lines.add(line.replaceFirst(" id: .*", ""));
+            }
+        }
         try (DirectoryStream<Path> jars = Files.newDirectoryStream(lib, OWN_JARS)) {
             for (Path jar : jars) {
                 lines.addAll(ofJar(jar));
             }
         }
+        // Java 25 omits classes as old as picocli's if it has to link them during the dump. It does
+        // that for their lambdas, and for the constants that "@cp" lines ask it to resolve.
+        lines.removeIf(line -> line.matches("@cp .*|@.*picocli/.*"));
         // Lambdas come after the classes that they stand in.
         Files.write(
                 list,

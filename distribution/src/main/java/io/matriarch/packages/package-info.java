@@ -1,2 +1,2 @@
-/** What only {@code dev/package} runs. */
+/** Code for building, installing and starting the packages. */
 package io.matriarch.packages;

@@ -11,10 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
-import java.util.jar.JarFile;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
@@ -23,32 +20,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The archive of classes that the launchers have made, and the lists that it is made from. */
+/** The CDS archives that the launchers create. */
 @Tag("real")
 class ClassArchiveTest {
-    private static final String LIST = "classes.txt";
-
-    @Test
-    @DisplayName("the lists name classes that are there, for each store")
-    void listsAreUpToDate() throws Exception {
-        List<Path> lists;
-        try (Stream<Path> files = Files.walk(Product.home())) {
-            lists = files.filter(file -> file.endsWith(LIST)).toList();
-        }
-        assertThat(lists).isNotEmpty();
-        for (Path list : lists) {
-            Set<String> there = classes(list.getParent());
-            List<String> named =
-                    Files.readAllLines(list).stream()
-                            .map(line -> line.replace('/', '.'))
-                            .filter(name -> !name.startsWith("@") && !ofJava(name))
-                            .toList();
-            long gone = named.stream().filter(name -> !there.contains(name)).count();
-            assertThat(gone)
-                    .as("%s: %d of %d are gone; run dev/classes", list, gone, named.size())
-                    .isLessThanOrEqualTo(named.size() / 20);
-        }
-    }
+    private static final String PRINT_ARCHIVE = "-XX:+PrintSharedArchiveAndExit";
 
     @Test
     @DisplayName("the product's classes and lambdas come from the archive, and so does a plug-in")
@@ -67,26 +42,10 @@ class ClassArchiveTest {
                 .hasSizeGreaterThan(lambdas.size() * 9 / 10);
         assertThat(loaded).anyMatch(line -> line.contains("daemon.Main source: shared"));
         assertThat(loaded).anyMatch(line -> line.contains("EtcdProvider source: shared"));
-    }
-
-    /** Those differ by release. */
-    private static boolean ofJava(String name) {
-        return name.matches("(java|javax|jdk|sun|com\\.sun)\\..*");
-    }
-
-    private static Set<String> classes(Path folder) throws IOException {
-        Set<String> names = new TreeSet<>();
-        try (Stream<Path> jars = Files.list(folder)) {
-            for (Path jar : jars.filter(file -> file.toString().endsWith(".jar")).toList()) {
-                try (JarFile file = new JarFile(jar.toFile())) {
-                    file.stream()
-                            .map(entry -> entry.getName().replace('/', '.'))
-                            .filter(name -> name.endsWith(".class"))
-                            .forEach(name -> names.add(name.substring(0, name.length() - 6)));
-                }
-            }
-        }
-        return names;
+        assertThat(String.join("\n", said(launch(Product.home(), PRINT_ARCHIVE, "--version"))))
+                .as("library classes that only the training runs load")
+                .contains(
+                        "io.undertow.server.HttpServerExchange", "io.grpc.internal.ClientCallImpl");
     }
 
     /** Of jars with a space in their path Java 17 keeps no class (JDK-8339460). */

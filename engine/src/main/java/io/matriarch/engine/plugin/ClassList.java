@@ -3,7 +3,6 @@ package io.matriarch.engine.plugin;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URISyntaxException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
@@ -11,35 +10,14 @@ import java.util.jar.JarFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Loads classes of plug-ins ahead of their use, for the archive that the launcher has Java make. Of
- * a plug-in's own jar that is all of them, so no list of those can be out of date. Of libraries it
- * is what a file beside their jars names. What is not there is left out: it is then loaded when it
- * is needed.
- */
+/** Loads the classes of a plug-in ahead of their use, so that Java adds them to a CDS archive. */
 final class ClassList {
     private static final Logger LOG = LoggerFactory.getLogger(ClassList.class);
-
-    /** One name a line. */
-    private static final String FILE = "classes.txt";
 
     /** More are a jar with libraries in it, few of which are ever used. */
     private static final int MOST_OF_ONE_JAR = 2000;
 
     private ClassList() {}
-
-    /** Those that the list in the folder names, if it has one. */
-    static void load(Path folder, ClassLoader loader) {
-        Path file = folder.resolve(FILE);
-        if (!Files.isRegularFile(file)) {
-            return;
-        }
-        try {
-            load(Files.readAllLines(file), loader);
-        } catch (IOException e) {
-            throw new UncheckedIOException("could not read class list " + file, e);
-        }
-    }
 
     /** All classes of the jar that this one came from. */
     static void loadJarOf(Class<?> one, ClassLoader loader) {

@@ -317,16 +317,12 @@ public final class DcsProviders implements AutoCloseable {
         loaders.removeIf(loader -> loader != kept);
     }
 
-    /**
-     * Loads what the plug-ins in folders need, for an archive of classes: all of their own jars,
-     * and what lists beside their libraries name.
-     */
+    /** Loads all classes in each plug-in's own jar, for the CDS archive. */
     public void loadAhead() {
         byName.values().stream()
                 .map(found -> found.provider.getClass())
                 .filter(plugIn -> plugIn.getClassLoader() instanceof PluginLoader)
                 .forEach(plugIn -> ClassList.loadJarOf(plugIn, plugIn.getClassLoader()));
-        loaders.forEach(PluginLoader::loadListed);
     }
 
     @Override

@@ -33,11 +33,6 @@ final class PluginLoader extends URLClassLoader {
         this.jars = jars;
     }
 
-    /** A single jar has no list. */
-    void loadListed() {
-        ClassList.load(place, this);
-    }
-
     Contents contents() {
         return new Contents(place, this, jars);
     }

@@ -1,0 +1,208 @@
+package io.matriarch.daemon.wiring;
+
+import io.matriarch.daemon.logging.Logs;
+import io.matriarch.engine.config.LocalConfig;
+import io.matriarch.engine.config.dynamic.DynamicConfig;
+import io.matriarch.engine.model.Settings;
+import io.matriarch.engine.plugin.DcsProviders;
+import io.matriarch.engine.rest.RestClient;
+import io.matriarch.engine.rest.Unreachable;
+import io.matriarch.spi.Dcs;
+import io.matriarch.spi.DcsConfig;
+import io.matriarch.spi.DcsException;
+import io.matriarch.spi.DcsSettings;
+import io.matriarch.spi.Deadline;
+import io.matriarch.spi.ErrorText;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the daemon's code for a moment, so that Java can record which library classes it loads.
+ *
+ * <p>A run uses only a temporary directory and its own loopback ports. It reads neither the
+ * operator's configuration nor the environment variables, and never starts PostgreSQL.
+ */
+public final class TrainingRun {
+    private static final Logger LOG = LoggerFactory.getLogger(TrainingRun.class);
+
+    /** The run has a low priority, so it is slow on a busy machine. */
+    private static final Duration TIMEOUT = Duration.ofMinutes(10);
+
+    private static final Duration ETCD_TIMEOUT = Duration.ofSeconds(2);
+    private static final long RETRY_MILLIS = 100;
+
+    /** Without a bootstrap section, the member only waits for a leader. */
+    private static final String CONFIGURATION =
+            """
+            scope: training
+            name: training
+            restapi:
+              listen: 127.0.0.1:%1$d
+              connect_address: 127.0.0.1:%1$d
+              authentication: {username: training, password: '%3$s'}
+            postgresql:
+              listen: 127.0.0.1:%1$d
+              data_dir: '%2$s/data'
+              bin_dir: '%2$s'
+              pgpass: '%2$s/pgpass'
+              authentication:
+                superuser: {username: postgres, password: training}
+                replication: {username: replicator, password: training}
+            watchdog: {mode: 'off'}
+            """;
+
+    private final DcsProviders providers;
+    private final Path directory;
+
+    /** Keeps other local users out of the REST API and the DCS: an installation runs as root. */
+    private final String password = UUID.randomUUID().toString();
+
+    private TrainingRun(DcsProviders providers, Path directory) {
+        this.providers = providers;
+        this.directory = directory;
+    }
+
+    private interface Step {
+        void run(TrainingRun training)
+                throws IOException,
+                        InterruptedException,
+                        ExecutionException,
+                        TimeoutException,
+                        Unreachable;
+    }
+
+    /** Starts a member on a one-node embedded Raft, calls its REST API, and stops it. */
+    public static void member(DcsProviders providers) throws StartFailure {
+        run(providers, TrainingRun::runMember);
+    }
+
+    /** Lets the etcd client connect to a socket that never responds. */
+    public static void etcdClient(DcsProviders providers) throws StartFailure {
+        run(providers, TrainingRun::runEtcdClient);
+    }
+
+    private static void run(DcsProviders providers, Step step) throws StartFailure {
+        try {
+            Path directory = Files.createTempDirectory("matriarch-training-");
+            try {
+                step.run(new TrainingRun(providers, directory));
+            } finally {
+                delete(directory);
+            }
+        } catch (IOException | ExecutionException | TimeoutException | Unreachable e) {
+            throw new StartFailure("the training run failed: " + ErrorText.of(e), e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new StartFailure("the training run was interrupted", e);
+        }
+    }
+
+    private void runMember()
+            throws IOException,
+                    InterruptedException,
+                    ExecutionException,
+                    TimeoutException,
+                    Unreachable {
+        int restPort;
+        LocalFile local;
+        try (ServerSocket rest = listen();
+                ServerSocket raft = listen()) {
+            restPort = rest.getLocalPort();
+            String section =
+                    "raft: {self_addr: '127.0.0.1:%d', data_dir: '%s/raft', password: '%s'}";
+            local =
+                    configure(
+                            restPort, section.formatted(raft.getLocalPort(), directory, password));
+        }
+        MemberProcess process = new MemberProcess(local, providers, Optional.empty());
+        FutureTask<Integer> running = new FutureTask<>(process::run);
+        Threads.named("training").newThread(running).start();
+        try {
+            callRestApi(RestClient.ofMember(local.config().ctl()), restPort, running);
+        } finally {
+            process.stop();
+            running.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        }
+    }
+
+    private static void callRestApi(RestClient client, int port, FutureTask<Integer> running)
+            throws InterruptedException, Unreachable {
+        String url = "http://127.0.0.1:" + port;
+        Deadline deadline = Deadline.after(System::nanoTime, TIMEOUT);
+        while (true) {
+            try {
+                client.get(url, "/liveness", TIMEOUT);
+                break;
+            } catch (Unreachable e) {
+                if (running.isDone() || deadline.passed()) {
+                    throw e;
+                }
+                Thread.sleep(RETRY_MILLIS);
+            }
+        }
+        for (String path : List.of("/primary", "/patroni", "/cluster", "/metrics", "/explain")) {
+            client.get(url, path, TIMEOUT);
+        }
+        // The cluster has no leader, so the member refuses this.
+        client.post(url, "/switchover", "{\"leader\":\"training\"}", TIMEOUT);
+    }
+
+    private void runEtcdClient() throws IOException {
+        try (ServerSocket etcd = listen()) {
+            int port = etcd.getLocalPort();
+            LocalConfig config =
+                    configure(port, "etcd3: {host: '127.0.0.1:" + port + "'}").config();
+            Settings settings = DynamicConfig.settings(Map.of()).settings();
+            DcsConfig dcsConfig =
+                    new DcsConfig(
+                            config.scope(),
+                            Optional.of(config.name()),
+                            config.dcs(),
+                            new DcsSettings(
+                                    settings.ttl(), settings.loopWait(), settings.retryTimeout()),
+                            System::nanoTime);
+            try (Dcs dcs = providers.open(dcsConfig, changed -> {})) {
+                dcs.read(config.scope(), Deadline.after(System::nanoTime, ETCD_TIMEOUT));
+            } catch (DcsException.NotApplied | DcsException.OutcomeUnknown e) {
+                LOG.debug("the etcd client timed out, as expected", e);
+            }
+        }
+    }
+
+    private LocalFile configure(int restPort, String dcsSection) throws IOException {
+        Path file = directory.resolve("matriarch.yml");
+        Files.writeString(
+                file, CONFIGURATION.formatted(restPort, directory, password) + dcsSection);
+        LocalFile local = new LocalFile(Optional.of(file), Map.of(), false, providers.plugIns());
+        Logs.apply(local.config().log());
+        return local;
+    }
+
+    private static ServerSocket listen() throws IOException {
+        return new ServerSocket(0, 0, InetAddress.getByName("127.0.0.1"));
+    }
+
+    private static void delete(Path directory) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
+            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(file);
+            }
+        }
+    }
+}
