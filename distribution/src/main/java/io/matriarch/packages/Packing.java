@@ -4,9 +4,12 @@ import io.matriarch.cli.Ctl;
 import io.matriarch.daemon.Main;
 import io.matriarch.engine.codec.Product;
 import java.io.IOException;
+import java.io.Reader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
+import java.util.Properties;
 import java.util.stream.Stream;
 import picocli.AutoComplete;
 import picocli.CommandLine;
@@ -16,10 +19,35 @@ public final class Packing {
     private Packing() {}
 
     /**
-     * @param arguments the copy
+     * @param arguments the copy; the table of licenses; the version of the glibc in the C programs;
+     *     the build time in seconds since 1970; the SBOM file to write
      */
     public static void main(String[] arguments) throws IOException {
         Path home = Path.of(arguments[0]);
+        uncompressJars(home);
+        Path share = Files.createDirectories(home.resolve("share"));
+        describe(share, new CommandLine(new Main()), 8, "matriarchctl(1)");
+        describe(share, Ctl.described(), 1, "matriarch(8)");
+        BillOfMaterials contents =
+                new BillOfMaterials(
+                        Library.findAll(home, Path.of(arguments[1])),
+                        javaVersion(home.resolve("runtime")),
+                        arguments[2]);
+        Files.writeString(home.resolve("CONTENTS"), contents.text());
+        Instant built = Instant.ofEpochSecond(Long.parseLong(arguments[3]));
+        Files.writeString(Path.of(arguments[4]), contents.cycloneDx(built));
+    }
+
+    private static String javaVersion(Path runtime) throws IOException {
+        Properties release = new Properties();
+        try (Reader file = Files.newBufferedReader(runtime.resolve("release"))) {
+            release.load(file);
+        }
+        return release.getProperty("JAVA_VERSION").replace("\"", "");
+    }
+
+    /** The package is smaller when it is compressed as a whole, and classes load faster. */
+    private static void uncompressJars(Path home) throws IOException {
         List<Path> jars;
         try (Stream<Path> files = Files.walk(home)) {
             jars =
@@ -33,9 +61,6 @@ public final class Packing {
         for (Path jar : jars) {
             StoredJar.replace(jar);
         }
-        Path share = Files.createDirectories(home.resolve("share"));
-        describe(share, new CommandLine(new Main()), 8, "matriarchctl(1)");
-        describe(share, Ctl.described(), 1, "matriarch(8)");
     }
 
     private static void describe(Path share, CommandLine program, int section, String related)

@@ -208,7 +208,7 @@ class PackageTest {
         for (int i = 1; i <= 3; i++) {
             before.add(postmaster("node" + i));
             assertThat(good(machines.type("node" + i, release)))
-                    .contains("is still running release");
+                    .contains("is still running the previous release");
         }
         awaitWhole("node1");
         good(machines.type("node1", page.get(0).text()));
