@@ -38,11 +38,14 @@ Patroni and can run in the same cluster. A Java runtime is included.
 cp -a '%{tree}/.' '%{buildroot}'
 
 %pre
-# PostgreSQL's packages have many names, so none is required. This is the user that they would create.
+# PostgreSQL's packages have many names, so none is required. This is the user that they would create, with their ID if that is free.
 set -e
-getent group postgres >/dev/null || groupadd --system --non-unique --gid 26 postgres
-getent passwd postgres >/dev/null ||
-    useradd --system --non-unique --uid 26 --gid postgres --home-dir /var/lib/pgsql --shell /bin/bash --comment 'PostgreSQL Server' postgres
+getent group postgres >/dev/null || groupadd --system --force --gid 26 postgres
+if ! getent passwd postgres >/dev/null; then
+    uid=--uid=26
+    ! getent passwd 26 >/dev/null || uid=
+    useradd --system $uid --gid postgres --home-dir /var/lib/pgsql --shell /bin/bash --comment 'PostgreSQL Server' postgres
+fi
 
 %post
 # Not on an upgrade: the operator may have removed the file to use another one.

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
+import java.util.regex.Pattern;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ClassVisitor;
 import org.objectweb.asm.Handle;
@@ -28,6 +29,21 @@ import org.objectweb.asm.Opcodes;
  */
 final class ArchiveList {
     private static final String OWN_JARS = "matriarch-{spi,engine,postgres,daemon,cli}-*.jar";
+
+    /**
+     * The lines that are left out:
+     *
+     * <ul>
+     *   <li>Classes of plug-ins, which have a source. They belong in the second archive.
+     *   <li>Constants to resolve, and picocli's lambdas. For these, Java 25 links classes of
+     *       picocli, and then omits them because their bytecode is too old.
+     *   <li>TLS. The whole archive becomes resident, also in a daemon that uses no TLS.
+     * </ul>
+     */
+    private static final Pattern OMITTED =
+            Pattern.compile(
+                    " source: |^@cp |^@.*picocli/"
+                            + "|sun/security/(ssl|ec|rsa|x509|pkcs12|util/math)/|com/sun/crypto/");
 
     /** What Java calls the ways to reach the body of a lambda. */
     private static final Map<Integer, String> KINDS =
@@ -48,21 +64,14 @@ final class ArchiveList {
         Path list = Path.of(arguments[0]);
         Path lib = Path.of(arguments[1]);
         Set<String> lines = new LinkedHashSet<>();
-        for (String line : Files.readAllLines(list)) {
-            // Only classes of plug-ins have a source. They belong in the second archive.
-            if (!line.contains(" source: ")) {
-                // Newer releases number the classes, and refuse a duplicate without its number.
-                lines.add(line.replaceFirst(" id: .*", ""));
-            }
-        }
+        // Newer releases number the classes, and refuse one that comes again without its number.
+        Files.readAllLines(list).forEach(line -> lines.add(line.replaceFirst(" id: \\d+$", "")));
         try (DirectoryStream<Path> jars = Files.newDirectoryStream(lib, OWN_JARS)) {
             for (Path jar : jars) {
                 lines.addAll(ofJar(jar));
             }
         }
-        // Java 25 omits classes as old as picocli's if it has to link them during the dump. It does
-        // that for their lambdas, and for the constants that "@cp" lines ask it to resolve.
-        lines.removeIf(line -> line.matches("@cp .*|@.*picocli/.*"));
+        lines.removeIf(OMITTED.asPredicate());
         // Lambdas come after the classes that they stand in.
         Files.write(
                 list,

@@ -77,9 +77,9 @@ class RpmTest {
     private ScratchRoot system;
 
     @AfterEach
-    void stopProcesses() throws Exception {
+    void deleteSystem() throws Exception {
         if (system != null) {
-            system.close();
+            system.delete();
         }
     }
 

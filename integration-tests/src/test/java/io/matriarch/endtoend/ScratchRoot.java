@@ -1,7 +1,6 @@
 package io.matriarch.endtoend;
 
 import io.matriarch.endtoend.BareMachines.Said;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,7 +10,7 @@ import org.opentest4j.TestAbortedException;
  * A minimal Debian system in a directory, with its own processes, mounts and loopback network.
  * Unlike with {@link BareMachines}, this machine's programs can work on it from the outside.
  */
-final class ScratchRoot implements AutoCloseable {
+final class ScratchRoot {
     private static final String INIT =
             """
             ip link set lo up
@@ -57,10 +56,11 @@ final class ScratchRoot implements AutoCloseable {
         return outside(words);
     }
 
-    /** The kernel ends all processes in the namespace when its first process exits. */
-    @Override
-    public void close() throws IOException {
+    /** The kernel ends all processes and mounts of the namespaces when the first process exits. */
+    void delete() throws Exception {
         namespaces.getOutputStream().close();
-        namespaces.onExit().join();
+        namespaces.waitFor();
+        // JUnit would log a warning for each symbolic link.
+        Release.shell("rm -rf --one-file-system \"$1\"", root);
     }
 }

@@ -13,9 +13,14 @@ import io.matriarch.spi.DcsException;
 import io.matriarch.spi.DcsSettings;
 import io.matriarch.spi.Deadline;
 import io.matriarch.spi.ErrorText;
+import io.matriarch.spi.Scope;
+import java.io.DataInputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,8 +49,12 @@ public final class TrainingRun {
     /** The run has a low priority, so it is slow on a busy machine. */
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
-    private static final Duration ETCD_TIMEOUT = Duration.ofSeconds(2);
     private static final long RETRY_MILLIS = 100;
+
+    private static final byte[] HTTP2_EMPTY_SETTINGS = {0, 0, 0, 4, 0, 0, 0, 0, 0};
+    private static final int HTTP2_PREFACE_BYTES = 24;
+    private static final int HTTP2_FLAGS_AND_STREAM_BYTES = 5;
+    private static final byte HTTP2_DATA = 0;
 
     /** Without a bootstrap section, the member only waits for a leader. */
     private static final String CONFIGURATION =
@@ -92,7 +101,7 @@ public final class TrainingRun {
         run(providers, TrainingRun::runMember);
     }
 
-    /** Lets the etcd client connect to a socket that never responds. */
+    /** Lets the etcd client send a request to a socket that never responds to it. */
     public static void etcdClient(DcsProviders providers) throws StartFailure {
         run(providers, TrainingRun::runEtcdClient);
     }
@@ -178,11 +187,37 @@ public final class TrainingRun {
                                     settings.ttl(), settings.loopWait(), settings.retryTimeout()),
                             System::nanoTime);
             try (Dcs dcs = providers.open(dcsConfig, changed -> {})) {
-                dcs.read(config.scope(), Deadline.after(System::nanoTime, ETCD_TIMEOUT));
-            } catch (DcsException.NotApplied | DcsException.OutcomeUnknown e) {
-                LOG.debug("the etcd client timed out, as expected", e);
+                Threads.named("training").newThread(() -> read(dcs, config.scope(), etcd)).start();
+                try (Socket connection = etcd.accept()) {
+                    awaitRequest(connection);
+                } catch (EOFException | SocketException e) {
+                    // The client times out on a very busy machine. Most of its classes are loaded.
+                    LOG.info("the etcd client sent no request: {}", ErrorText.of(e));
+                }
             }
         }
+    }
+
+    /** Closes the server at the end, so that it does not wait for a client that has given up. */
+    private static void read(Dcs dcs, Scope scope, ServerSocket server) {
+        try (server) {
+            dcs.read(scope, Deadline.after(System::nanoTime, TIMEOUT));
+        } catch (DcsException | IOException e) {
+            LOG.debug("the etcd client got no response, as expected", e);
+        }
+    }
+
+    /** Accepts an HTTP/2 connection (RFC 9113), and reads frames until one has a request body. */
+    private static void awaitRequest(Socket connection) throws IOException {
+        connection.setSoTimeout(Math.toIntExact(TIMEOUT.toMillis()));
+        connection.getOutputStream().write(HTTP2_EMPTY_SETTINGS);
+        DataInputStream in = new DataInputStream(connection.getInputStream());
+        in.skipNBytes(HTTP2_PREFACE_BYTES);
+        int lengthAndType;
+        do {
+            lengthAndType = in.readInt();
+            in.skipNBytes(HTTP2_FLAGS_AND_STREAM_BYTES + (lengthAndType >>> Byte.SIZE));
+        } while ((byte) lengthAndType != HTTP2_DATA);
     }
 
     private LocalFile configure(int restPort, String dcsSection) throws IOException {
