@@ -62,7 +62,9 @@ record Library(
             for (Path file : files.sorted().toList()) {
                 String name = file.getFileName().toString();
                 if (name.endsWith(".jar") && !file.startsWith(home.resolve("runtime"))) {
-                    copies.computeIfAbsent(name, key -> new ArrayList<>()).add(file);
+                    // A jar in repo/ stays compressed, so it differs from its other copy.
+                    String content = name + " " + sha256(file);
+                    copies.computeIfAbsent(content, key -> new ArrayList<>()).add(file);
                 }
             }
         }
