@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
+import java.util.regex.Pattern;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ClassVisitor;
 import org.objectweb.asm.Handle;
@@ -29,6 +30,21 @@ import org.objectweb.asm.Opcodes;
 final class ArchiveList {
     private static final String OWN_JARS = "matriarch-{spi,engine,postgres,daemon,cli}-*.jar";
 
+    /**
+     * The lines that are left out:
+     *
+     * <ul>
+     *   <li>Classes of plug-ins, which have a source. They belong in the second archive.
+     *   <li>Constants to resolve, and picocli's lambdas. For these, Java 25 links classes of
+     *       picocli, and then omits them because their bytecode is too old.
+     *   <li>TLS. The whole archive becomes resident, also in a daemon that uses no TLS.
+     * </ul>
+     */
+    private static final Pattern OMITTED =
+            Pattern.compile(
+                    " source: |^@cp |^@.*picocli/"
+                            + "|sun/security/(ssl|ec|rsa|x509|pkcs12|util/math)/|com/sun/crypto/");
+
     /** What Java calls the ways to reach the body of a lambda. */
     private static final Map<Integer, String> KINDS =
             Map.of(
@@ -41,20 +57,21 @@ final class ArchiveList {
     private ArchiveList() {}
 
     /**
-     * @param arguments a list that Java has written, which is replaced; the folder of the jars
+     * @param arguments the class lists of the training runs in one file, which is replaced; the
+     *     directory of the jars
      */
     public static void main(String[] arguments) throws IOException {
         Path list = Path.of(arguments[0]);
         Path lib = Path.of(arguments[1]);
         Set<String> lines = new LinkedHashSet<>();
         // Newer releases number the classes, and refuse one that comes again without its number.
-        Files.readAllLines(list).forEach(line -> lines.add(line.replaceFirst(" id: .*", "")));
-        lines.addAll(Files.readAllLines(lib.resolve("classes.txt")));
+        Files.readAllLines(list).forEach(line -> lines.add(line.replaceFirst(" id: \\d+$", "")));
         try (DirectoryStream<Path> jars = Files.newDirectoryStream(lib, OWN_JARS)) {
             for (Path jar : jars) {
                 lines.addAll(ofJar(jar));
             }
         }
+        lines.removeIf(OMITTED.asPredicate());
         // Lambdas come after the classes that they stand in.
         Files.write(
                 list,
