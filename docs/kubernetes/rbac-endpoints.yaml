@@ -19,7 +19,7 @@ rules:
     resources: [pods]
     verbs: [get, list, patch, update, watch]
   # To create the headless Services SCOPE-config, SCOPE-sync and SCOPE-failover.
-  # Not needed if you create them yourself.
+  # If you create them yourself, replace create with get.
   - apiGroups: [""]
     resources: [services]
     verbs: [create]

@@ -3,6 +3,7 @@ package io.matriarch.dcs.kubernetes;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.Deadline;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
@@ -46,7 +47,9 @@ final class Services {
                 LOG.warn("could not {}: {}", what, reply.message());
             }
         } catch (DcsException.Misconfigured e) {
-            LOG.warn("{}, or create the Service manually; not retrying", e.getMessage());
+            if (lookUp(object, deadline).filter(Reply::good).isEmpty()) {
+                LOG.warn("{}, or create the Service manually; not retrying", e.getMessage());
+            }
             done.add(object);
         } catch (DcsException e) {
             LOG.warn("{}; retrying at the next write", e.getMessage());
@@ -54,8 +57,8 @@ final class Services {
     }
 
     /**
-     * Warns if clients have no Service, and the lease thus no owner. Asks by a creation that is
-     * only rehearsed: the right to that is all that members have.
+     * Warns if the primary's Service is missing. Patroni's usual role may create Services but not
+     * read them, so the check is a dry run of the creation. If that is forbidden, it is a read.
      */
     void lookForLeaders(Deadline deadline) {
         String object = names.leader();
@@ -67,17 +70,36 @@ final class Services {
             Reply reply = create(what, names.services() + "?dryRun=All", object, deadline);
             done.add(object);
             if (reply.good()) {
-                LOG.warn(
-                        "Service \"{}\" does not exist, so a restart of the Kubernetes control"
-                                + " plane will delete its Endpoints, which hold the leader lease;"
-                                + " create the Service, without a selector",
-                        object);
+                warnOfMissingPrimaryService(object);
             }
         } catch (DcsException.Misconfigured e) {
-            LOG.debug("skipping the check for Service {}: {}", object, e.getMessage());
+            LOG.debug("{}; reading the Service instead", e.getMessage());
+            if (lookUp(object, deadline).filter(Reply::missing).isPresent()) {
+                warnOfMissingPrimaryService(object);
+            }
             done.add(object);
         } catch (DcsException e) {
             LOG.debug("{}; retrying later", e.getMessage());
+        }
+    }
+
+    private static void warnOfMissingPrimaryService(String object) {
+        LOG.warn(
+                "Service \"{}\" does not exist, so a restart of the Kubernetes control plane will"
+                        + " delete its Endpoints, which hold the leader lease; create the Service,"
+                        + " without a selector",
+                object);
+    }
+
+    /** Reads a Service. The result is empty if that is forbidden or there is no response. */
+    private Optional<Reply> lookUp(String object, Deadline deadline) {
+        ApiRequest request =
+                ApiRequest.get("read the Service " + object, names.services() + "/" + object);
+        try {
+            return Optional.of(calls.call(request, deadline.atMost(LONGEST)));
+        } catch (DcsException e) {
+            LOG.debug("{}", e.getMessage());
+            return Optional.empty();
         }
     }
 

@@ -2,6 +2,7 @@ package io.matriarch.dcs.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
@@ -130,6 +131,60 @@ class EndpointsWireTest {
             logger.detachAppender(heard);
             cluster.admin().delete(tenant.path("services/batman"));
         }
+    }
+
+    @Test
+    void aRoleThatOnlyReadsServicesWarnsOnlyOfMissingOnes() {
+        allowOnlyReadingServices();
+        Logger logger = (Logger) LoggerFactory.getLogger(Services.class);
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        logger.addAppender(log);
+        try {
+            touchedTwice();
+            assertThat(warnings(log))
+                    .satisfiesExactly(
+                            first -> assertThat(first).startsWith("Service \"batman\" does not"),
+                            second ->
+                                    assertThat(second)
+                                            .startsWith("could not create the Service batman-sync"));
+            log.list.clear();
+            createHeadlessService("batman");
+            createHeadlessService("batman-sync");
+            touchedTwice();
+            assertThat(warnings(log)).isEmpty();
+        } finally {
+            logger.detachAppender(log);
+        }
+    }
+
+    private void allowOnlyReadingServices() {
+        cluster.admin()
+                .merge(
+                        "/apis/rbac.authorization.k8s.io/v1/namespaces/%s/roles/matriarch"
+                                .formatted(tenant.namespace()),
+                        """
+                        {"rules": [
+                          {"apiGroups": [""], "resources": ["endpoints", "pods"], "verbs": ["*"]},
+                          {"apiGroups": [""], "resources": ["services"], "verbs": ["get"]}]}""");
+        // The new role is in effect once a Service can be read.
+        createHeadlessService("other");
+        tenant.awaitRights(tenant.path("services/other"));
+    }
+
+    private void createHeadlessService(String name) {
+        cluster.admin()
+                .create(
+                        tenant.path("services"),
+                        "{\"metadata\":{\"name\":\"%s\"},\"spec\":{\"clusterIP\":\"None\"}}"
+                                .formatted(name));
+    }
+
+    private static List<String> warnings(ListAppender<ILoggingEvent> log) {
+        return log.list.stream()
+                .filter(event -> event.getLevel() == Level.WARN)
+                .map(ILoggingEvent::getFormattedMessage)
+                .toList();
     }
 
     private void touchedTwice() {
