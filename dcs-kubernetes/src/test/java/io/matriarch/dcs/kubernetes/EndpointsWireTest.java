@@ -147,7 +147,8 @@ class EndpointsWireTest {
                             first -> assertThat(first).startsWith("Service \"batman\" does not"),
                             second ->
                                     assertThat(second)
-                                            .startsWith("could not create the Service batman-sync"));
+                                            .startsWith(
+                                                    "could not create the Service batman-sync"));
             log.list.clear();
             createHeadlessService("batman");
             createHeadlessService("batman-sync");

@@ -1,0 +1,165 @@
+package io.matriarch.container;
+
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+
+/** A real etcd, API server and controller manager, with RBAC and the default admission plug-ins. */
+final class ControlPlane implements AutoCloseable {
+    static final String PORT = "6443";
+
+    private static final String URL = "https://" + PodNetwork.CONTROL_PLANE_ADDRESS + ":" + PORT;
+
+    /** The other controllers need real nodes or a storage provider. */
+    private static final String CONTROLLERS =
+            "statefulset,endpoint,endpointslice,endpointslicemirroring,disruption,serviceaccount,"
+                    + "root-ca-cert-publisher";
+
+    private final Path directory;
+    private final NetworkNamespace network;
+    private final String token = UUID.randomUUID().toString();
+    private final List<Command> servers = new ArrayList<>();
+    private Path tools;
+    private Command apiServer;
+
+    ControlPlane(Path directory, NetworkNamespace network) {
+        this.directory = directory;
+        this.network = network;
+    }
+
+    void start() throws IOException, InterruptedException {
+        tools = installed("../dev/kube-tools");
+        Path program = installed("../dev/kube-apiserver");
+        Files.writeString(directory.resolve("tokens.csv"), token + ",admin,1,system:masters\n");
+        Command.run("openssl", "genrsa", "-out", file("accounts.key"), "2048").checked();
+        writeKubeconfig();
+        start("etcd", "etcd", "--data-dir=" + file("etcd"));
+        apiServer =
+                start(
+                        "kube-apiserver",
+                        program.toString(),
+                        "--etcd-servers=http://127.0.0.1:2379",
+                        "--advertise-address=" + PodNetwork.CONTROL_PLANE_ADDRESS,
+                        "--secure-port=" + PORT,
+                        "--cert-dir=" + file("certificates"),
+                        "--token-auth-file=" + file("tokens.csv"),
+                        "--authorization-mode=RBAC",
+                        "--service-account-issuer=" + URL,
+                        "--service-account-key-file=" + file("accounts.key"),
+                        "--service-account-signing-key-file=" + file("accounts.key"),
+                        "--service-cluster-ip-range=10.99.9.0/24");
+        awaitReady();
+        start(
+                "kube-controller-manager",
+                tools.resolve("kube-controller-manager").toString(),
+                "--kubeconfig=" + kubeconfig(),
+                "--controllers=" + CONTROLLERS,
+                "--root-ca-file=" + certificate(),
+                "--leader-elect=false",
+                "--secure-port=0");
+    }
+
+    /** These scripts print a path on their last line. */
+    private static Path installed(String script) throws IOException, InterruptedException {
+        String output = Command.run(script).checked();
+        return Path.of(output.substring(output.lastIndexOf('\n') + 1));
+    }
+
+    private Command start(String name, String... command) throws IOException {
+        Command server =
+                new Command(network.enter(List.of(command)), directory.resolve(name + ".log"));
+        servers.add(0, server);
+        return server;
+    }
+
+    private void writeKubeconfig() throws IOException {
+        Files.writeString(
+                kubeconfig(),
+                """
+                apiVersion: v1
+                kind: Config
+                clusters: [{name: test, cluster: {server: '%s', certificate-authority: '%s'}}]
+                users: [{name: admin, user: {token: '%s'}}]
+                contexts: [{name: test, context: {cluster: test, user: admin}}]
+                current-context: test
+                """
+                        .formatted(URL, certificate(), token));
+    }
+
+    private void awaitReady() {
+        await("the API server")
+                .atMost(Duration.ofMinutes(3))
+                .pollInterval(Duration.ofSeconds(1))
+                .failFast("the API server has exited", () -> !apiServer.isRunning())
+                .until(() -> request("GET", "/readyz", "").code() == 0);
+    }
+
+    /** Suspends the API server until {@link #resume}. Requests hang meanwhile. */
+    void suspend() throws IOException, InterruptedException {
+        Command.run("kill", "-STOP", Long.toString(apiServer.pid())).checked();
+    }
+
+    void resume() throws IOException, InterruptedException {
+        Command.run("kill", "-CONT", Long.toString(apiServer.pid())).checked();
+        awaitReady();
+    }
+
+    /** The directory of kubectl. */
+    Path tools() {
+        return tools;
+    }
+
+    Path kubeconfig() {
+        return directory.resolve("kubeconfig");
+    }
+
+    private String certificate() {
+        return file("certificates/apiserver.crt");
+    }
+
+    private String file(String name) {
+        return directory.resolve(name).toString();
+    }
+
+    JsonNode get(String path) throws IOException, InterruptedException {
+        return send("GET", path, "");
+    }
+
+    /** Sends a request as the administrator, and fails the test if it is refused. */
+    JsonNode send(String method, String path, String body)
+            throws IOException, InterruptedException {
+        return new ObjectMapper().readTree(request(method, path, body).checked());
+    }
+
+    /** Uses curl, because the test's JVM is outside the control plane's network. */
+    Command.Result request(String method, String path, String body)
+            throws IOException, InterruptedException {
+        String type = method.equals("PATCH") ? "merge-patch+json" : "json";
+        return network.run(
+                "curl",
+                "-sS",
+                "--fail-with-body",
+                "-m60",
+                "--cacert",
+                certificate(),
+                "-HAuthorization: Bearer " + token,
+                "-HContent-Type: application/" + type,
+                "-X" + method,
+                "--data-raw",
+                body,
+                URL + path);
+    }
+
+    @Override
+    public void close() {
+        servers.forEach(Command::close);
+    }
+}

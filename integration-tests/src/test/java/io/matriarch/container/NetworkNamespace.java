@@ -1,0 +1,59 @@
+package io.matriarch.container;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A network namespace without a route to the machine's network. A process that reads from a pipe
+ * holds it, so it does not outlive the test's JVM.
+ */
+final class NetworkNamespace implements AutoCloseable {
+    private final Process holder;
+
+    NetworkNamespace() throws IOException {
+        holder =
+                new ProcessBuilder("unshare", "--net", "sh", "-ec", "ip link set lo up; echo; cat")
+                        .redirectError(ProcessBuilder.Redirect.INHERIT)
+                        .start();
+        if (holder.getInputStream().read() < 0) {
+            throw new IOException("could not create a network namespace");
+        }
+    }
+
+    long pid() {
+        return holder.pid();
+    }
+
+    String path() {
+        return "/proc/" + holder.pid() + "/ns/net";
+    }
+
+    /** A command line that runs the command in this namespace, without the test's environment. */
+    List<String> enter(List<String> command) {
+        List<String> words =
+                new ArrayList<>(
+                        List.of(
+                                "nsenter",
+                                "--net=" + path(),
+                                "env",
+                                "-i",
+                                "PATH=" + System.getenv("PATH")));
+        words.addAll(command);
+        return words;
+    }
+
+    Command.Result run(String... command) throws IOException, InterruptedException {
+        return Command.run(enter(List.of(command)));
+    }
+
+    void ip(String arguments) throws IOException, InterruptedException {
+        run(("ip " + arguments).split(" ")).checked();
+    }
+
+    @Override
+    public void close() throws IOException {
+        holder.getOutputStream().close();
+        holder.onExit().join();
+    }
+}
