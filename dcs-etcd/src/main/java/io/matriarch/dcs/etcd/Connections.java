@@ -27,8 +27,11 @@ final class Connections implements AutoCloseable {
     private final Tls tls;
     private final Map<Endpoint, Client> clients = new HashMap<>();
 
-    /** Those that a watch runs on, also when requests have a newer one. */
-    private final Set<Client> watched = new HashSet<>();
+    /**
+     * Those that a watch runs on, also when requests have a newer one, each with the {@link
+     * System#nanoTime} of its last response.
+     */
+    private final Map<Client, Long> watched = new HashMap<>();
 
     private Duration silence = Duration.ofSeconds(20);
     private boolean withCredentials;
@@ -76,7 +79,7 @@ final class Connections implements AutoCloseable {
         boolean idle;
         synchronized (this) {
             clients.values().remove(former);
-            idle = !watched.contains(former);
+            idle = !watched.containsKey(former);
         }
         if (idle) {
             former.close();
@@ -85,14 +88,25 @@ final class Connections implements AutoCloseable {
 
     /** A watch is begun on a client. */
     synchronized void watchOn(Client client) {
-        watched.add(client);
+        watched.put(client, System.nanoTime());
+    }
+
+    /** The server has responded on this client's connection. */
+    synchronized void responded(Client client) {
+        watched.replace(client, System.nanoTime());
+    }
+
+    /** How long the connection of a watch has been silent; zero if it was closed. */
+    synchronized Duration silentFor(Client client) {
+        long now = System.nanoTime();
+        return Duration.ofNanos(now - watched.getOrDefault(client, now));
     }
 
     /** That watch has ended, and nobody else may need the client any more. */
     void unwatch(Client client) {
         boolean idle;
         synchronized (this) {
-            idle = watched.remove(client) && !clients.containsValue(client);
+            idle = watched.remove(client) != null && !clients.containsValue(client);
         }
         if (idle) {
             client.close();
@@ -131,7 +145,7 @@ final class Connections implements AutoCloseable {
     }
 
     private void discardAll() {
-        Set<Client> all = new HashSet<>(watched);
+        Set<Client> all = new HashSet<>(watched.keySet());
         all.addAll(clients.values());
         all.forEach(Client::close);
         watched.clear();

@@ -50,13 +50,11 @@ final class ScopeWatch implements AutoCloseable {
     private final Topology topology;
     private final Ticker ticker;
     private final WatchThread thread;
-    private volatile Duration rediscovery;
+    private volatile Duration ttl = Duration.ofSeconds(30);
 
     /**
-     * How long the watch may be silent before it is asked for a sign of life. With the {@link
-     * #patience} that is a quarter of the ttl, after which an endpoint that froze is left: what
-     * happens meanwhile is told that late. Each member asks so often for as long as it runs, so it
-     * is not asked more often than that.
+     * How long the watch's connection may be silent before it is probed. Together with {@link
+     * #patience} that is a quarter of the ttl, after which a frozen endpoint is left.
      */
     private volatile Duration check;
 
@@ -83,7 +81,6 @@ final class ScopeWatch implements AutoCloseable {
         this.connections = connections;
         this.topology = topology;
         this.ticker = ticker;
-        this.rediscovery = Duration.ofMinutes(5);
         this.check = SHORTEST_CHECK;
         this.thread = new WatchThread("etcd", listener);
     }
@@ -93,8 +90,8 @@ final class ScopeWatch implements AutoCloseable {
     }
 
     void timing(Duration ttl) {
-        rediscovery = ttl.multipliedBy(10);
-        patience = Collections.max(List.of(ttl.dividedBy(12), LEAST_PATIENCE));
+        this.ttl = ttl;
+        patience = Collections.max(List.of(ttl.dividedBy(15), LEAST_PATIENCE));
         check = Collections.max(List.of(ttl.dividedBy(4).minus(patience), SHORTEST_CHECK));
     }
 
@@ -155,22 +152,27 @@ final class ScopeWatch implements AutoCloseable {
                 connections.discard(stream.client);
                 return;
             }
-            if (ticker.nanos() - discovered > rediscovery.toNanos()) {
+            if (ticker.nanos() - discovered > ttl.multipliedBy(10).toNanos()) {
                 discovered = ticker.nanos();
                 topology.discover();
             }
         } while (awaitSilence(stream));
     }
 
-    /** An event also shows that the server is alive. Returns false if the stream has ended. */
+    /**
+     * Waits until the next probe is due. Any response on the connection shows that the server is
+     * alive, but the stream itself is still probed once per ttl.
+     *
+     * @return false if the stream has ended
+     */
     private boolean awaitSilence(Stream stream) throws InterruptedException {
-        long since = ticker.nanos();
-        while (!stream.ended.await(
-                since + check.toNanos() - ticker.nanos(), TimeUnit.NANOSECONDS)) {
-            if (stream.receivedAt - since <= 0) {
+        Deadline latest = Deadline.after(System::nanoTime, ttl);
+        long wait = check.toNanos();
+        while (!stream.ended.await(Math.min(wait, latest.remainingNanos()), TimeUnit.NANOSECONDS)) {
+            wait = check.minus(connections.silentFor(stream.client)).toNanos();
+            if (wait <= 0 || latest.passed()) {
                 return true;
             }
-            since = stream.receivedAt;
         }
         return false;
     }
@@ -190,8 +192,6 @@ final class ScopeWatch implements AutoCloseable {
 
         /** Falls with whatever comes on this stream, its end too. */
         private volatile CountDownLatch heard = new CountDownLatch(1);
-
-        private volatile long receivedAt = ticker.nanos();
 
         /** Whether etcd has responded to a progress request on this stream. */
         private volatile boolean reportsProgress;
@@ -268,7 +268,7 @@ final class ScopeWatch implements AutoCloseable {
 
         @Override
         public void onNext(WatchResponse response) {
-            receivedAt = ticker.nanos();
+            connections.responded(client);
             heard.countDown();
             if (response.isCreatedNotify()) {
                 opened.complete(this);

@@ -176,6 +176,7 @@ final class Trip<T> extends Attempts<T> {
         try {
             T answer = one.said();
             endpoints.answered(one.endpoint());
+            connections.responded(one.client());
             return Optional.of(answer);
         } catch (ExecutionException | TimeoutException e) {
             Fault fault = failed(one, e);
