@@ -109,7 +109,10 @@ class PackageTest {
         Assumptions.assumeTrue("root".equals(System.getProperty("user.name")), "needs root");
         Said made = BareMachines.run(List.of("../dev/debian-root", root.toString()));
         good(made);
-        putPackages(root.resolve("root").toString());
+        Release.shell(
+                "cp -rT \"$1\" \"$2\"",
+                Release.ofThisCheckout(root.resolve("tmp")).directory(),
+                root.resolve("root"));
         Files.copy(
                 Path.of("/etc/resolv.conf").toRealPath(),
                 root.resolve("etc/resolv.conf"),
@@ -128,15 +131,6 @@ class PackageTest {
         }
     }
 
-    /** They are made now, unless a folder with packages is named. */
-    private static void putPackages(String into) throws Exception {
-        String made = System.getProperty("matriarch.packages", "");
-        good(
-                BareMachines.run(
-                        made.isEmpty()
-                                ? List.of("../dev/package", into)
-                                : List.of("cp", "-rT", made, into)));
-    }
 
     private static String commands(String chapter, int block) throws Exception {
         return Manual.chapter(PAGE, chapter).get(block).text();

@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** The files that {@code dev/package} has written to a directory. */
-record Release(Path directory) {
+public record Release(Path directory) {
     /** The packages that {@code ./test long} has built, or else new ones in {@code scratch}. */
-    static Release ofThisCheckout(Path scratch) throws Exception {
+    public static Release ofThisCheckout(Path scratch) throws Exception {
         String built = System.getProperty("matriarch.packages", "");
         if (!built.isEmpty()) {
             return new Release(Path.of(built));

@@ -144,6 +144,10 @@ class RpmTest {
         inside("update-ca-certificates");
         assertThat(inside(list)).contains("node1");
 
+        assertThat(system.inside("SSL_CERT_FILE=/missing " + list).text())
+                .contains("could not read SSL_CERT_FILE")
+                .doesNotContain("node1");
+
         // RHEL's file has a comment before each certificate.
         inside("mkdir -p $(dirname " + RHEL_CAS + ")");
         inside("sed 's/^-*BEGIN/\\n# Főtanúsítvány\\n&/' " + DEBIAN_CAS + " >" + RHEL_CAS);

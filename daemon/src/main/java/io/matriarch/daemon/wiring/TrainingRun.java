@@ -41,13 +41,13 @@ import org.slf4j.LoggerFactory;
  * Runs the daemon's code for a moment, so that Java can record which library classes it loads.
  *
  * <p>A run uses only a temporary directory and its own loopback ports. It reads neither the
- * operator's configuration nor the environment variables, and never starts PostgreSQL.
+ * operator's configuration nor the PATRONI_ variables, and never starts PostgreSQL.
  */
 public final class TrainingRun {
     private static final Logger LOG = LoggerFactory.getLogger(TrainingRun.class);
 
     /** The run has a low priority, so it is slow on a busy machine. */
-    private static final Duration TIMEOUT = Duration.ofMinutes(10);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     private static final long RETRY_MILLIS = 100;
 

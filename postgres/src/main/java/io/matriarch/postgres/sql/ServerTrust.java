@@ -115,9 +115,10 @@ public final class ServerTrust extends LibPQFactory {
     }
 
     private static String systemAuthorities() {
-        return Stream.concat(Stream.ofNullable(System.getenv("SSL_CERT_FILE")), SYSTEM.stream())
-                .filter(file -> Files.isReadable(Path.of(file)))
-                .findFirst()
+        // An unreadable SSL_CERT_FILE must fail, and not widen the trust to all CAs.
+        return Optional.ofNullable(System.getenv("SSL_CERT_FILE"))
+                .filter(file -> !file.isEmpty())
+                .or(() -> SYSTEM.stream().filter(it -> Files.isReadable(Path.of(it))).findFirst())
                 .orElse(SYSTEM.get(0));
     }
 
