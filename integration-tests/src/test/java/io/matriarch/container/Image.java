@@ -1,5 +1,6 @@
 package io.matriarch.container;
 
+import io.matriarch.endtoend.Release;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
@@ -40,8 +41,7 @@ final class Image implements AutoCloseable {
         this.directory = directory;
     }
 
-    /** Builds the packages too, unless the property matriarch.packages names their directory. */
-    static Image build() throws IOException, InterruptedException {
+    static Image build() throws Exception {
         Image image = new Image(Files.createTempDirectory("image"));
         boolean built = false;
         try {
@@ -58,16 +58,12 @@ final class Image implements AutoCloseable {
         }
     }
 
-    private void prepareContext() throws IOException, InterruptedException {
+    private void prepareContext() throws Exception {
         Path context = directory.resolve("context");
         String packages = Files.createDirectories(context.resolve("target/packages")).toString();
         Command.run("cp", "-r", "../container", context.toString()).checked();
-        String existing = System.getProperty("matriarch.packages", "");
-        Command.run(
-                        existing.isEmpty()
-                                ? List.of("../dev/package", packages)
-                                : List.of("cp", "-rT", existing, packages))
-                .checked();
+        Path built = Release.ofThisCheckout(directory).directory();
+        Command.run("cp", "-rT", built.toString(), packages).checked();
     }
 
     private void buildBaseImages() throws IOException, InterruptedException {

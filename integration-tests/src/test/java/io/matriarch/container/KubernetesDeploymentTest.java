@@ -65,23 +65,36 @@ class KubernetesDeploymentTest {
     @Test
     void deletingThePrimarysPodFailsOver() throws Exception {
         RunningPod old = primary();
-        assertThat(follow("Test a failover")).contains("Leader");
+        sql(old, "CREATE TABLE written (id serial)").checked();
+        List<String> writing = psql(old, "-f" + writerScript());
+        List<String> acknowledged;
+        try (Command writer = new Command(writing, directory.resolve("writer.txt"))) {
+            cluster.await("a row", () -> sql(old, "TABLE written LIMIT 1").output().equals("1"));
+            assertThat(follow("Test a failover")).contains("Leader");
+            acknowledged = writer.await().output().lines().filter(it -> it.matches("\\d+")).toList();
+        }
         awaitHealthy();
         assertThat(primary().name()).isNotEqualTo(old.name());
+        assertThat(acknowledged).isNotEmpty();
+        assertThat(sql(primary(), "TABLE written").checked().lines()).containsAll(acknowledged);
+    }
+
+    /** Inserts rows and prints their IDs until the connection ends. */
+    private static Path writerScript() throws IOException {
+        return Files.writeString(
+                directory.resolve("writer.sql"),
+                "INSERT INTO written DEFAULT VALUES RETURNING id \\watch 0.02\n");
     }
 
     @Test
     void anIsolatedPrimaryIsStoppedBeforeItIsReplaced() throws Exception {
         RunningPod old = primary();
+        List<RunningPod> replicas = backends("demo-replicas");
         long start = System.nanoTime();
         cluster.network().disconnect(old.network());
         try {
             cluster.await(
-                    "another primary",
-                    () -> {
-                        List<RunningPod> pods = backends("demo");
-                        return !pods.isEmpty() && !pods.contains(old) && isPrimary(pods.get(0));
-                    });
+                    "a promotion", () -> isPrimary(replicas.get(0)) || isPrimary(replicas.get(1)));
             System.out.printf("failover took %.1f s%n", (System.nanoTime() - start) / 1e9);
             Command.Result local =
                     old.container()
@@ -91,6 +104,9 @@ class KubernetesDeploymentTest {
                             "read-only transaction",
                             "the database system is",
                             "Is the server running");
+            cluster.await(
+                    "the Service to lead to the new primary",
+                    () -> backends("demo").stream().anyMatch(replicas::contains));
             sql(primary(), "INSERT INTO ledger VALUES (" + ++rows + ")").checked();
         } finally {
             cluster.network().connect(old.network());
@@ -249,18 +265,24 @@ class KubernetesDeploymentTest {
         return sql(pod, "SELECT pg_is_in_recovery()").output().equals("f");
     }
 
-    /** Connects over the Pod network, with the password from the Secret. */
+
     private static Command.Result sql(RunningPod pod, String statement) throws Exception {
+        return Command.run(psql(pod, "-c" + statement));
+    }
+
+    /** Connects over the Pod network, with the password from the Secret. */
+    private static List<String> psql(RunningPod pod, String input) {
         return cluster.network()
                 .controlPlane()
-                .run(
-                        "PGPASSWORD=" + password,
-                        "PGCONNECT_TIMEOUT=10",
-                        "psql",
-                        "-XAtq",
-                        "-Upostgres",
-                        "-h" + pod.address(),
-                        "-c" + statement);
+                .enter(
+                        List.of(
+                                "PGPASSWORD=" + password,
+                                "PGCONNECT_TIMEOUT=10",
+                                "psql",
+                                "-XAtq",
+                                "-Upostgres",
+                                "-h" + pod.address(),
+                                input));
     }
 
     private static String log(RunningPod pod) throws IOException {

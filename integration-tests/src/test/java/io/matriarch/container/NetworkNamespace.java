@@ -6,14 +6,27 @@ import java.util.List;
 
 /**
  * A network namespace without a route to the machine's network. A process that reads from a pipe
- * holds it, so it does not outlive the test's JVM.
+ * holds it. When the pipe closes, also because the test's JVM was killed, that process kills all
+ * others in the namespace.
  */
 final class NetworkNamespace implements AutoCloseable {
+    private static final String HOLDER =
+            """
+            ip link set lo up
+            echo
+            cat
+            for process in /proc/[0-9]*; do
+                if ! [ "$process" -ef /proc/self ] && [ "$process/ns/net" -ef /proc/self/ns/net ]; then
+                    kill -KILL "${process#/proc/}" || true
+                fi
+            done
+            """;
+
     private final Process holder;
 
     NetworkNamespace() throws IOException {
         holder =
-                new ProcessBuilder("unshare", "--net", "sh", "-ec", "ip link set lo up; echo; cat")
+                new ProcessBuilder("unshare", "--net", "sh", "-ec", HOLDER)
                         .redirectError(ProcessBuilder.Redirect.INHERIT)
                         .start();
         if (holder.getInputStream().read() < 0) {

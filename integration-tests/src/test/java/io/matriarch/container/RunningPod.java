@@ -74,6 +74,7 @@ final class RunningPod implements AutoCloseable {
         if (!terminating) {
             terminating = true;
             container.signal(signal);
+            report(false);
         }
         if (container.isRunning()) {
             assertThat(Instant.now()).as("the shutdown of %s", name()).isBefore(deadline);

@@ -2,7 +2,6 @@ package io.matriarch.container;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.io.IOException;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
@@ -11,7 +10,7 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 /** Builds the image once for all test classes. JUnit removes it after the last one. */
 final class SharedImage implements ParameterResolver, BeforeAllCallback {
     @Override
-    public void beforeAll(ExtensionContext context) throws IOException, InterruptedException {
+    public void beforeAll(ExtensionContext context) throws Exception {
         assumeTrue("root".equals(System.getProperty("user.name")), "needs root");
         if (store(context).get(Image.class) == null) {
             store(context).put(Image.class, Image.build());
