@@ -1,5 +1,6 @@
 package io.matriarch.postgres.lifecycle;
 
+import io.matriarch.engine.port.ControlData;
 import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.port.ActionProgress;
@@ -75,9 +76,11 @@ public final class Stopper {
         boolean starting = instance.state().isStarting();
         ShutdownBlockers blockers = new ShutdownBlockers(instance, postmaster.get());
         lastBlockers = Optional.of(blockers);
+        Consumer<ActionProgress> shutDown = progress;
         if (checkpointFirst && mode == StopMode.FAST && !starting) {
             blockers.beforeCheckpoint();
             checkpoint();
+            shutDown = updatingControlData().andThen(progress);
         }
         if (instance.state() != MemberState.RESTARTING) {
             instance.enter(MemberState.STOPPING);
@@ -87,7 +90,7 @@ public final class Stopper {
             blockers.beforeSignal(checkpointFirst && !starting, cancellation);
             Optional<Boolean> fast =
                     signalAndWait(
-                            "INT", budget, Optional.of(progress), blockers::check, cancellation);
+                            "INT", budget, Optional.of(shutDown), blockers::check, cancellation);
             if (cancellation.cancelled()) {
                 return new ActionResult.Cancelled();
             }
@@ -111,6 +114,12 @@ public final class Stopper {
         }
         killer.killAll();
         return ended();
+    }
+
+    /** Runs pg_controldata now, while clients can still write, and not after the shutdown. */
+    private Consumer<ActionProgress> updatingControlData() {
+        Optional<ControlData> before = instance.controlData().data();
+        return clean -> before.ifPresent(instance.controlData()::updateAfterShutdown);
     }
 
     /**

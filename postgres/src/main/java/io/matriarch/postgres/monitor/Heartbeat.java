@@ -1,5 +1,7 @@
 package io.matriarch.postgres.monitor;
 
+import java.io.IOException;
+import io.matriarch.postgres.server.WalDirectory;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.postgres.server.ControlFile;
 import io.matriarch.postgres.server.Instance;
@@ -148,7 +150,7 @@ public final class Heartbeat {
             return answer;
         }
         if (timeline == 0 || !timelineAt.equals(status.replayed())) {
-            timeline = identify().orElseGet(this::controlTimeline);
+            timeline = replayTimeline();
             timelineAt = status.replayed();
         }
         return new StatusQuery.Answer(
@@ -156,6 +158,23 @@ public final class Heartbeat {
                 answer.connInfo(),
                 answer.slotName(),
                 answer.activity());
+    }
+
+    /** A new connection would delay every failover, so it is opened only if pg_control is unsure. */
+    private int replayTimeline() {
+        int checkpoint = ControlFile.head(instance).map(ControlFile.Head::timeline).orElse(0);
+        return checkpoint > 0 && isNewest(checkpoint) ? checkpoint : identify().orElse(checkpoint);
+    }
+
+    /** Recovery cannot reach a later timeline without its history file. */
+    private boolean isNewest(int number) {
+        try {
+            return WalDirectory.timelines(WalDirectory.fileNames(instance.dataPath())).stream()
+                    .noneMatch(other -> other > number);
+        } catch (IOException e) {
+            log.debug("could not list the history files: {}", ErrorText.of(e));
+            return false;
+        }
     }
 
     private Optional<Integer> identify() {
@@ -168,9 +187,5 @@ public final class Heartbeat {
             log.debug("IDENTIFY_SYSTEM failed: {}", e.getMessage());
             return Optional.empty();
         }
-    }
-
-    private int controlTimeline() {
-        return ControlFile.head(instance).map(ControlFile.Head::timeline).orElse(0);
     }
 }

@@ -117,7 +117,7 @@ public final class Observer {
         Optional<ControlData> control =
                 look.kind() == LocalState.DataDirectory.PRESENT
                                 && instance.state() != MemberState.CREATING_REPLICA
-                        ? instance.controlData()
+                        ? instance.controlData().data()
                         : Optional.empty();
         return picture(
                 look,

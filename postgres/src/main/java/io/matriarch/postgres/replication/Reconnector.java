@@ -46,6 +46,9 @@ public final class Reconnector {
 
     private static final Duration FIRST_PAUSE = Duration.ofMillis(250);
 
+    /** In a switchover, the upstream is not expected back. */
+    private static final Duration SWITCHOVER_PAUSE = Duration.ofMillis(750);
+
     /** The server's own pace. */
     private static final Duration LAST_PAUSE = Duration.ofSeconds(5);
 
@@ -187,7 +190,8 @@ public final class Reconnector {
         }
         if (lost) {
             // The server has just tried by itself; and in a switchover there is enough to do.
-            lookAgainAfter(FIRST_PAUSE.toNanos());
+            boolean switchover = view.flatMap(ClusterView::failover).isPresent();
+            lookAgainAfter((switchover ? SWITCHOVER_PAUSE : FIRST_PAUSE).toNanos());
             return;
         }
         long pause = Math.max(FIRST_PAUSE.toNanos(), (now - waitingSince.getAsLong()) / PART);

@@ -1,5 +1,6 @@
 package io.matriarch.postgres.rewind;
 
+import io.matriarch.engine.port.ControlData;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.port.ActionResult;
@@ -207,7 +208,7 @@ public final class Rewinder {
         }
         String why = "Failed to rewind because primary " + leader.name() + " become unreachable";
         log.error("{}: {}", why, reason);
-        boolean damaged = instance.controlData().filter(control -> control.rewindable()).isEmpty();
+        boolean damaged = instance.controlData().data().filter(ControlData::rewindable).isEmpty();
         return damaged ? new ActionResult.Failed(why) : new ActionResult.NotYet(why);
     }
 }

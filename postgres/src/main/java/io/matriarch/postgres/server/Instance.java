@@ -7,7 +7,6 @@ import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.model.PendingChange;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.StandbyNames;
-import io.matriarch.engine.port.ControlData;
 import io.matriarch.postgres.os.Commands;
 import io.matriarch.postgres.os.ProcFs;
 import io.matriarch.postgres.os.ServerProcess;
@@ -74,9 +73,7 @@ public final class Instance {
     private Map<String, PendingChange> pendingRestart = Map.of();
     private Map<String, PendingChange> startPending = Map.of();
 
-    private final Object controlLock = new Object();
-    private long controlStamp;
-    private Map<String, String> control = Map.of();
+    private final ControlDataCache controlData = new ControlDataCache(this);
 
     /**
      * @param clock monotonic nanoseconds of the engine
@@ -343,34 +340,11 @@ public final class Instance {
 
     /** pg_controldata, read again only when the file has changed; empty if it cannot be read. */
     public Map<String, String> control() {
-        synchronized (controlLock) {
-            return readControl();
-        }
+        return controlData.values();
     }
 
-    private Map<String, String> readControl() {
-        try {
-            long stamp =
-                    Files.getLastModifiedTime(dataPath().resolve("global/pg_control")).toMillis();
-            if (stamp != controlStamp || control.isEmpty()) {
-                Commands.Result result = runTool("pg_controldata", List.of(config.dataDir()));
-                control = result.ok() ? ControlFile.parse(result.output()) : Map.of();
-                controlStamp = stamp;
-                if (!result.ok()) {
-                    log.warn("pg_controldata failed: {}", result.lastLine());
-                }
-            }
-        } catch (java.nio.file.NoSuchFileException e) {
-            control = Map.of();
-        } catch (IOException e) {
-            log.warn("could not read pg_control: {}", ErrorText.of(e));
-            control = Map.of();
-        }
-        return control;
-    }
-
-    public Optional<ControlData> controlData() {
-        return ControlFile.data(control());
+    public ControlDataCache controlData() {
+        return controlData;
     }
 
     public synchronized MemberState state() {

@@ -92,7 +92,7 @@ public final class WalDirectory {
     }
 
     /** Empty if there is no such directory. */
-    static List<String> fileNames(Path dataDirectory) throws IOException {
+    public static List<String> fileNames(Path dataDirectory) throws IOException {
         try (Stream<Path> files = Files.list(path(dataDirectory))) {
             return files.map(file -> file.getFileName().toString()).toList();
         } catch (NoSuchFileException e) {
@@ -103,7 +103,7 @@ public final class WalDirectory {
     }
 
     /** The timelines that have a history file, newest first. */
-    static List<Integer> timelines(List<String> fileNames) {
+    public static List<Integer> timelines(List<String> fileNames) {
         return fileNames.stream()
                 .filter(name -> HISTORY.matcher(name).matches())
                 .map(name -> Integer.parseInt(name.substring(0, TIMELINE_DIGITS), 16))
