@@ -1,5 +1,9 @@
 package io.matriarch.dcs.etcd;
 
+import io.matriarch.spi.DcsException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
 import io.etcd.jetcd.KeyValue;
 import io.etcd.jetcd.kv.GetResponse;
 import io.etcd.jetcd.options.DeleteOption;
@@ -38,6 +42,9 @@ import java.util.function.Supplier;
  * once more. Both are late, never early.
  */
 final class EtcdDcs implements Dcs {
+    private static final Logger LOG = LoggerFactory.getLogger(EtcdDcs.class);
+    private static final Duration WARM_UP_LIMIT = Duration.ofMillis(500);
+
     /** etcd grants no less than this with its default election timeout of a second. */
     private static final Duration SMALLEST_TTL = Duration.ofSeconds(2);
 
@@ -56,6 +63,7 @@ final class EtcdDcs implements Dcs {
     private final Optional<OldKeySpace> oldKeys;
     private final Versions versions;
     private final Optional<Membership> membership;
+    private final AtomicBoolean warmedUp = new AtomicBoolean();
     private volatile DcsSettings settings;
 
     private EtcdDcs(DcsConfig config, EtcdSettings section, DcsListener listener) {
@@ -201,8 +209,19 @@ final class EtcdDcs implements Dcs {
         return answered(
                 () -> {
                     member().record().touch(me, deadline);
+                    warmUpOnce(deadline);
                     return Outcome.done();
                 });
+    }
+
+    private void warmUpOnce(Deadline deadline) {
+        if (!warmedUp.getAndSet(true)) {
+            try {
+                store.warmUp(keys.nobodys(), deadline.atMost(WARM_UP_LIMIT));
+            } catch (DcsException | StoreRejected e) {
+                LOG.debug("the warm-up transaction failed; the next one will be slower", e);
+            }
+        }
     }
 
     @Override

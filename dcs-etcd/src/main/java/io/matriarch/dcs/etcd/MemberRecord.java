@@ -31,21 +31,28 @@ final class MemberRecord {
         }
         String text = me.value().text();
         while (true) {
-            Session.Alive alive = session.refresh(deadline);
-            Optional<Stored> last = memory.last(key);
-            if (last.filter(s -> s.text().equals(text) && s.lease() == alive.id()).isPresent()) {
+            // A write shows by itself whether the lease still exists.
+            long lease =
+                    session.justRenewed()
+                            .filter(id -> !isStored(text, id))
+                            .orElseGet(() -> session.refresh(deadline).id());
+            if (isStored(text, lease)) {
                 return;
             }
             try {
-                put(text, alive.id(), deadline);
+                put(text, lease, deadline);
                 return;
             } catch (StoreRejected e) {
                 if (e.fault() != Fault.LEASE_GONE) {
                     throw e;
                 }
-                session.forget(alive.id());
+                session.forget(lease);
             }
         }
+    }
+
+    private boolean isStored(String text, long lease) {
+        return memory.last(key).filter(s -> s.text().equals(text) && s.lease() == lease).isPresent();
     }
 
     private void put(String text, long lease, Deadline deadline) {

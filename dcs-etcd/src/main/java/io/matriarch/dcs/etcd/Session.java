@@ -128,6 +128,17 @@ final class Session {
         }
     }
 
+    /** The lease, if at most 2% of its time has passed since it was granted or renewed. */
+    Optional<Long> justRenewed() {
+        return granted.get()
+                .filter(lease -> lease.wanted() == wanted && lease.term() >= seenTerm.get())
+                .filter(
+                        lease ->
+                                ticker.nanos() - lease.provenAt().get()
+                                        < TimeUnit.SECONDS.toNanos(lease.seconds()) / 50)
+                .map(Granted::id);
+    }
+
     /** Prolongs the lease, or grants one if there is none or the ttl was changed. */
     Alive refresh(Deadline deadline) {
         return prolonged(deadline).sound().orElseGet(() -> grant(deadline));

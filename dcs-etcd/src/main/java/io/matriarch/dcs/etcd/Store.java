@@ -62,6 +62,21 @@ final class Store {
                                 .commit());
     }
 
+    /**
+     * Sends a transaction that changes nothing, because its condition is never true. The client's
+     * first transaction takes tens of milliseconds to load its code. For a replica, that would be
+     * the one that acquires the leader lease.
+     */
+    void warmUp(ByteSequence unused, Deadline deadline) {
+        txn(
+                "prepare transactions",
+                Calls.Repeat.READ,
+                deadline,
+                List.of(absent(unused), holds(unused, "")),
+                List.of(put(unused, "")),
+                List.of(delete(unused), fetch(unused)));
+    }
+
     static Cmp absent(ByteSequence key) {
         return new Cmp(key, Cmp.Op.EQUAL, CmpTarget.createRevision(0));
     }
