@@ -26,12 +26,18 @@ final class FreshCluster {
     private static final Duration POLL = Duration.ofMillis(50);
     private static final Duration WRITES_BEFORE = Duration.ofSeconds(1);
 
-    /** pg_ctl is not used for the stop, because it polls only every 100 ms. */
+    /**
+     * pg_ctl is not used, because it polls only every 100 ms. The signal is repeated, because the
+     * startup process can miss it.
+     */
     private static final String BARE_SCRIPT =
             """
-            kill -INT "$(head -n 1 "$1/postmaster.pid")"
+            read -r primary <"$1/postmaster.pid"
+            read -r standby <"$2/postmaster.pid"
+            kill -INT "$primary"
             while [ -e "$1/postmaster.pid" ]; do sleep 0.002; done
-            exec "$3/pg_ctl" promote --no-wait -D "$2"
+            : >"$2/promote"
+            while [ -e "$2/promote" ]; do kill -USR1 "$standby"; sleep 0.005; done
             """;
 
     /** What makes the primary change. */
@@ -90,6 +96,8 @@ final class FreshCluster {
 
     Result switchOver(LabMember primary)
             throws LabException, InterruptedException, SQLException, IOException {
+        // The files of the other clusters must not delay this one's fsync calls.
+        new ProcessBuilder("sync").start().waitFor();
         Ledger ledger = new Ledger();
         Writers writers = Writers.start(lab, ledger);
         try {
@@ -131,8 +139,7 @@ final class FreshCluster {
                         BARE_SCRIPT,
                         "sh",
                         lab.directory().resolve(primary.name()).toString(),
-                        lab.directory().resolve(standby.name()).toString(),
-                        lab.binaries().postgres().toString()),
+                        lab.directory().resolve(standby.name()).toString()),
                 "script.log");
     }
 
