@@ -3,7 +3,6 @@ package io.matriarch.daemon;
 import io.matriarch.daemon.logging.Logs;
 import io.matriarch.daemon.wiring.TrainingRun;
 import io.matriarch.engine.plugin.DcsProviders;
-import picocli.CommandLine;
 
 /** The daemon's training runs, from which {@code java-setup} creates the CDS archives. */
 final class Warmup {
@@ -18,7 +17,6 @@ final class Warmup {
      * @param arguments {@code member} for the base archive, or {@code plug-ins} for the second one
      */
     public static void main(String[] arguments) {
-        new CommandLine(new Main()).parseArgs("run", "matriarch.yml");
         Logs.neverWait();
         int code =
                 Main.guarded(

@@ -28,22 +28,32 @@ import org.objectweb.asm.Opcodes;
  * missing and no list of them can be out of date.
  */
 final class ArchiveList {
-    private static final String OWN_JARS = "matriarch-{spi,engine,postgres,daemon,cli}-*.jar";
+    private static final String DAEMON_JARS = "matriarch-{spi,engine,postgres,daemon}-*.jar";
+    private static final String CTL_JARS = "matriarch-{spi,cli}-*.jar";
 
     /**
      * The lines that are left out:
      *
      * <ul>
      *   <li>Classes of plug-ins, which have a source. They belong in the second archive.
-     *   <li>Constants to resolve, and picocli's lambdas. For these, Java 25 links classes of
-     *       picocli, and then omits them because their bytecode is too old.
+     *   <li>picocli's lambdas and constants. Java 25 cannot link its classes in an archive, because
+     *       their bytecode is too old.
      *   <li>TLS. The whole archive becomes resident, also in a daemon that uses no TLS.
      * </ul>
      */
     private static final Pattern OMITTED =
             Pattern.compile(
-                    " source: |^@cp |^@.*picocli/"
+                    " source: |^@.*picocli/"
                             + "|sun/security/(ssl|ec|rsa|x509|pkcs12|util/math)/|com/sun/crypto/");
+
+    /** Java 25 can resolve constants and link lambdas when it creates the archive. */
+    private static final boolean RESOLVES_CONSTANTS = Runtime.version().feature() >= 25;
+
+    /** The constant pool tags of classes, fields, methods and invokedynamic (JVMS 4.4). */
+    private static final Set<Integer> RESOLVABLE_TAGS = Set.of(7, 9, 10, 11, 18);
+
+    /** A line of the list may have 4096 characters. */
+    private static final int CONSTANTS_PER_LINE = 500;
 
     /** What Java calls the ways to reach the body of a lambda. */
     private static final Map<Integer, String> KINDS =
@@ -57,19 +67,25 @@ final class ArchiveList {
     private ArchiveList() {}
 
     /**
-     * @param arguments the class lists of the training runs in one file, which is replaced; the
-     *     directory of the jars
+     * @param arguments the class list of the training run, which is replaced; the directory of the
+     *     jars; {@code daemon} or {@code ctl}
      */
     public static void main(String[] arguments) throws IOException {
         Path list = Path.of(arguments[0]);
         Path lib = Path.of(arguments[1]);
+        boolean daemon = arguments[2].equals("daemon");
         Set<String> lines = new LinkedHashSet<>();
         // Newer releases number the classes, and refuse one that comes again without its number.
         Files.readAllLines(list).forEach(line -> lines.add(line.replaceFirst(" id: \\d+$", "")));
-        try (DirectoryStream<Path> jars = Files.newDirectoryStream(lib, OWN_JARS)) {
+        try (DirectoryStream<Path> jars =
+                Files.newDirectoryStream(lib, daemon ? DAEMON_JARS : CTL_JARS)) {
             for (Path jar : jars) {
                 lines.addAll(ofJar(jar));
             }
+        }
+        if (!daemon || !RESOLVES_CONSTANTS) {
+            // Java 25 would link classes of picocli for these lines, and then omit them.
+            lines.removeIf(line -> line.startsWith("@cp "));
         }
         lines.removeIf(OMITTED.asPredicate());
         // Lambdas come after the classes that they stand in.
@@ -84,7 +100,9 @@ final class ArchiveList {
             for (JarEntry entry : Collections.list(file.entries())) {
                 if (entry.getName().endsWith(".class") && !entry.getName().contains("-")) {
                     try (InputStream in = file.getInputStream(entry)) {
-                        lines.addAll(ofClass(new ClassReader(in)));
+                        ClassReader reader = new ClassReader(in);
+                        lines.addAll(ofClass(reader));
+                        lines.addAll(constants(reader));
                     }
                 }
             }
@@ -114,6 +132,25 @@ final class ArchiveList {
                     }
                 },
                 ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES);
+        return lines;
+    }
+
+    /** The {@code @cp} lines that name all resolvable constants of a class. */
+    private static List<String> constants(ClassReader reader) {
+        List<String> indexes = new ArrayList<>();
+        for (int index = 1; index < reader.getItemCount(); index++) {
+            // The second half of a long or a double has no offset.
+            int offset = reader.getItem(index);
+            if (offset > 0 && RESOLVABLE_TAGS.contains(reader.readByte(offset - 1))) {
+                indexes.add(Integer.toString(index));
+            }
+        }
+        List<String> lines = new ArrayList<>();
+        for (int from = 0; from < indexes.size(); from += CONSTANTS_PER_LINE) {
+            List<String> part =
+                    indexes.subList(from, Math.min(from + CONSTANTS_PER_LINE, indexes.size()));
+            lines.add("@cp " + reader.getClassName() + " " + String.join(" ", part));
+        }
         return lines;
     }
 

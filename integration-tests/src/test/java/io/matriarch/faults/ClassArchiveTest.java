@@ -89,7 +89,7 @@ class ClassArchiveTest {
 
     private static Path made(Path home) throws IOException {
         try (Stream<Path> lib = Files.list(home.resolve("lib"))) {
-            return lib.filter(file -> file.getFileName().toString().matches("stores-java-.*jsa"))
+            return lib.filter(file -> file.getFileName().toString().matches("daemon-stores-.*jsa"))
                     .findFirst()
                     .orElse(null);
         }
