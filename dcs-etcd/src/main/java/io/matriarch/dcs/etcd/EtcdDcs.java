@@ -1,5 +1,6 @@
 package io.matriarch.dcs.etcd;
 
+import java.util.function.LongPredicate;
 import io.matriarch.spi.DcsException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.LoggerFactory;
@@ -85,8 +86,9 @@ final class EtcdDcs implements Dcs {
                         : Optional.empty();
         Topology topology = new Topology(section, endpoints, calls, ticker, oldKeys);
         this.versions = new Versions(endpoints, topology, http);
-        this.watch = new ScopeWatch(keys, calls, connections, topology, ticker, listener);
         this.membership = config.member().map(this::membership);
+        LongPredicate ownLease = id -> membership.filter(m -> m.session().has(id)).isPresent();
+        this.watch = new ScopeWatch(keys, calls, connections, topology, ticker, ownLease, listener);
         applyTiming(config.settings());
     }
 

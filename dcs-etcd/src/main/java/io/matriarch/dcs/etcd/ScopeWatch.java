@@ -1,5 +1,6 @@
 package io.matriarch.dcs.etcd;
 
+import java.util.function.LongPredicate;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.KeyValue;
 import io.etcd.jetcd.Watch;
@@ -49,6 +50,7 @@ final class ScopeWatch implements AutoCloseable {
     private final Connections connections;
     private final Topology topology;
     private final Ticker ticker;
+    private final LongPredicate ownLease;
     private final WatchThread thread;
     private volatile Duration ttl = Duration.ofSeconds(30);
 
@@ -75,7 +77,9 @@ final class ScopeWatch implements AutoCloseable {
             Connections connections,
             Topology topology,
             Ticker ticker,
+            LongPredicate ownLease,
             DcsListener listener) {
+        this.ownLease = ownLease;
         this.keys = keys;
         this.calls = calls;
         this.connections = connections;
@@ -304,7 +308,9 @@ final class ScopeWatch implements AutoCloseable {
                                             event.getKeyValue()
                                                     .getValue()
                                                     .toString(StandardCharsets.UTF_8));
-                    return deleted || !leader.equals(before);
+                    // A read after this member's own write would only delay its promotion.
+                    boolean own = ownLease.test(event.getKeyValue().getLease());
+                    return deleted || !leader.equals(before) && !own;
                 case MEMBER:
                     // Members rewrite their records all the time; who is there changes rarely.
                     return deleted || event.getKeyValue().getVersion() == 1;

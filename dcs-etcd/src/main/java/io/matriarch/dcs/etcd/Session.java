@@ -108,6 +108,10 @@ final class Session {
         seenTerm.accumulateAndGet(term, Math::max);
     }
 
+    boolean has(long id) {
+        return granted.get().filter(lease -> lease.id() == id).isPresent();
+    }
+
     /** Forgets a lease that the store says does not exist. */
     void forget(long id) {
         granted.updateAndGet(known -> known.filter(lease -> lease.id() != id));
