@@ -1,8 +1,8 @@
 package io.matriarch.container;
 
-import io.matriarch.endtoend.Release;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.matriarch.endtoend.Release;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

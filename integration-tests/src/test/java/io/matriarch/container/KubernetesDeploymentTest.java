@@ -71,7 +71,8 @@ class KubernetesDeploymentTest {
         try (Command writer = new Command(writing, directory.resolve("writer.txt"))) {
             cluster.await("a row", () -> sql(old, "TABLE written LIMIT 1").output().equals("1"));
             assertThat(follow("Test a failover")).contains("Leader");
-            acknowledged = writer.await().output().lines().filter(it -> it.matches("\\d+")).toList();
+            acknowledged =
+                    writer.await().output().lines().filter(it -> it.matches("\\d+")).toList();
         }
         awaitHealthy();
         assertThat(primary().name()).isNotEqualTo(old.name());
@@ -264,7 +265,6 @@ class KubernetesDeploymentTest {
     private static boolean isPrimary(RunningPod pod) throws Exception {
         return sql(pod, "SELECT pg_is_in_recovery()").output().equals("f");
     }
-
 
     private static Command.Result sql(RunningPod pod, String statement) throws Exception {
         return Command.run(psql(pod, "-c" + statement));

@@ -131,7 +131,6 @@ class PackageTest {
         }
     }
 
-
     private static String commands(String chapter, int block) throws Exception {
         return Manual.chapter(PAGE, chapter).get(block).text();
     }

@@ -1,15 +1,11 @@
 package io.matriarch.dcs.etcd;
 
-import java.util.function.LongPredicate;
-import io.matriarch.spi.DcsException;
-import java.util.concurrent.atomic.AtomicBoolean;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
 import io.etcd.jetcd.KeyValue;
 import io.etcd.jetcd.kv.GetResponse;
 import io.etcd.jetcd.options.DeleteOption;
 import io.matriarch.spi.Dcs;
 import io.matriarch.spi.DcsConfig;
+import io.matriarch.spi.DcsException;
 import io.matriarch.spi.DcsListener;
 import io.matriarch.spi.DcsSettings;
 import io.matriarch.spi.DcsTraits;
@@ -35,7 +31,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One scope in etcd. An expired lease is removed by etcd within about a second (it looks twice a

@@ -52,7 +52,9 @@ final class MemberRecord {
     }
 
     private boolean isStored(String text, long lease) {
-        return memory.last(key).filter(s -> s.text().equals(text) && s.lease() == lease).isPresent();
+        return memory.last(key)
+                .filter(s -> s.text().equals(text) && s.lease() == lease)
+                .isPresent();
     }
 
     private void put(String text, long lease, Deadline deadline) {

@@ -1,10 +1,10 @@
 package io.matriarch.postgres.lifecycle;
 
-import io.matriarch.engine.port.ControlData;
 import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.port.ActionProgress;
 import io.matriarch.engine.port.ActionResult;
+import io.matriarch.engine.port.ControlData;
 import io.matriarch.engine.port.ServerDiagnostics.ShutdownBlocker;
 import io.matriarch.engine.port.StopMode;
 import io.matriarch.postgres.os.Cancellation;

@@ -1,14 +1,14 @@
 package io.matriarch.postgres.monitor;
 
-import java.io.IOException;
-import io.matriarch.postgres.server.WalDirectory;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.postgres.server.ControlFile;
 import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.WalDirectory;
 import io.matriarch.postgres.sql.Addresses;
 import io.matriarch.postgres.sql.Sql;
 import io.matriarch.postgres.sql.SqlErrors;
 import io.matriarch.spi.ErrorText;
+import java.io.IOException;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -160,7 +160,9 @@ public final class Heartbeat {
                 answer.activity());
     }
 
-    /** A new connection would delay every failover, so it is opened only if pg_control is unsure. */
+    /**
+     * A new connection would delay every failover, so it is opened only if pg_control is unsure.
+     */
     private int replayTimeline() {
         int checkpoint = ControlFile.head(instance).map(ControlFile.Head::timeline).orElse(0);
         return checkpoint > 0 && isNewest(checkpoint) ? checkpoint : identify().orElse(checkpoint);

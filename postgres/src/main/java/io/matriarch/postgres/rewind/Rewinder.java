@@ -1,9 +1,9 @@
 package io.matriarch.postgres.rewind;
 
-import io.matriarch.engine.port.ControlData;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.port.ActionResult;
+import io.matriarch.engine.port.ControlData;
 import io.matriarch.engine.port.StopMode;
 import io.matriarch.engine.port.Upstream;
 import io.matriarch.postgres.conf.ConfigFiles;
