@@ -39,6 +39,9 @@ public final class Stopper {
     /** The postmaster itself kills children that ignore an immediate stop after 5 s. */
     private static final Duration IMMEDIATE_LIMIT = Duration.ofSeconds(7);
 
+    /** A hung disk must not delay the signal for longer. */
+    private static final Duration CONTROL_DATA_LIMIT = Duration.ofSeconds(3);
+
     private final Instance instance;
     private final Killer killer;
     private final Guardian guardian;
@@ -118,7 +121,11 @@ public final class Stopper {
 
     /** Runs pg_controldata now, while clients can still write, and not after the shutdown. */
     private Consumer<ActionProgress> updatingControlData() {
-        Optional<ControlData> before = instance.controlData().data();
+        Optional<ControlData> before =
+                CompletableFuture.supplyAsync(instance.controlData()::data)
+                        .completeOnTimeout(
+                                Optional.empty(), CONTROL_DATA_LIMIT.toSeconds(), TimeUnit.SECONDS)
+                        .join();
         return clean -> before.ifPresent(instance.controlData()::updateAfterShutdown);
     }
 
