@@ -165,12 +165,12 @@ final class ScopeWatch implements AutoCloseable {
 
     /**
      * Waits until the next probe is due. Any response on the connection shows that the server is
-     * alive, but the stream itself is still probed once per ttl.
+     * alive, but the stream itself is still probed twice per ttl.
      *
      * @return false if the stream has ended
      */
     private boolean awaitSilence(Stream stream) throws InterruptedException {
-        Deadline latest = Deadline.after(System::nanoTime, ttl);
+        Deadline latest = Deadline.after(System::nanoTime, ttl.dividedBy(2));
         long wait = check.toNanos();
         while (!stream.ended.await(Math.min(wait, latest.remainingNanos()), TimeUnit.NANOSECONDS)) {
             wait = check.minus(connections.silentFor(stream.client)).toNanos();
