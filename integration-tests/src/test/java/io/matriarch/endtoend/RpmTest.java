@@ -99,7 +99,7 @@ class RpmTest {
 
     private void install(Path rpm) throws Exception {
         assertThat(succeeded(rpm("--install", "--nodeps", rpm.toString())))
-                .doesNotContain("matriarch:", "scriptlet failed");
+                .doesNotContain("could not", "failed", "still running");
 
         assertThat(inside("stat -c %a:%U:%G " + CONFIG)).isEqualTo("640:root:postgres");
         assertThat(inside("cat " + CONFIG)).contains("scope:");

@@ -51,11 +51,12 @@ public final class SwitchoverBenchmark implements Callable<Integer> {
             description = "Switchovers of each product (default: ${DEFAULT-VALUE}).")
     private int rounds = 10;
 
+    /** A daemon warms up and shrinks its heap in its first half minute. */
     @Option(
             names = "--settle",
             paramLabel = "SECONDS",
             description = "Wait so long after the clusters are up (default: ${DEFAULT-VALUE}).")
-    private int settle = 10;
+    private int settle = 40;
 
     @Option(
             names = "--sigterm",
@@ -92,6 +93,11 @@ public final class SwitchoverBenchmark implements Callable<Integer> {
                     "benchmarks/run: --rounds must be at least 1, and --settle at least 0");
             return 2;
         }
+        if (!withoutPatroni && Environment.peerVersion().isEmpty()) {
+            System.err.println(
+                    "benchmarks/run: Patroni is not installed; run dev/patroni, or use --no-peer");
+            return 2;
+        }
         Runtime.getRuntime().addShutdownHook(new Thread(this::closeClusters, "end"));
         try {
             Environment.describe(System.getProperty("matriarch.commit", "unknown"))
@@ -118,7 +124,7 @@ public final class SwitchoverBenchmark implements Callable<Integer> {
         release.ifPresent(
                 other ->
                         all.add(new Contender("Other release", Product.MATRIARCH, other, trigger)));
-        if (!withoutPatroni && Environment.peerVersion().isPresent()) {
+        if (!withoutPatroni) {
             all.add(new Contender(PATRONI, Product.PEER, home, trigger));
         }
         all.add(new Contender(BARE, Product.MATRIARCH, home, Trigger.BARE_SCRIPT));
