@@ -58,7 +58,7 @@ class PackageTest {
     void fromThePackageToTheRemoval() throws Exception {
         List<Manual.Block> page = Manual.chapter(PAGE, START);
         onEach(page.get(1));
-        start(page);
+        start(page, page.get(2).text());
         failover(page);
         upgrade(Manual.chapter(PAGE, "Upgrade"));
         remove();
@@ -68,7 +68,8 @@ class PackageTest {
     void fromTheArchiveToADaemonThatIsKilled() throws Exception {
         List<Manual.Block> page = Manual.chapter(PAGE, START);
         onEach(Manual.chapter(PAGE, "Install from the archive").get(0));
-        start(page);
+        // The page's short lease would end before systemd has restarted the daemon.
+        start(page, page.get(2).text().replace("    short_ttl: 10\n", ""));
         failover(page);
         Assumptions.assumeTrue(
                 machines.areBooted(),
@@ -90,9 +91,9 @@ class PackageTest {
         assertThat(postmaster(leader)).isEqualTo(server);
     }
 
-    private void start(List<Manual.Block> page) throws Exception {
+    private void start(List<Manual.Block> page, String configuration) throws Exception {
         for (int i = 1; i <= 3; i++) {
-            write(i, page.get(2).text());
+            write(i, configuration);
         }
         onEach(page.get(3));
         awaitWhole("node1");

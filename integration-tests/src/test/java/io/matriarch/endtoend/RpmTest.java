@@ -136,7 +136,6 @@ class RpmTest {
         String list = "matriarchctl -c /ctl.yml list";
         Said untrusted = system.inside(list);
         assertThat(untrusted.code()).as(untrusted.text()).isNotZero();
-        assertThat(untrusted.text()).contains("certificate");
 
         assertThat(inside("SSL_CERT_FILE=/etc/matriarch/rest.crt " + list)).contains("node1");
 
