@@ -112,9 +112,12 @@ final class RoutingPrograms {
                                 .replace(
                                         "sudo --non-interactive /usr/sbin/nginx -s reload",
                                         command + " -s reload"));
+        String withoutIpv6Hints =
+                generated("nginx", "--port", ports.get(0) + "," + ports.get(1))
+                        .replaceAll("(?m)^ *# For IPv6 clients: .*\n", "");
         Files.writeString(
                 file,
-                here(generated("nginx", "--port", ports.get(0) + "," + ports.get(1)))
+                here(withoutIpv6Hints)
                         .replace("/run/nginx.pid", lab.directory().resolve("nginx.pid").toString())
                         .replace("listen ", "listen 127.0.0.1:"));
         List<String> words = new ArrayList<>(List.of(command.split(" ")));

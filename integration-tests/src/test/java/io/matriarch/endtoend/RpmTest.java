@@ -137,11 +137,11 @@ class RpmTest {
         Said untrusted = system.inside(list);
         assertThat(untrusted.code()).as(untrusted.text()).isNotZero();
 
-        assertThat(inside("SSL_CERT_FILE=/etc/matriarch/rest.crt " + list)).contains("node1");
+        awaitListing("SSL_CERT_FILE=/etc/matriarch/rest.crt " + list);
 
         inside("cp /etc/matriarch/rest.crt /usr/local/share/ca-certificates/");
         inside("update-ca-certificates");
-        assertThat(inside(list)).contains("node1");
+        awaitListing(list);
 
         assertThat(system.inside("SSL_CERT_FILE=/missing " + list).text())
                 .contains("could not read SSL_CERT_FILE")
@@ -151,12 +151,17 @@ class RpmTest {
         inside("mkdir -p $(dirname " + RHEL_CAS + ")");
         inside("sed 's/^-*BEGIN/\\n# Főtanúsítvány\\n&/' " + DEBIAN_CAS + " >" + RHEL_CAS);
         inside("rm -r /etc/ssl/certs");
-        assertThat(inside(list)).contains("node1");
+        awaitListing(list);
 
         String ownStore =
                 "MATRIARCH_JAVA_OPTS=-Djavax.net.ssl.trustStore="
                         + "/usr/lib/matriarch/runtime/lib/security/cacerts ";
         assertThat(system.inside(ownStore + list).text()).isEqualTo(untrusted.text());
+    }
+
+    /** matriarchctl gives a member 2 s, which a first TLS handshake can exceed on a busy machine. */
+    private void awaitListing(String command) {
+        await().atMost(TIMEOUT).until(() -> system.inside(command).text(), it -> it.contains("node1"));
     }
 
     private void upgrade(Release release, String daemon) throws Exception {
