@@ -159,9 +159,12 @@ class RpmTest {
         assertThat(system.inside(ownStore + list).text()).isEqualTo(untrusted.text());
     }
 
-    /** matriarchctl gives a member 2 s, which a first TLS handshake can exceed on a busy machine. */
+    /**
+     * matriarchctl gives a member 2 s, which a first TLS handshake can exceed on a busy machine.
+     */
     private void awaitListing(String command) {
-        await().atMost(TIMEOUT).until(() -> system.inside(command).text(), it -> it.contains("node1"));
+        await().atMost(TIMEOUT)
+                .until(() -> system.inside(command).text(), it -> it.contains("node1"));
     }
 
     private void upgrade(Release release, String daemon) throws Exception {

@@ -45,6 +45,8 @@ final class ScratchRoot {
         long init = namespaces.children().findFirst().orElseThrow().pid();
         List<String> words = new ArrayList<>(List.of("nsenter", "--target", Long.toString(init)));
         words.addAll(List.of("--net", "--mount", "--pid", "--"));
+        // The scratch system has its own CA file.
+        words.addAll(List.of("env", "-u", "SSL_CERT_FILE"));
         words.addAll(command);
         return BareMachines.run(words);
     }

@@ -190,7 +190,8 @@ public final class Reconnector {
         }
         if (lost) {
             // The server has just tried by itself; and in a switchover there is enough to do.
-            boolean switchover = view.flatMap(ClusterView::failover).filter(it -> !it.isScheduled()).isPresent();
+            boolean switchover =
+                    view.flatMap(ClusterView::failover).filter(it -> !it.isScheduled()).isPresent();
             lookAgainAfter((switchover ? SWITCHOVER_PAUSE : FIRST_PAUSE).toNanos());
             return;
         }
