@@ -112,12 +112,9 @@ final class RoutingPrograms {
                                 .replace(
                                         "sudo --non-interactive /usr/sbin/nginx -s reload",
                                         command + " -s reload"));
-        String withoutIpv6Hints =
-                generated("nginx", "--port", ports.get(0) + "," + ports.get(1))
-                        .replaceAll("(?m)^ *# For IPv6 clients: .*\n", "");
         Files.writeString(
                 file,
-                here(withoutIpv6Hints)
+                here(generated("nginx", "--port", ports.get(0) + "," + ports.get(1)))
                         .replace("/run/nginx.pid", lab.directory().resolve("nginx.pid").toString())
                         .replace("listen ", "listen 127.0.0.1:"));
         List<String> words = new ArrayList<>(List.of(command.split(" ")));
@@ -196,7 +193,8 @@ final class RoutingPrograms {
         all.addAll(List.of(words));
         ToolRun run = lab.tool("", all.toArray(String[]::new));
         assertThat(run.code()).as(run.output()).isZero();
-        return Manual.local(run.output());
+        // These comments suggest a wildcard address, which a test must not listen on.
+        return Manual.local(run.output().replaceAll("(?m)^ *# For IPv6 clients: .*\n", ""));
     }
 
     /** The folders of a real installation are that of the lab. */

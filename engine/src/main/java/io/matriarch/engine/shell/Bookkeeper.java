@@ -146,7 +146,7 @@ final class Bookkeeper {
                 s.view()
                                 .filter(view -> view.isUnlocked() && view.failover().isPresent())
                                 .isPresent()
-                        && s.isWithin(s.memory().election().vacancy().freeSince(), HANDOVER);
+                        && s.isFreedWithin(HANDOVER);
         return justFreed || s.leading() && !s.primary() && !s.memory().terms().isAnnounced();
     }
 

@@ -353,6 +353,11 @@ public record Situation(
         return holds ? OptionalLong.of(start.orElse(now)) : OptionalLong.empty();
     }
 
+    /** Whether this member first saw the lease free less than this time ago. */
+    public boolean isFreedWithin(Duration time) {
+        return isWithin(memory.election().vacancy().freeSince(), time);
+    }
+
     /** Whether less than this time has passed since the instant. */
     public boolean isWithin(OptionalLong instant, Duration time) {
         return instant.isPresent() && now - instant.getAsLong() < time.toNanos();
