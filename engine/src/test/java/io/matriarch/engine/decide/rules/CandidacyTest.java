@@ -43,8 +43,8 @@ class CandidacyTest {
     @Test
     void whoWasStillReceivingTheLastRowsIsAskedAgainAtOnce() {
         Optional<Lsn> all = Optional.of(new Lsn(1000));
-        assertThat(possible(all, Duration.ofMillis(40))).isInstanceOf(Check.No.class);
-        assertThat(possible(all, Duration.ofMillis(60))).isEqualTo(new Check.Ask(Set.of("b", "c")));
+        assertThat(possible(all, Duration.ofMillis(10))).isInstanceOf(Check.No.class);
+        assertThat(possible(all, Duration.ofMillis(30))).isEqualTo(new Check.Ask(Set.of("b", "c")));
     }
 
     @Test
