@@ -36,9 +36,6 @@ public final class Promoter {
     /** For the end of a server whose promotion is given up; most of it is for an orderly one. */
     private static final Duration END = Duration.ofSeconds(1);
 
-    /** How often the signal is repeated, in multiples of {@link Cancellation#TICK}. */
-    private static final int REPEAT_TICKS = 5;
-
     private final Instance instance;
     private final Callbacks callbacks;
     private final Stopper stopper;
@@ -171,7 +168,7 @@ public final class Promoter {
     private ActionResult awaitProduction(
             ServerProcess postmaster, boolean alreadyTold, Cancellation cancellation) {
         boolean told = alreadyTold;
-        for (int tick = 1; ; tick++) {
+        while (true) {
             if (request.isDone()) {
                 instance.become(Role.PRIMARY);
                 headway.gain(cancellation);
@@ -180,10 +177,7 @@ public final class Promoter {
             if (!postmaster.alive()) {
                 return new ActionResult.Failed("PostgreSQL exited during promotion");
             }
-            // The startup process can miss the signal, and then sleeps wal_retrieve_retry_interval.
-            if (!told || tick % REPEAT_TICKS == 0 && request.isPending()) {
-                told = request.tell(postmaster);
-            }
+            told = told || request.tell(postmaster);
             if (!cancellation.tick()) {
                 return new ActionResult.Cancelled();
             }

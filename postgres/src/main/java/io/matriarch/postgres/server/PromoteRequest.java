@@ -55,11 +55,6 @@ public final class PromoteRequest {
         return instance.commands().signal("USR1", postmaster.pid());
     }
 
-    /** Whether the server has yet to take up the request. */
-    public boolean isPending() {
-        return Files.exists(instance.dataPath().resolve(FILE));
-    }
-
     /** The server that runs was asked, by whichever daemon. In doubt it was. */
     public boolean concernsRunningServer() {
         Optional<ServerProcess> postmaster = instance.postmaster();
