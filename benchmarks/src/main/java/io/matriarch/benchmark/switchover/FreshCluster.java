@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
@@ -27,8 +28,8 @@ final class FreshCluster {
     private static final Duration WRITES_BEFORE = Duration.ofSeconds(1);
 
     /**
-     * pg_ctl is not used, because it polls only every 100 ms. The signal is repeated, because the
-     * startup process can miss it.
+     * pg_ctl is not used, because it polls only every 100 ms. SIGHUP wakes the startup process,
+     * which can otherwise sleep for wal_retrieve_retry_interval after the promotion request.
      */
     private static final String BARE_SCRIPT =
             """
@@ -37,7 +38,8 @@ final class FreshCluster {
             kill -INT "$primary"
             while [ -e "$1/postmaster.pid" ]; do sleep 0.002; done
             : >"$2/promote"
-            while [ -e "$2/promote" ]; do kill -USR1 "$standby"; sleep 0.005; done
+            kill -USR1 "$standby"
+            while sleep 0.005 && [ -e "$2/standby.signal" ] && kill -HUP "$3"; do :; done
             """;
 
     /** What makes the primary change. */
@@ -139,8 +141,19 @@ final class FreshCluster {
                         BARE_SCRIPT,
                         "sh",
                         lab.directory().resolve(primary.name()).toString(),
-                        lab.directory().resolve(standby.name()).toString()),
+                        lab.directory().resolve(standby.name()).toString(),
+                        startupProcess(standby)),
                 "script.log");
+    }
+
+    private String startupProcess(LabMember standby) throws SQLException {
+        String query = "SELECT pid FROM pg_stat_activity WHERE backend_type = 'startup'";
+        try (Connection connection = connect(standby);
+                Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery(query)) {
+            row.next();
+            return row.getString(1);
+        }
     }
 
     private Connection connect(LabMember member) throws SQLException {
