@@ -25,7 +25,12 @@ import java.util.Optional;
 final class FreshCluster {
     private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final Duration POLL = Duration.ofMillis(50);
+
+    /** The outage begins at the last commit, so the clients must be writing before the stop. */
     private static final Duration WRITES_BEFORE = Duration.ofSeconds(1);
+
+    /** PostgreSQL logs the end of the promotion a moment after the first commit. */
+    private static final Duration LOG_DELAY = Duration.ofSeconds(1);
 
     /**
      * pg_ctl is not used, because it polls only every 100 ms. SIGHUP wakes the startup process,
@@ -111,8 +116,7 @@ final class FreshCluster {
                 poll(begun, "a commit on a new primary");
             }
             long ended = System.nanoTime();
-            // The promotion is logged a moment after the first commit.
-            Thread.sleep(WRITES_BEFORE.toMillis());
+            Thread.sleep(LOG_DELAY.toMillis());
             return new Result(ledger.outageNanos(begun, ended) / 1e6, Phases.of(logsAfter(logged)));
         } finally {
             writers.end();
