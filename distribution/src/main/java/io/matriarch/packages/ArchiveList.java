@@ -84,7 +84,8 @@ final class ArchiveList {
             }
         }
         if (!daemon || !RESOLVES_CONSTANTS) {
-            // Java 25 would link classes of picocli for these lines, and then omit them.
+            // Java 17 does not know these lines. In matriarchctl's archive, Java 25 would link
+            // classes of picocli for them, and then omit those classes.
             lines.removeIf(line -> line.startsWith("@cp "));
         }
         lines.removeIf(OMITTED.asPredicate());

@@ -140,13 +140,16 @@ final class Bookkeeper {
         return publisher.failure();
     }
 
-    /** Routine work on the server waits for a moment after a switchover has freed the lease. */
+    /**
+     * Whether a switchover has just freed the lease, or this member is saving its term before its
+     * promotion. Routine work on the server waits meanwhile.
+     */
     private static boolean isBeforePromotion(Situation s) {
         boolean justFreed =
                 s.view()
                                 .filter(view -> view.isUnlocked() && view.failover().isPresent())
                                 .isPresent()
-                        && s.isFreedWithin(HANDOVER);
+                        && s.wasLeaseFreedWithin(HANDOVER);
         return justFreed || s.leading() && !s.primary() && !s.memory().terms().isAnnounced();
     }
 
@@ -158,8 +161,8 @@ final class Bookkeeper {
         Optional<ClusterView> view = told.isEmpty() ? s.view() : s.view().or(s::lastView);
         // While something may be missing here PostgreSQL is left as it was set up to follow.
         // A server that refuses the daemon's connection needs the corrected configuration too.
-        boolean reachable = view.isPresent() && s.local().postmasterAlive();
-        if (idle && reachable && !s.leavesOtherSite() && !isBeforePromotion(s)) {
+        boolean hasViewAndServer = view.isPresent() && s.local().postmasterAlive();
+        if (idle && hasViewAndServer && !s.leavesOtherSite() && !isBeforePromotion(s)) {
             Optional<ClusterView> shown = view.map(seen -> retained.shownTo(s.me().name(), seen));
             postgres.apply(configuration.settings(), shown.map(this::withTold));
         }

@@ -79,11 +79,11 @@ public final class Stopper {
         boolean starting = instance.state().isStarting();
         ShutdownBlockers blockers = new ShutdownBlockers(instance, postmaster.get());
         lastBlockers = Optional.of(blockers);
-        Consumer<ActionProgress> shutDown = progress;
+        Consumer<ActionProgress> onCleanShutdown = progress;
         if (checkpointFirst && mode == StopMode.FAST && !starting) {
             blockers.beforeCheckpoint();
             checkpoint();
-            shutDown = updatingControlData().andThen(progress);
+            onCleanShutdown = updatingControlData().andThen(progress);
         }
         if (instance.state() != MemberState.RESTARTING) {
             instance.enter(MemberState.STOPPING);
@@ -93,7 +93,11 @@ public final class Stopper {
             blockers.beforeSignal(checkpointFirst && !starting, cancellation);
             Optional<Boolean> fast =
                     signalAndWait(
-                            "INT", budget, Optional.of(shutDown), blockers::check, cancellation);
+                            "INT",
+                            budget,
+                            Optional.of(onCleanShutdown),
+                            blockers::check,
+                            cancellation);
             if (cancellation.cancelled()) {
                 return new ActionResult.Cancelled();
             }

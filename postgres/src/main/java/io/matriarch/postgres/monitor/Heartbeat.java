@@ -161,7 +161,8 @@ public final class Heartbeat {
     }
 
     /**
-     * A new connection would delay every failover, so it is opened only if pg_control is unsure.
+     * A new connection would delay every failover, so it is opened only if pg_wal has the history
+     * file of a later timeline than pg_control.
      */
     private int replayTimeline() {
         int checkpoint = ControlFile.head(instance).map(ControlFile.Head::timeline).orElse(0);

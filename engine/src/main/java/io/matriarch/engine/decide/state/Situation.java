@@ -354,7 +354,7 @@ public record Situation(
     }
 
     /** Whether this member first saw the lease free less than this time ago. */
-    public boolean isFreedWithin(Duration time) {
+    public boolean wasLeaseFreedWithin(Duration time) {
         return isWithin(memory.election().vacancy().freeSince(), time);
     }
 
