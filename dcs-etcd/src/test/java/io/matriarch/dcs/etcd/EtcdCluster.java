@@ -31,8 +31,6 @@ import java.util.stream.Stream;
 final class EtcdCluster implements ThreeServersConformance.Servers, AutoCloseable {
     private static final Pattern VERSION = Pattern.compile("\"version\":\"([^\"]+)\"");
 
-    private static final Pattern KEEP_ALIVES =
-            Pattern.compile("grpc_server_msg_received_total.*\"LeaseKeepAlive\".* (\\d+)");
     private static final Pattern WATCHERS =
             Pattern.compile("(?m)^etcd_debugging_mvcc_watcher_total (\\d+)$");
 
@@ -311,9 +309,10 @@ final class EtcdCluster implements ThreeServersConformance.Servers, AutoCloseabl
         return metric(member, WATCHERS);
     }
 
-    /** How many messages a server has got that prolong a lease. */
-    int keepAlives(int member) {
-        return metric(member, KEEP_ALIVES);
+    /** How many messages a server has received for a gRPC method, such as LeaseKeepAlive. */
+    int requests(int member, String method) {
+        String line = "grpc_server_msg_received_total.*grpc_method=\"" + method + "\".* (\\d+)";
+        return metric(member, Pattern.compile(line));
     }
 
     private int metric(int member, Pattern line) {

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.conformance.Opening;
 import io.matriarch.spi.Dcs;
+import io.matriarch.spi.Deadline;
+import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -55,6 +58,28 @@ class EtcdIdleWatchTest {
             etcd.thaw(0);
             assertThat(watches.tryAcquire(30, TimeUnit.SECONDS)).isTrue();
             assertThat(dcs.read(Opening.SCOPE, Opening.within(15)).entries()).isEmpty();
+        }
+    }
+
+    @Test
+    void aWatchIsProbedOnlyTwicePerTtlWhileOtherRequestsAreAnswered() throws InterruptedException {
+        Duration ttl = Duration.ofSeconds(20);
+        try (EtcdCluster etcd = EtcdCluster.start(1);
+                Dcs dcs =
+                        Opened.member(
+                                Map.of("hosts", etcd.hosts()),
+                                "a",
+                                ttl,
+                                hint -> watches.release())) {
+            assertThat(watches.tryAcquire(30, TimeUnit.SECONDS)).isTrue();
+            int before = etcd.requests(0, "Watch");
+            Deadline end = Deadline.after(System::nanoTime, ttl.plusSeconds(2));
+            while (!end.passed()) {
+                dcs.read(Opening.SCOPE, Opening.within(15));
+                TimeUnit.MILLISECONDS.sleep(200);
+            }
+            // The first probe follows the start of the watch, and may be counted too.
+            assertThat(etcd.requests(0, "Watch") - before).isBetween(2, 3);
         }
     }
 

@@ -71,13 +71,13 @@ class EtcdWireTest {
     @Test
     void aRenewalProlongsTheLeaseOnce() {
         acquired(a);
-        int before = etcd.keepAlives(0);
+        int before = etcd.requests(0, "LeaseKeepAlive");
 
         for (int i = 0; i < 5; i++) {
             a.renew(Snapshot.empty(0), LeaderUpdate.NONE, Opening.within(5));
         }
 
-        assertThat(etcd.keepAlives(0) - before).isEqualTo(5);
+        assertThat(etcd.requests(0, "LeaseKeepAlive") - before).isEqualTo(5);
     }
 
     @Test
