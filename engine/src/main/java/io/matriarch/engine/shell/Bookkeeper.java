@@ -141,15 +141,15 @@ final class Bookkeeper {
     }
 
     /**
-     * Whether a switchover has just freed the lease, or this member is saving its term before its
+     * Whether the leader has just given up its lease, or this member is saving its term before its
      * promotion. Routine work on the server waits meanwhile.
      */
     private static boolean isBeforePromotion(Situation s) {
         boolean justFreed =
-                s.view()
-                                .filter(view -> view.isUnlocked() && view.failover().isPresent())
-                                .isPresent()
-                        && s.wasLeaseFreedWithin(HANDOVER);
+                s.view().filter(ClusterView::isUnlocked).isPresent()
+                        && s.wasLeaseFreedWithin(HANDOVER)
+                        && (s.cluster().failover().isPresent()
+                                || s.term().map(Term::leader).filter(s::hasReleased).isPresent());
         return justFreed || s.leading() && !s.primary() && !s.memory().terms().isAnnounced();
     }
 
