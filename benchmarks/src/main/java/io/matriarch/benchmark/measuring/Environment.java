@@ -37,7 +37,8 @@ public final class Environment {
         facts.put("peer", peerVersion().orElse("not installed"));
         facts.put("postgresql", version(binaries.postgres().resolve("postgres")));
         facts.put("etcd", binaries.etcd().isPresent() ? version(binaries.etcd().get()) : "none");
-        facts.put("java", System.getProperty("java.vm.version"));
+        facts.put(
+                "java", version(Path.of(System.getProperty("matriarch.home"), "runtime/bin/java")));
         facts.put("system", System.getProperty("os.name") + " " + System.getProperty("os.version"));
         facts.put("cores", Integer.toString(Runtime.getRuntime().availableProcessors()));
         facts.put("memory", memory());
