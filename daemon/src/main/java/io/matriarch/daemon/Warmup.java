@@ -14,7 +14,8 @@ final class Warmup {
     /**
      * Exits with 0 if the run succeeded.
      *
-     * @param arguments {@code member} for the base archive, or {@code plug-ins} for the second one
+     * @param arguments {@code member} for the daemon's base archive; {@code daemon} or {@code ctl}
+     *     for that program's second archive
      */
     public static void main(String[] arguments) {
         Logs.neverWait();
@@ -25,6 +26,10 @@ final class Warmup {
                             if (arguments[0].equals("member")) {
                                 TrainingRun.member(providers);
                             } else {
+                                if (arguments[0].equals("daemon")) {
+                                    // Other backends would be resident in every daemon.
+                                    providers.keepOnly("etcd3");
+                                }
                                 providers.loadAhead();
                                 TrainingRun.etcdClient(providers);
                             }

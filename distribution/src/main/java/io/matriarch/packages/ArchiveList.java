@@ -24,8 +24,8 @@ import org.objectweb.asm.Opcodes;
 /**
  * Completes the list from which Java makes its archive of classes. Java generates a class for each
  * lambda when it is first reached, which for a daemon is often the moment of a failover; a lambda
- * that the list names is generated ahead. The product's own are read from its jars, so that none is
- * missing and no list of them can be out of date.
+ * that the list names is generated ahead. Matriarch's own lambdas are read from its jars, so no
+ * list of them can be out of date.
  */
 final class ArchiveList {
     private static final String DAEMON_JARS = "matriarch-{spi,engine,postgres,daemon}-*.jar";
@@ -38,13 +38,24 @@ final class ArchiveList {
      *   <li>Classes of plug-ins, which have a source. They belong in the second archive.
      *   <li>picocli's lambdas and constants. Java 25 cannot link its classes in an archive, because
      *       their bytecode is too old.
-     *   <li>TLS. The whole archive becomes resident, also in a daemon that uses no TLS.
+     *   <li>TLS and cryptography. The whole archive becomes resident, also in a daemon that uses no TLS.
      * </ul>
      */
     private static final Pattern OMITTED =
             Pattern.compile(
                     " source: |^@.*picocli/"
-                            + "|sun/security/(ssl|ec|rsa|x509|pkcs12|util/math)/|com/sun/crypto/");
+                            + "|sun/security/(ssl|ec|rsa|x509|pkcs|pkcs12|util)/|(com/sun|javax)/crypto/"
+                            + "|java/security/(cert|interfaces|spec)/|jdk/internal/icu/");
+
+    /**
+     * The daemon's packages that a failover or switchover does not wait for. The archive has only
+     * what the training run has used of them, because all of it becomes resident.
+     */
+    private static final Pattern NOT_URGENT =
+            Pattern.compile(
+                    "io/matriarch/(daemon/(check|generate|overview)"
+                            + "|engine/(config|decide/problems|metrics|plugin)"
+                            + "|postgres/(bootstrap|clone|diagnostics|rewind|upgrade))/");
 
     /** Java 25 can resolve constants and link lambdas when it creates the archive. */
     private static final boolean RESOLVES_CONSTANTS = Runtime.version().feature() >= 25;
@@ -99,7 +110,10 @@ final class ArchiveList {
         List<String> lines = new ArrayList<>();
         try (JarFile file = new JarFile(jar.toFile())) {
             for (JarEntry entry : Collections.list(file.entries())) {
-                if (entry.getName().endsWith(".class") && !entry.getName().contains("-")) {
+                String name = entry.getName();
+                if (name.endsWith(".class")
+                        && !name.contains("-")
+                        && !NOT_URGENT.matcher(name).lookingAt()) {
                     try (InputStream in = file.getInputStream(entry)) {
                         ClassReader reader = new ClassReader(in);
                         lines.addAll(ofClass(reader));

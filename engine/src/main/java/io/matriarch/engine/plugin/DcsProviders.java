@@ -328,11 +328,11 @@ public final class DcsProviders implements AutoCloseable {
         loaders.removeIf(loader -> loader != kept);
     }
 
-    /** Loads all classes in each plug-in's own jar, for the CDS archive. */
+    /** Loads all classes in the own jar of each plug-in that was kept, for the CDS archive. */
     public void loadAhead() {
         byName.values().stream()
                 .map(found -> found.provider.getClass())
-                .filter(plugIn -> plugIn.getClassLoader() instanceof PluginLoader)
+                .filter(plugIn -> loaders.contains(plugIn.getClassLoader()))
                 .forEach(plugIn -> ClassList.loadJarOf(plugIn, plugIn.getClassLoader()));
     }
 
