@@ -44,6 +44,7 @@ class StandbyTimelineTest {
             stop(b, StopMode.IMMEDIATE);
             assertThat(c.sql("SELECT timeline_id FROM pg_control_checkpoint()")).isEqualTo("1");
             assertThat(timelineWithoutReceiver(c)).isEqualTo(2);
+            assertThat(c.serverLog()).contains("IDENTIFY_SYSTEM");
 
             // Timeline 3 forked before this standby's position, so the standby cannot follow it.
             Files.writeString(HistoryFile.of(c.data(), 3), "1\t0/1000000\tno recovery target\n");
