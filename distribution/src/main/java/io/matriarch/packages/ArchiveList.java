@@ -38,7 +38,8 @@ final class ArchiveList {
      *   <li>Classes of plug-ins, which have a source. They belong in the second archive.
      *   <li>picocli's lambdas and constants. Java 25 cannot link its classes in an archive, because
      *       their bytecode is too old.
-     *   <li>TLS and cryptography. The whole archive becomes resident, also in a daemon that uses no TLS.
+     *   <li>TLS and cryptography. The whole archive becomes resident, also in a daemon that uses no
+     *       TLS.
      * </ul>
      */
     private static final Pattern OMITTED =
@@ -54,7 +55,7 @@ final class ArchiveList {
     private static final Pattern NOT_URGENT =
             Pattern.compile(
                     "io/matriarch/(daemon/(check|generate|overview)"
-                            + "|engine/(config|decide/problems|metrics|plugin)"
+                            + "|engine/(config|decide/problems)"
                             + "|postgres/(bootstrap|clone|diagnostics|rewind|upgrade))/");
 
     /** Java 25 can resolve constants and link lambdas when it creates the archive. */

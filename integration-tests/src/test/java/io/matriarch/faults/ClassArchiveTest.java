@@ -35,6 +35,8 @@ class ClassArchiveTest {
         List<String> lambdas =
                 loaded.stream()
                         .filter(line -> line.matches(".*] io.matriarch.(engine|daemon).*Lambda.*"))
+                        // The archive omits these packages, because no failover waits for them.
+                        .filter(line -> !line.matches(".*(engine.config|daemon.generate).*"))
                         .toList();
         // Java leaves out a few that it cannot keep.
         assertThat(lambdas)

@@ -328,7 +328,7 @@ public final class DcsProviders implements AutoCloseable {
         loaders.removeIf(loader -> loader != kept);
     }
 
-    /** Loads all classes in the own jar of each plug-in that was kept, for the CDS archive. */
+    /** Loads all classes in the main jar of each open plug-in, for the CDS archive. */
     public void loadAhead() {
         byName.values().stream()
                 .map(found -> found.provider.getClass())
