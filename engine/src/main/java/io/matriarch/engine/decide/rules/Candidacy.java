@@ -155,8 +155,13 @@ final class Candidacy {
                                                         source.wal().orElseThrow().end(),
                                                         source.name()))
                         .orElse("");
+        OptionalLong retriedAt =
+                ElectionRules.failedPromotion(s).isPresent()
+                        ? OptionalLong.of(s.now())
+                        : s.memory().actions().retriedPromotionAt();
         Memory memory =
                 s.memory()
+                        .withActions(it -> it.withRetriedPromotionAt(retriedAt))
                         .withSynchrony(s.memory().synchrony().judgedBy(s.cluster().sync()))
                         .withTerms(it -> it.withElectedAfter(s.term()))
                         .withActions(it -> it.withFailedPromotion(Optional.empty()));

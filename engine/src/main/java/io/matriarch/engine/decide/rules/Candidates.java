@@ -60,6 +60,25 @@ public final class Candidates {
         return takesIt ? asRequested(needed) : among(eligible(), needed, askAgain(needed));
     }
 
+    /**
+     * Whether some members could take over, but each of them lacks WAL of this member and cannot
+     * fetch it, because it has diverged.
+     */
+    boolean wouldAllLoseMyWal() {
+        List<Standing> able =
+                eligible().stream()
+                        .filter(member -> obstacle(member, Optional.empty()).isEmpty())
+                        .flatMap(member -> status(member).stream())
+                        .map(status -> Ballots.standing(s, status))
+                        .toList();
+        return !able.isEmpty() && able.stream().allMatch(this::cannotFetchMyWal);
+    }
+
+    private boolean cannotFetchMyWal(Standing other) {
+        return other.end().after(other.share())
+                && Ballots.ownStanding(s).share().after(other.share());
+    }
+
     private Optional<String> requested() {
         return s.cluster().failover().flatMap(FailoverRequest::candidate);
     }

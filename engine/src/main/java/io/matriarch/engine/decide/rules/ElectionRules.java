@@ -203,9 +203,17 @@ final class ElectionRules {
                         .because(Reasons.mine(s).backoff(failed))
                         .lookAgainAfter(LEADERLESS);
         Duration shortest = failed.refusedByScript() ? s.settings().loopWait() : MIN_BACKOFF;
-        return s.isWithin(OptionalLong.of(failed.at()), shortest)
-                ? Optional.of(waiting)
-                : whileAnotherCanLead(s, waiting);
+        if (s.isWithin(OptionalLong.of(failed.at()), shortest)) {
+            return Optional.of(waiting);
+        }
+        return retriesToKeepWal(s) ? Optional.empty() : whileAnotherCanLead(s, waiting);
+    }
+
+    /** Only once, or a promotion that always fails would prevent the failover. */
+    private static boolean retriesToKeepWal(Situation s) {
+        OptionalLong retriedAt = s.memory().actions().retriedPromotionAt();
+        return !s.isWithin(retriedAt, s.settings().ttl().multipliedBy(2))
+                && new Candidates(s).wouldAllLoseMyWal();
     }
 
     private static Optional<Move> standBackWhileSlow(Situation s) {

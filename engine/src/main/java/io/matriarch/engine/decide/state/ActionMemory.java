@@ -10,6 +10,7 @@ import java.util.OptionalLong;
  * @param startFailed the last start failed
  * @param ledOrFollowed this daemon has run PostgreSQL in a cluster with a leader
  * @param failedPromotion the last promotion, if it failed
+ * @param retriedPromotionAt when this member last tried to acquire the lease during a back-off
  * @param failing the last action, if it failed
  * @param notBefore the earliest time for the next attempt
  */
@@ -18,13 +19,20 @@ public record ActionMemory(
         boolean startFailed,
         boolean ledOrFollowed,
         Optional<FailedPromotion> failedPromotion,
+        OptionalLong retriedPromotionAt,
         Optional<Failing> failing,
         OptionalLong notBefore) {
 
     /** The state of a daemon that has just started. */
     public static final ActionMemory START =
             new ActionMemory(
-                    false, false, false, Optional.empty(), Optional.empty(), OptionalLong.empty());
+                    false,
+                    false,
+                    false,
+                    Optional.empty(),
+                    OptionalLong.empty(),
+                    Optional.empty(),
+                    OptionalLong.empty());
 
     /**
      * A promotion that failed.
@@ -42,31 +50,78 @@ public record ActionMemory(
 
     public ActionMemory withCrashRecoveryTried(boolean value) {
         return new ActionMemory(
-                value, startFailed, ledOrFollowed, failedPromotion, failing, notBefore);
+                value,
+                startFailed,
+                ledOrFollowed,
+                failedPromotion,
+                retriedPromotionAt,
+                failing,
+                notBefore);
     }
 
     public ActionMemory withStartFailed(boolean value) {
         return new ActionMemory(
-                crashRecoveryTried, value, ledOrFollowed, failedPromotion, failing, notBefore);
+                crashRecoveryTried,
+                value,
+                ledOrFollowed,
+                failedPromotion,
+                retriedPromotionAt,
+                failing,
+                notBefore);
     }
 
     public ActionMemory withLedOrFollowed(boolean value) {
         return new ActionMemory(
-                crashRecoveryTried, startFailed, value, failedPromotion, failing, notBefore);
+                crashRecoveryTried,
+                startFailed,
+                value,
+                failedPromotion,
+                retriedPromotionAt,
+                failing,
+                notBefore);
     }
 
     public ActionMemory withFailedPromotion(Optional<FailedPromotion> value) {
         return new ActionMemory(
-                crashRecoveryTried, startFailed, ledOrFollowed, value, failing, notBefore);
+                crashRecoveryTried,
+                startFailed,
+                ledOrFollowed,
+                value,
+                retriedPromotionAt,
+                failing,
+                notBefore);
+    }
+
+    public ActionMemory withRetriedPromotionAt(OptionalLong value) {
+        return new ActionMemory(
+                crashRecoveryTried,
+                startFailed,
+                ledOrFollowed,
+                failedPromotion,
+                value,
+                failing,
+                notBefore);
     }
 
     public ActionMemory withFailing(Optional<Failing> value) {
         return new ActionMemory(
-                crashRecoveryTried, startFailed, ledOrFollowed, failedPromotion, value, notBefore);
+                crashRecoveryTried,
+                startFailed,
+                ledOrFollowed,
+                failedPromotion,
+                retriedPromotionAt,
+                value,
+                notBefore);
     }
 
     public ActionMemory withNotBefore(OptionalLong value) {
         return new ActionMemory(
-                crashRecoveryTried, startFailed, ledOrFollowed, failedPromotion, failing, value);
+                crashRecoveryTried,
+                startFailed,
+                ledOrFollowed,
+                failedPromotion,
+                retriedPromotionAt,
+                failing,
+                value);
     }
 }

@@ -61,6 +61,20 @@ class ElectionRulesTest {
                                 it -> it.withFailedPromotion(Optional.of(failed))));
     }
 
+    /** The promotion failed on timeline 2, which began at 500. Member b is on timeline 1. */
+    private static Situations aheadOfB(long positionOfB, OptionalLong retriedAt) {
+        ActionMemory actions =
+                ActionMemory.START
+                        .withFailedPromotion(
+                                Optional.of(new ActionMemory.FailedPromotion(ago(5), false)))
+                        .withRetriedPromotionAt(retriedAt);
+        return member().silentPeer("c")
+                .clusterLeft(1, 500)
+                .standbyOn(2, 2000)
+                .peerOn(1, "b", positionOfB)
+                .remembering(Memory.START.withActions(it -> actions));
+    }
+
     private static Situations waiting(Vacancy vacancy) {
         return member().silentPeer("c")
                 .remembering(Memory.START.withElection(it -> it.withVacancy(vacancy)));
@@ -175,6 +189,21 @@ class ElectionRulesTest {
     static Stream<Arguments> backOff() {
         return Stream.of(
                 arguments(707, "b can lead", promotionFailed(5).peerOn(1, "b", 1000), Void.class),
+                arguments(
+                        707,
+                        "b can fetch this member's WAL",
+                        aheadOfB(400, OptionalLong.empty()),
+                        Void.class),
+                arguments(
+                        713,
+                        "b has diverged",
+                        aheadOfB(600, OptionalLong.empty()),
+                        Effect.Acquire.class),
+                arguments(
+                        707,
+                        "b has diverged, but the retry has failed too",
+                        aheadOfB(600, OptionalLong.of(ago(6))),
+                        Void.class),
                 arguments(
                         713,
                         "no other member can lead",
