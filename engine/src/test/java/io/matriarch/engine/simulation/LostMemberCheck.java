@@ -78,13 +78,15 @@ final class LostMemberCheck {
 
     /**
      * No survivor can tell a leader that was lost in maintenance mode from one that still writes.
-     * The same holds if that mode began while its key was still there. Only for the synchronous
-     * standby of {@code synchronous_mode: on} does that not matter.
+     * The same holds if that mode began while its key was still there, or if a restore brought the
+     * key back in that mode. Only for the synchronous standby of {@code synchronous_mode: on} does
+     * that not matter.
      */
     private boolean mayWriteUnfenced(Node node) {
         StoreService store = cluster.store();
         boolean paused =
                 node.hasLed() && store.pausedWithin(world.nanos() - node.ledAt())
+                        || node.ledInPauseWhileLost()
                         || node.hasLed()
                                 && Boolean.TRUE.equals(node.server().remembered().get("pause"));
         List<SyncState> sets = recorded().syncSets();

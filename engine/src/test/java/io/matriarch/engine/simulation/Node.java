@@ -43,6 +43,7 @@ final class Node {
     private long orderedAt = NEVER;
     private long ledAt = NEVER;
     private long lostDiskAt = NEVER;
+    private boolean ledInPauseWhileLost;
     private boolean reinitializeOrdered;
 
     /** One run of the daemon. */
@@ -375,6 +376,12 @@ final class Node {
     /** The leader key names it. */
     void leads() {
         ledAt = world.nanos();
+        ledInPauseWhileLost = isLost() && (ledInPauseWhileLost || cluster.store().pausedWithin(0));
+    }
+
+    /** The leader key has named it in maintenance mode, after its machine was lost. */
+    boolean ledInPauseWhileLost() {
+        return ledInPauseWhileLost;
     }
 
     boolean hasLed() {
