@@ -64,7 +64,7 @@ public final class Candidates {
      * Whether some members could take over, but each of them lacks WAL of this member and cannot
      * fetch it, because it has diverged.
      */
-    boolean wouldAllLoseMyWal() {
+    boolean everySuccessorWouldLoseMyWal() {
         List<Standing> able =
                 eligible().stream()
                         .filter(member -> obstacle(member, Optional.empty()).isEmpty())

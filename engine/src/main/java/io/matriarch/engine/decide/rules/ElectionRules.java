@@ -206,14 +206,16 @@ final class ElectionRules {
         if (s.isWithin(OptionalLong.of(failed.at()), shortest)) {
             return Optional.of(waiting);
         }
-        return retriesToKeepWal(s) ? Optional.empty() : whileAnotherCanLead(s, waiting);
+        return mayRetryToKeepWal(s) ? Optional.empty() : whileAnotherCanLead(s, waiting);
     }
 
-    /** Only once, or a promotion that always fails would prevent the failover. */
-    private static boolean retriesToKeepWal(Situation s) {
+    /**
+     * One early retry in two ttl. With more, a promotion that always fails would block failover.
+     */
+    private static boolean mayRetryToKeepWal(Situation s) {
         OptionalLong retriedAt = s.memory().actions().retriedPromotionAt();
         return !s.isWithin(retriedAt, s.settings().ttl().multipliedBy(2))
-                && new Candidates(s).wouldAllLoseMyWal();
+                && new Candidates(s).everySuccessorWouldLoseMyWal();
     }
 
     private static Optional<Move> standBackWhileSlow(Situation s) {
