@@ -7,6 +7,7 @@ import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.postgres.LogLines;
 import io.matriarch.postgres.Node;
+import io.matriarch.postgres.replication.PromotionTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
@@ -30,8 +31,7 @@ class SlowFirstConnectionTest {
             assertThat(bootstrap).isNotDone();
 
             Files.writeString(a.data().resolve("postgresql.auto.conf"), "pre_auth_delay = 0\n");
-            String postmaster = Long.toString(a.postmaster().pid());
-            assertThat(new ProcessBuilder("kill", "-HUP", postmaster).start().waitFor()).isZero();
+            PromotionTest.signal("HUP", a.postmaster());
 
             assertThat(bootstrap.join().succeeded()).isTrue();
             assertThat(a.sql("SELECT count(*) FROM pg_roles WHERE rolreplication")).isEqualTo("2");
