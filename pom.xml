@@ -255,28 +255,6 @@
   </build>
 
   <profiles>
-    <!-- Logs when the tests of a module have ended. ./test reads these lines; Maven prints no such line in a parallel build. -->
-    <profile>
-      <id>progress</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-antrun-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>progress</id>
-                <phase>test</phase>
-                <goals><goal>run</goal></goals>
-                <configuration>
-                  <target><echo level="info" message="module finished: ${project.artifactId}"/></target>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
     <!-- A module that offers a DCS backend also makes target/plugin: its jar and all that it needs, without what the
          loader's parent shows already. The distribution takes it from there. -->
     <profile>

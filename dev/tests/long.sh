@@ -1,45 +1,62 @@
-# Functions of ./test that run the suites of dev/tests/long-suites.ini.
+# Functions of ./test that run the suites of dev/tests/long-suites.ini and record their results.
 # shellcheck shell=bash disable=SC2154 # the variables are shared with ./test
 
 suites=dev/tests/long-suites.ini
-
-# The variable exists for the tests of this script.
-suite_seconds=${MATRIARCH_TEST_SUITE_SECONDS:-1800}
+results=dev/tests/long-results.md
 
 suite_names() { sed -n 's/^\[\(.*\)\]$/\1/p' "$suites"; }
 
 # suite_value NAME KEY: prints every value of the key, one per line.
 suite_value() { sed -n "/^\[$1\]\$/,/^\[/s/^$2 = //p" "$suites"; }
 
+# latest NAME COLUMN: prints a cell of the suite's row in the table of results; nothing if the suite has never run.
+latest() { awk -F ' *[|] *' -v name="$1" -v column="$2" '$2 == name { print $(column + 1) }' "$results"; }
+
+# A change of the table of results does not make the tree dirty. A source archive has no commit.
+tested_commit() {
+    local id
+    id=$(git rev-parse --short=8 HEAD 2>/dev/null) || id=unknown
+    [ -z "$(git status --porcelain -- . ":!$results" 2>/dev/null)" ] || id+=-dirty
+    echo "$id"
+}
+
+# record NAME CELL...: replaces the suite's row. The table gets one row for each suite of the list, in the order of the list.
+record() {
+    local name
+    {
+        sed '/^|---/q' "$results"
+        for name in $(suite_names); do
+            if [ "$name" = "$1" ]; then
+                echo "$(printf '| %s ' "$@")|"
+            else
+                grep "^| $name |" "$results" || echo "| $name | | | never run | |"
+            fi
+        done
+    } >"$logs/results.md"
+    mv "$logs/results.md" "$results"
+}
+
 list_suites() {
     local name
     for name in $(suite_names); do
-        printf '%-26s about %2d min  %s\n' "$name" "$(suite_value "$name" minutes)" "$(suite_value "$name" about)"
+        printf '%-24s about %2d min  %s\n' "$name" "$(suite_value "$name" minutes)" "$(suite_value "$name" about)"
     done
 }
 
-check_suite_names() {
-    local name
-    for name in "$@"; do
-        if ! grep -qxF -e "[$name]" "$suites"; then
-            echo "unknown suite \"$name\"; \"./test long --list\" lists the suites" >&2
-            exit 2
-        fi
-    done
-}
-
-# Builds what the suite $1 needs and runs its tests.
+# run_suite_tests NAME OPTION...: builds what the suite needs and runs its tests, once for each PostgreSQL version.
 run_suite_tests() {
-    local module tests options example goal=test
+    local module tests options example version goal=test
     module=$(suite_value "$1" module)
     tests=$(suite_value "$1" tests | paste -s -d ,)
     example=$(suite_value "$1" example)
-    read -r -a options <<<"$(suite_value "$1" options)"
-    options+=(-Dtests.method.timeout=30m "-Dsimulation.first=$(date +%s)00000")
+    # Of two values for one property, Maven uses the later one.
+    options=(-Dtests.method.timeout=30m "-Dsimulation.first=$(date +%s)00000" "-Dtest=$tests" -Dsurefire.failIfNoSpecifiedTests=false)
     case $tests in
         *'*'*) options+=(-Dtests.excluded=long) ;;
         *) options+=(-Dtests.excluded= -Dtests.forks=1) ;;
     esac
+    read -r -a own <<<"$(suite_value "$1" options)"
+    options+=("${own[@]}" "${@:2}" "${staged[@]}" "${common[@]}")
     if [[ $module = *integration-tests* ]]; then
         # The clusters run from the package, on its own Java runtime.
         goal=verify
@@ -48,83 +65,88 @@ run_suite_tests() {
         tar -xzf target/packages/*.tar.gz --strip-components=1 -C "$home"
         options+=("-Dmatriarch.packages=$top/target/packages")
     fi
-    maven -Pprogress -pl "$module" -am "$goal" "-Dtest=$tests" -Dsurefire.failIfNoSpecifiedTests=false \
-        "${options[@]}" "${places[@]}" "${common[@]}"
+    [ ${#versions[@]} -gt 0 ] || maven -pl "$module" -am "$goal" "${options[@]}"
+    for version in "${versions[@]}"; do
+        MATRIARCH_TEST_PGBIN=$(dev/postgresql "$version") \
+            maven -pl "$module" -am "$goal" "${options[@]}" "-Dsurefire.reportNameSuffix=pg$version"
+    done
     [ -z "$example" ] || dev/example "${common[@]}" "-Dconformance.histories=$example" -Dtests.method.timeout=30m
 }
 
+# run_suite NAME OPTION...: the time limit covers the build and the tests, but not the installation of servers.
 run_suite() {
-    local major etcd deadline
-    if [ "$(suite_value "$1" clients)" = yes ]; then
-        provide_servers servers clients
-    else
-        conditions+=(no-clients)
-        provide_servers servers
-    fi
-    major=$(suite_value "$1" postgresql)
-    if [ -n "$major" ]; then
-        if ! MATRIARCH_TEST_PGBIN=$(dev/postgresql "$major"); then
-            problems+=("PostgreSQL $major is not available")
-            return 0
-        fi
-        export MATRIARCH_TEST_PGBIN
-        "$MATRIARCH_TEST_PGBIN/postgres" --version
-    fi
+    local version etcd started result=passed
+    prepare "long-$1" "${TMPDIR:-/tmp}"
+    if [ "$(suite_value "$1" clients)" = yes ]; then provide servers clients; else provide servers; fi
+    read -r -a versions <<<"$(suite_value "$1" postgresql)"
+    for version in "${versions[@]}"; do
+        dev/postgresql "$version" || problems+=("PostgreSQL $version is not available")
+    done
     if [ "$(suite_value "$1" etcd)" = current ]; then
-        if ! etcd=$(dev/etcd); then
-            problems+=("the current etcd is not available")
-            return 0
-        fi
-        PATH=$etcd:$PATH
-        etcd --version
+        etcd=$(dev/etcd) && PATH=$etcd:$PATH || problems+=("the current etcd is not available")
     fi
-
-    # The limit covers the build and the tests, but not the installation of servers.
-    deadline=$((SECONDS + suite_seconds))
-    start_job "$log" run_suite_tests "$1"
-    while kill -0 "$job" 2>/dev/null && [ "$SECONDS" -lt "$deadline" ]; do
-        sleep 1
-    done
-    if kill -0 "$job" 2>/dev/null; then
-        problems+=("suite $1 exceeded its limit of $((suite_seconds / 60)) minutes and was stopped")
-        stop_job "$job"
-    else
-        await_job "$job" "$log" "suite $1" || true # it is recorded in problems
-    fi
+    started=$(date +%s)
+    [ ${#problems[@]} -gt 0 ] || run_job "suite $1" "${MATRIARCH_TEST_SUITE_MINUTES:-30}" run_suite_tests "$@"
+    summarize
+    # A pass proves little if tests were skipped because this machine lacks a server or a privilege.
+    dev/tests/skips . no-clients >/dev/null || result=incomplete
+    [ "$failed" -eq 0 ] || result=failed
+    [ $# -gt 1 ] || record "$1" "$(date -u -d "@$started" '+%F %T')" "$commit" "$result" $((($(date +%s) - started + 59) / 60))
 }
 
-# Gives the job's processes 30 seconds to stop their servers, then kills them.
-stop_job() {
-    local deadline=$((SECONDS + 30))
-    kill -- "-$1" 2>/dev/null || true # it has just ended
-    wait "$1" || true                 # it was terminated
-    while kill -0 -- "-$1" 2>/dev/null && [ "$SECONDS" -lt "$deadline" ]; do
-        sleep 1
-    done
-    kill -KILL -- "-$1" 2>/dev/null || true # all have ended
-}
-
-# Runs these suites, or all suites, one after the other, and adds up their totals.
+# run_suites MINUTES NAME...: runs these suites one after the other, and adds up their totals. Leaves out a suite whose
+# estimate exceeds what is left of the minutes.
 run_suites() {
-    local name names=("$@") line results=() passed=0 failed=0 skipped=0
-    [ $# -gt 0 ] || mapfile -t names < <(suite_names)
-    mkdir -p "$logs"
-    for name in "${names[@]}"; do
+    local name line lines=()
+    passed=0 failed=0 skipped=0
+    mkdir -p "$logs/conformance"
+    for name in "${@:2}"; do
+        [ $((SECONDS / 60 + $(suite_value "$name" minutes))) -le "$1" ] || continue
         echo "== suite $name"
         "$top/test" long "$name" | tee "$logs/long-$name.txt" || true # its last line is evaluated
         line=$(tail -n 1 "$logs/long-$name.txt")
         if [[ $line =~ ^([0-9]+)\ passed,\ ([0-9]+)\ failed,\ ([0-9]+)\ skipped$ ]]; then
             passed=$((passed + BASH_REMATCH[1])) failed=$((failed + BASH_REMATCH[2])) skipped=$((skipped + BASH_REMATCH[3]))
         else
-            line="ended without a result"
-            failed=$((failed + 1))
+            line="ended without a result" failed=$((failed + 1))
         fi
-        results+=("suite $name: $line")
+        lines+=("suite $name: $line")
         # The next suite deletes the conformance reports.
-        mkdir -p "$logs/conformance"
         find . -path '*/target/conformance/*' -type f -exec cp -t "$logs/conformance" {} +
     done
-    printf '%s\n' "${results[@]}"
-    echo "$passed passed, $failed failed, $skipped skipped"
-    [ "$failed" -eq 0 ]
+    if [ ${#lines[@]} -eq 0 ]; then
+        echo "no suite fits into $1 minutes; \"./test long --list\" has the estimates" >&2
+        exit 2
+    fi
+    printf '%s\n' "${lines[@]}" "$passed passed, $failed failed, $skipped skipped"
+}
+
+run_long() {
+    local name names=() options=() no_limit=999999
+    if [ "$*" = --list ]; then
+        list_suites
+        exit
+    elif [ "${1-}" = --oldest ]; then
+        [[ $# -eq 2 && $2 =~ ^[1-9][0-9]{0,5}$ ]] || usage
+        mapfile -t names < <(for name in $(suite_names); do echo "$(latest "$name" 2),$name"; done | sort -s -t , -k 1,1 | cut -d , -f 2)
+        run_suites "$2" "${names[@]}"
+        return
+    fi
+    for name in "$@"; do
+        if [[ $name = -D* ]]; then
+            options+=("$name")
+        elif grep -qxF -e "[$name]" "$suites"; then
+            names+=("$name")
+        else
+            echo "unknown suite \"$name\"; \"./test long --list\" lists the suites" >&2
+            exit 2
+        fi
+    done
+    if [ ${#names[@]} -eq 1 ]; then
+        run_suite "${names[0]}" "${options[@]}"
+    else
+        [ ${#options[@]} -eq 0 ] || usage
+        [ $# -gt 0 ] || mapfile -t names < <(suite_names)
+        run_suites $no_limit "${names[@]}"
+    fi
 }

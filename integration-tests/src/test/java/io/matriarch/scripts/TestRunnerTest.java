@@ -4,30 +4,29 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.scripts.SourceTree.Result;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code ./test} with a stub of Maven that writes the report of one test of postgres. */
-@Tag("long")
+@Tag("slow")
 class TestRunnerTest {
     private static final String MAVEN =
             """
             echo "$*" >>calls.txt
             case $* in
                 *spotless*) exit 0 ;;
-                *surefire:test*) exit "${BACKGROUND_CODE:-0}" ;;
-                *excludesFile*) module=engine ;;
-                *) module=postgres ;;
             esac
+            reports=postgres/target/surefire-reports
             echo '[INFO] Running a.OneTest'
             sleep "${DURATION:-0}"
             [ -z "${CRASH-}" ] || exit 1
             failures=0 skipped=0
             case ${OUTCOME-} in '<failure'*) failures=1 ;; '<skipped'*) skipped=1 ;; esac
-            mkdir -p $module/target/surefire-reports
-            cat >$module/target/surefire-reports/TEST-a.OneTest.xml <<END
+            mkdir -p $reports
+            cat >$reports/TEST-a.OneTest${MATRIARCH_TEST_PGBIN-}.xml <<END
             <testsuite name="a.OneTest" time="1" tests="2" errors="0" skipped="$skipped" failures="$failures">
               <testcase name="first" classname="a.OneTest"/>
               <testcase name="second" classname="a.OneTest">
@@ -36,20 +35,23 @@ class TestRunnerTest {
             </testsuite>
             END
             echo '[INFO] Tests run: 2, Failures: 0, Errors: 0, Skipped: 0, Time elapsed: 12.5 s -- in a.OneTest'
-            echo '[INFO]      [echo] module finished: matriarch-engine'
             """;
     private static final String SUITES =
             """
             [first]
+            about = one
+            minutes = 10
             module = postgres
             tests = OneTest#first
             tests = TwoTest
 
             [second]
+            about = two
+            minutes = 5
             module = postgres
             tests = a.*Test
             """;
-    private static final String CACHED = "not run again: postgres";
+    private static final String RESULTS = "dev/tests/long-results.md";
     private static final String FAILURE = "OUTCOME='<failure message=\"red\"/>' ";
 
     private SourceTree tree;
@@ -57,44 +59,39 @@ class TestRunnerTest {
     @BeforeEach
     void createTree(@TempDir Path directory) throws Exception {
         tree = new SourceTree(directory);
-        tree.copy("test", ".ci", "dev/tests", "dev/green");
+        tree.copy("test", ".ci", "dev/tests");
+        tree.write(RESULTS, "| Suite |\n|---|\n");
         tree.write("dev/tests/long-suites.ini", SUITES);
         tree.write(".gitignore", "target/\ncalls.txt\n");
-        tree.write("postgres/src/test/java/a/OneTest.java", "class OneTest {}\n");
-        tree.write("dcs-common/pom.xml", "");
         tree.script("bin/mvn", MAVEN);
-        tree.script("bin/java", "");
+        tree.script("dev/example", "exit \"${EXAMPLE_CODE:-0}\"");
+        tree.script("dev/postgresql", "echo pg$1");
         tree.script("dev/lint", "exit \"${LINT_CODE:-0}\"");
         tree.script("dev/provision", "[[ -z ${MISSING-} || $* != --check*servers* ]]");
+        tree.setVariable("MATRIARCH_TEST_PGBIN", "");
         tree.commit();
     }
 
     @Test
-    void showsProgressAndRunsTheBackgroundTests() throws Exception {
-        Result result = tree.run("DURATION=3 MATRIARCH_TEST_QUIET_SECONDS=2 ./test");
+    void showsProgress() throws Exception {
+        Result result = tree.run("MATRIARCH_TEST_QUIET_SECONDS=0 ./test");
 
         assertThat(result.code()).as(result.output()).isZero();
         assertThat(result.output())
-                .contains("still running: OneTest", "OneTest: 2 tests, 12 s")
-                .contains("module engine finished")
+                .contains("still running: OneTest", "OneTest, 12 s")
                 .endsWith("2 passed, 0 failed, 0 skipped\n");
-        assertThat(tree.run("cat calls.txt").output())
-                .contains("-Dtest=BrokenStoresTest,", "-Dtest=SimulationTest");
     }
 
     @Test
-    void aFailureRevokesTheEarlierResult() throws Exception {
-        tree.run("./test");
-        assertThat(tree.run("./test").output()).contains(CACHED);
+    void aFailedTestOrBuildFailsTheRun() throws Exception {
+        Result result = tree.run(FAILURE + "./test");
+        assertThat(result.code()).isOne();
+        assertThat(result.output())
+                .contains("FAILED a.OneTest.second\n    red")
+                .endsWith("1 passed, 1 failed, 0 skipped\n");
 
-        assertThat(tree.run(FAILURE + "./test --again").code()).isOne();
-        assertThat(tree.run("./test").output()).doesNotContain(CACHED);
-
-        assertThat(tree.run(FAILURE + "./test quick").code()).isOne();
-        assertThat(tree.run("./test").output()).doesNotContain(CACHED);
-
-        assertThat(tree.run("CRASH=yes ./test --again").code()).isOne();
-        assertThat(tree.run("./test").output()).doesNotContain(CACHED);
+        assertThat(tree.run("CRASH=yes ./test").output())
+                .contains("FAILED: the Maven build did not complete", "FAILED: no test ran");
     }
 
     @Test
@@ -122,10 +119,9 @@ class TestRunnerTest {
 
     @Test
     void failedJobsCountAsFailures() throws Exception {
-        assertThat(tree.run("LINT_CODE=1 BACKGROUND_CODE=1 ./test").output())
-                .contains("FAILED: linters", "FAILED: the simulator")
-                .contains("FAILED: the conformance suite's self-tests")
-                .endsWith("2 passed, 3 failed, 0 skipped\n");
+        assertThat(tree.run("LINT_CODE=1 EXAMPLE_CODE=1 ./test").output())
+                .contains("FAILED: format or linters", "FAILED: the Maven build")
+                .endsWith("2 passed, 2 failed, 0 skipped\n");
     }
 
     @Test
@@ -145,10 +141,72 @@ class TestRunnerTest {
 
     @Test
     void aSuiteIsStoppedAtItsTimeLimit() throws Exception {
-        Result result = tree.run("DURATION=600 MATRIARCH_TEST_SUITE_SECONDS=1 ./test long first");
+        Result result = tree.run("DURATION=600 MATRIARCH_TEST_SUITE_MINUTES=0.01 ./test long first");
 
         assertThat(result.code()).isOne();
         assertThat(result.output()).contains("FAILED: suite first exceeded its limit");
+        assertThat(results()).contains("| failed |");
+    }
+
+    @Test
+    void recordsTheLatestRunOfEachSuite() throws Exception {
+        String commit = tree.run("git rev-parse --short=8 HEAD").lastLine();
+
+        tree.run(FAILURE + "./test long second");
+        assertThat(results())
+                .contains("| first | | | never run | |\n| second | 20")
+                .contains("| " + commit + " | failed |");
+
+        tree.run("./test long second");
+        assertThat(results()).contains("| " + commit + " | passed |").doesNotContain("failed");
+
+        tree.run("touch New.java; MISSING=yes " + skip("not installed") + "./test long first");
+        assertThat(results())
+                .contains("| " + commit + "-dirty | incomplete |", "| " + commit + " | passed |");
+    }
+
+    @Test
+    void aRunWithOtherOptionsIsNotRecorded() throws Exception {
+        assertThat(tree.run("./test long first -Dfaults.rounds=1").code()).isZero();
+
+        assertThat(tree.run("cat calls.txt").output()).contains(" -Dfaults.rounds=1 ");
+        assertThat(results()).doesNotContain("first");
+    }
+
+    @Test
+    void oldestRunsWhatHasWaitedLongestAndFits() throws Exception {
+        tree.write(RESULTS, "|---|\n| first | 2020-01-01 00:00:00 | abc | passed | 9 |\n");
+        assertThat(suitesOf("--oldest 15")).containsExactly("second", "first");
+
+        tree.write(
+                RESULTS,
+                """
+                |---|
+                | first | 2020-01-01 00:00:00 | abc | passed | 9 |
+                | second | 2020-01-02 00:00:00 | abc | passed | 4 |
+                """);
+        assertThat(suitesOf("--oldest 15")).containsExactly("first", "second");
+        assertThat(suitesOf("--oldest 9")).containsExactly("second");
+        assertThat(tree.run("./test long --oldest 4").output()).contains("no suite fits");
+        assertThat(tree.run("./test long --oldest soon").code()).isEqualTo(2);
+    }
+
+    @Test
+    void aSuiteRunsOnEachOfItsPostgresqlVersions() throws Exception {
+        tree.write("dev/tests/long-suites.ini", SUITES + "postgresql = 12 18\n");
+
+        assertThat(tree.run("./test long second").lastLine())
+                .isEqualTo("4 passed, 0 failed, 0 skipped");
+    }
+
+    private String results() throws Exception {
+        return tree.run("cat " + RESULTS).output();
+    }
+
+    private Stream<String> suitesOf(String arguments) throws Exception {
+        return tree.run("./test long " + arguments + " | sed -n 's/^== suite //p'")
+                .output()
+                .lines();
     }
 
     private static String skip(String reason) {
