@@ -31,19 +31,6 @@
       </resource>
     </resources>
     <plugins>
-      <!-- All other modules wait for these tests, so ./test runs the slow ones in a separate Maven process. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <excludes>
-            <exclude>**/*$*</exclude>
-            <exclude>**/BrokenStoresTest.java</exclude>
-            <exclude>**/HistoriesTest.java</exclude>
-            <exclude>**/MemoryConformanceTest.java</exclude>
-          </excludes>
-        </configuration>
-      </plugin>
       <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-source-plugin</artifactId></plugin>
       <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-javadoc-plugin</artifactId></plugin>
       <!-- The folder that a distribution runs the kit from: without what the loader's parent shows already. -->

@@ -21,6 +21,7 @@ interface DeadlineRules extends Rules {
     Duration GRACE = Duration.ofMillis(250);
 
     @Test
+    @SlowRule
     default void D1_callsEndByTheirDeadlineWhileTheStoreIsStopped() {
         Client client = bench().member("a");
         Lease lease = client.take();
@@ -30,6 +31,7 @@ interface DeadlineRules extends Rules {
     }
 
     @Test
+    @SlowRule
     default void D1_callsEndByTheirDeadlineWhileTheStoreIsFrozen() {
         Client client = bench().member("a");
         Lease lease = client.take();
@@ -39,6 +41,7 @@ interface DeadlineRules extends Rules {
     }
 
     @Test
+    @SlowRule
     default void D1_callsEndByTheirDeadlineInABlackHole() {
         Link link = bench().link();
         Client client = bench().member("a", link);
@@ -49,6 +52,7 @@ interface DeadlineRules extends Rules {
     }
 
     @Test
+    @SlowRule
     default void D1_callsEndByTheirDeadlineWhenRepliesAreLost() {
         Link link = bench().link();
         Client client = bench().member("a", link);
@@ -58,6 +62,7 @@ interface DeadlineRules extends Rules {
     }
 
     @Test
+    @SlowRule
     default void D1_callsEndByTheirDeadlineWhenRepliesTrickle() {
         Link link = bench().link();
         Client client = bench().member("a", link);
@@ -114,6 +119,7 @@ interface DeadlineRules extends Rules {
 
     /** A release that lands late must not end a lease that was proven again since. */
     @Test
+    @SlowRule
     default void D2_aLateReleaseDoesNotEndALeaseThatWasProvenSince() {
         Link link = bench().link();
         Client client = bench().member("a", link);
@@ -144,6 +150,7 @@ interface DeadlineRules extends Rules {
     }
 
     @Test
+    @SlowRule
     default void D4_callsSucceedAgainAfterARestartOfTheStore() {
         Client client = bench().member("a");
         Lease lease = client.take();
@@ -154,6 +161,7 @@ interface DeadlineRules extends Rules {
     }
 
     @Test
+    @SlowRule
     default void D4_callsSucceedAgainAfterABlackHole() {
         Link link = bench().link();
         Client client = bench().member("a", link);

@@ -22,6 +22,7 @@ interface LeaseEndRules extends Rules {
     }
 
     @Test
+    @SlowRule
     default void L2_nobodyElseAcquiresBeforeValidUntilOfARenewal() {
         Client holder = bench().member("a");
         Client rival = bench().member("b");
@@ -52,6 +53,7 @@ interface LeaseEndRules extends Rules {
     }
 
     @Test
+    @SlowRule
     default void L4_aRenewalPostponesTheEndByAFullTtl() {
         Client holder = bench().member("a");
         Client rival = bench().member("b");
@@ -66,6 +68,7 @@ interface LeaseEndRules extends Rules {
     }
 
     @Test
+    @SlowRule
     default void L4_aRenewedLeaseOutlivesItsTtl() {
         Client holder = bench().member("a");
         Client rival = bench().member("b");
@@ -85,6 +88,7 @@ interface LeaseEndRules extends Rules {
     }
 
     @Test
+    @SlowRule
     default void L6_renewAfterTheEndIsAppliedIfNobodyTookIt() {
         Client holder = bench().member("a");
         holder.take();
@@ -94,6 +98,7 @@ interface LeaseEndRules extends Rules {
     }
 
     @Test
+    @SlowRule
     default void L5_renewAfterAnotherTookItIsRefused() {
         Client holder = bench().member("a");
         Client next = bench().member("b");
@@ -106,6 +111,7 @@ interface LeaseEndRules extends Rules {
 
     /** A process restarts under its name while a third member waits for the lease. */
     @Test
+    @SlowRule
     default void L8_aNewProcessOfTheSameNameTakesOverWithoutAGap() {
         Client old = bench().member("a");
         Client rival = bench().member("b");
@@ -129,6 +135,7 @@ interface LeaseEndRules extends Rules {
     }
 
     @Test
+    @SlowRule
     default void L9_theEpochGrowsWhenALeaseRanOut() {
         Client holder = bench().member("a");
         Client next = bench().member("b");

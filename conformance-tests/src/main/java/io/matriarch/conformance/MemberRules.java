@@ -38,6 +38,7 @@ interface MemberRules extends Rules {
     }
 
     @Test
+    @SlowRule
     default void M2_bothRecordsVanishAfterTheProcessEnded() {
         Client a = bench().member("a");
         a.take();
@@ -48,6 +49,7 @@ interface MemberRules extends Rules {
 
     /** Whoever is cut off first says no farewell that the store hears. */
     @Test
+    @SlowRule
     default void M2_bothRecordsVanishAfterTheProcessEndedUnheard() {
         Link link = bench().link();
         Client a = bench().member("a", link);
@@ -78,6 +80,7 @@ interface MemberRules extends Rules {
     }
 
     @Test
+    @SlowRule
     default void M2_aTouchedRecordOutlivesItsTtl() {
         Client a = bench().member("a");
         Client reader = bench().reader();

@@ -21,12 +21,14 @@ import org.junit.jupiter.api.Test;
 interface OutcomeRules extends Rules {
     /** Fails for a plug-in that lets exceptions of its client library through. */
     @Test
+    @SlowRule
     default void O1_everyCallEndsInAnOutcomeOrADcsException() {
         assertWithoutTheStore(Ending::known, "an outcome that the contract allows");
     }
 
     /** An ending that the contract does not know is not about this rule, but about O1. */
     @Test
+    @SlowRule
     default void O2_anUnreachableStoreNeverRefuses() {
         assertWithoutTheStore(ending -> ending.noAnswer() || !ending.known(), "no answer");
     }
@@ -46,6 +48,7 @@ interface OutcomeRules extends Rules {
     }
 
     @Test
+    @SlowRule
     default void O3_withoutAQuorumNothingIsAppliedAndNothingIsProven() {
         Client holder = bench().member("a");
         Lease lease = holder.take();

@@ -37,6 +37,7 @@ interface ReadingRules extends Rules {
      * shows none of them more than one round behind another, and none ahead of one before it.
      */
     @Test
+    @SlowRule
     default void R1_aSnapshotShowsOneMoment() {
         Client writer = bench().member("a");
         Client reader = bench().reader();
@@ -73,6 +74,7 @@ interface ReadingRules extends Rules {
      * of an earlier moment may not show one of a later moment.
      */
     @Test
+    @SlowRule
     default void R1_memberRecordsAreOfTheSameMoment() {
         Client writer = bench().member("a");
         Client reader = bench().reader();
@@ -179,6 +181,7 @@ interface ReadingRules extends Rules {
     }
 
     @Test
+    @SlowRule
     default void R3_snapshotsDoNotGoBackAcrossAReconnect() {
         Link link = bench().link();
         Client writer = bench().reader();

@@ -30,7 +30,7 @@ final class Replay {
 
     /** Which tags were left out may decide whether the class runs at all. */
     private static String tags(Properties given) {
-        String excluded = given.getProperty("tests.excluded", "");
-        return excluded.isEmpty() ? "" : "-Dtests.excluded=" + excluded + " ";
+        String excluded = given.getProperty("tests.excluded");
+        return excluded == null ? "" : "-Dtests.excluded=" + excluded + " ";
     }
 }

@@ -82,6 +82,7 @@ interface SessionRules extends Rules {
     }
 
     @Test
+    @SlowRule
     default void S3_aNewTtlBecomesEffectiveWithoutLosingTheLease() {
         Client holder = bench().member("a");
         Client rival = bench().member("b");

@@ -90,6 +90,7 @@ interface WatchRules extends Rules {
     }
 
     @Test
+    @SlowRule
     default void N2_theEndOfALeaseIsTold() {
         Client listener = bench().member("b");
         Client reader = bench().reader();
@@ -130,6 +131,7 @@ interface WatchRules extends Rules {
     }
 
     @Test
+    @SlowRule
     default void N4_whatWasMissedInABlackHoleIsMadeGood() {
         // Long enough for a client that gives up connections which keep silent.
         assertMissedIsMadeGood(Link::blackHole, () -> RealTime.pass(bench().timing().ttl()));
@@ -143,6 +145,7 @@ interface WatchRules extends Rules {
 
     /** The connection breaks at several instants after a client began, while replies are slow. */
     @Test
+    @SlowRule
     default void N4_aWatchThatBreaksAsItBeginsIsMadeGood() {
         List<Client> listeners = new ArrayList<>();
         for (int n = 1; n <= 8; n++) {
@@ -181,6 +184,7 @@ interface WatchRules extends Rules {
     }
 
     @Test
+    @SlowRule
     default void N4_aRestartOfTheStoreIsMadeGood() {
         Client listener = bench().member("b");
         Client writer = bench().member("a");
@@ -209,6 +213,7 @@ interface WatchRules extends Rules {
      * on touching its record, as it does at least once in each loop.
      */
     @Test
+    @SlowRule
     default void N6_aConnectionThatFellSilentIsNoticed() {
         Link link = bench().link();
         Client listener = bench().member("b", link);

@@ -44,6 +44,7 @@ interface WriteRules extends Rules {
 
     /** What is done to one entry, or to the records of the members, moves no version of another. */
     @Test
+    @SlowRule
     default void V1_nothingElseChangesTheVersion() {
         Client client = bench().member("a");
         List<EntryKind> kinds =

@@ -33,7 +33,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The kit notices a store that breaks a rule, and names that rule and no other. */
-@Tag("slow")
+@Tag("long")
 class BrokenStoresTest {
     private static final Logger LOG = LoggerFactory.getLogger(BrokenStoresTest.class);
 

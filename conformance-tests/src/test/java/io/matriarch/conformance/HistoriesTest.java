@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Histories in virtual time: the reference store passes all, and each planted fault is caught. */
-@Tag("slow")
+@Tag("long")
 class HistoriesTest {
     private static final Set<Action> FAULTS =
             Arrays.stream(Action.values())

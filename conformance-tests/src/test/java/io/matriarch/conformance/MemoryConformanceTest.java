@@ -11,7 +11,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 
 /** The whole kit on the reference store, with clocks as short as a loaded machine honours. */
-@Tag("slow")
+@Tag("long")
 class MemoryConformanceTest extends DcsConformance {
     private final ScheduledExecutorService alarms =
             Executors.newSingleThreadScheduledExecutor(

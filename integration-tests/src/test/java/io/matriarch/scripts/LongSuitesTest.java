@@ -74,6 +74,18 @@ class LongSuitesTest {
         }
     }
 
+    /** {@code ./test} leaves out the slow rules, so only a long suite runs them. */
+    @Test
+    void everyConformanceTestIsInASuite() {
+        assertThat(entries())
+                .map(Entry::selector)
+                .containsAll(
+                        classes.stream()
+                                .map(JavaClass::getSimpleName)
+                                .filter(name -> name.endsWith("ConformanceTest"))
+                                .toList());
+    }
+
     /** Surefire silently ignores a name that matches nothing, and runs every class that matches. */
     @Test
     void everyEntryNamesOneTestOfItsModules() {
@@ -100,7 +112,7 @@ class LongSuitesTest {
     void everyEstimateLeavesAMargin() {
         assertThat(lines.stream().filter(line -> line.startsWith("minutes = ")))
                 .hasSameSizeAs(lines.stream().filter(line -> line.startsWith("[")).toList())
-                .allMatch(line -> Integer.parseInt(value(line)) <= 20);
+                .allMatch(line -> Integer.parseInt(value(line)) <= 24);
     }
 
     private static List<Entry> entries() {
