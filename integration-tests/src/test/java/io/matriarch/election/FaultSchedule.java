@@ -2,6 +2,7 @@ package io.matriarch.election;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;
@@ -79,7 +80,8 @@ record FaultSchedule(String title, List<Fault> faults) {
 
     /**
      * The same seed and duration always give the same schedule. Faults come in bursts, with enough
-     * time in between for the cluster to acknowledge new commits.
+     * time in between for the cluster to acknowledge new commits. The first five bursts contain
+     * every kind of fault, and begin within three minutes.
      */
     static FaultSchedule random(long seed, Duration duration) {
         Random random = new Random(seed);
@@ -89,10 +91,16 @@ record FaultSchedule(String title, List<Fault> faults) {
                         .toList();
         List<Fault> faults =
                 new ArrayList<>(List.of(new Fault(0, Kind.BACK_UP_DCS, Target.PRIMARY, 0)));
+        List<Kind> missing = new ArrayList<>(List.of(Kind.values()));
+        missing.remove(Kind.BACK_UP_DCS);
+        Collections.shuffle(missing, random);
         int now = 2;
         while (now < duration.toSeconds()) {
             for (int left = 2 + random.nextInt(3); left > 0; left--) {
-                Kind kind = kinds.get(random.nextInt(kinds.size()));
+                Kind kind =
+                        missing.isEmpty()
+                                ? kinds.get(random.nextInt(kinds.size()))
+                                : missing.remove(0);
                 Target target =
                         random.nextBoolean()
                                 ? Target.PRIMARY

@@ -34,4 +34,14 @@ class FaultScheduleTest {
                 .map(Fault::kind)
                 .contains(Kind.values());
     }
+
+    @Test
+    void threeMinutesContainEveryKindOfFault() {
+        for (long seed = 0; seed < 1000; seed++) {
+            assertThat(FaultSchedule.random(seed, Duration.ofMinutes(3)).faults())
+                    .as("seed %d", seed)
+                    .map(Fault::kind)
+                    .contains(Kind.values());
+        }
+    }
 }

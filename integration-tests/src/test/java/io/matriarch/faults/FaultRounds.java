@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -54,7 +55,7 @@ final class FaultRounds {
     private final LabPlan plan;
     private final String title;
     private final List<Guest> guests = new ArrayList<>();
-    private Strike.Choice choice = Strike.drawnFrom(Fault.SUDDEN);
+    private Strike.Choice choice = shuffled(Fault.SUDDEN);
 
     /**
      * @param title of the report, and of the file it lies in
@@ -74,6 +75,19 @@ final class FaultRounds {
         String more = "    " + String.join("\n    ", lines) + "\n" + before;
         return plan.customized(
                 (name, yaml) -> plan.customize().apply(name, yaml).replace(before, more));
+    }
+
+    /** Each fault occurs once, in random order, before any fault is repeated. */
+    static Strike.Choice shuffled(List<Fault> faults) {
+        List<Fault> order = new ArrayList<>(faults);
+        return (members, leader, round, random) -> {
+            int position = round % order.size();
+            if (position == 0) {
+                Collections.shuffle(order, random);
+            }
+            return Strike.drawnFrom(List.of(order.get(position)))
+                    .next(members, leader, round, random);
+        };
     }
 
     /** Guests arrive and leave in this order. */

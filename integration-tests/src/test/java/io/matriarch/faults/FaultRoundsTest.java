@@ -71,7 +71,7 @@ class FaultRoundsTest {
                         "slots: {Wrong Name: {type: physical}}");
         run(
                 new FaultRounds(AbsentMember.soonForgotten(plan), "Hundred rounds")
-                        .striking(Strike.drawnFrom(List.of(Fault.values())))
+                        .striking(FaultRounds.shuffled(List.of(Fault.values())))
                         .with(new AbsentMember())
                         .with(new NothingLeft()),
                 100);

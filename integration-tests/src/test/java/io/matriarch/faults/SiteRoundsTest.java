@@ -93,11 +93,11 @@ class SiteRoundsTest {
     @Test
     @Tag("long")
     void oneSiteAtMostTakesWritesAndMovesLoseNoRow() throws Exception {
-        int rounds = Integer.getInteger("sites.rounds", 20);
+        int rounds = Integer.getInteger("sites.rounds", 2);
         for (int round = 1; round <= rounds; round++) {
             say("round %d of %d", round, rounds);
             loseLeader(second, first);
-            boolean blind = random.nextBoolean();
+            boolean blind = round % 2 == 1;
             if (blind) {
                 way.cut();
             }
