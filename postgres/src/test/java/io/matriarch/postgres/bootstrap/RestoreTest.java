@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A new cluster from a backup and an archive. */
 @Tag("real")
+@Tag("version-dependent")
 public class RestoreTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final String ROWS = "SELECT string_agg(a::text, ',' ORDER BY a) FROM t";

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * gives it, or it was refused. The server runs in both cases, also if it was stored all the same.
  */
 @Tag("real")
+@Tag("version-dependent")
 class AnyParameterTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final int CASES = 40;

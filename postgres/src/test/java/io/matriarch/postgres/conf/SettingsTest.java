@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Settings, slots and scripts on a real server. */
 @Tag("real")
+@Tag("version-dependent")
 class SettingsTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
 

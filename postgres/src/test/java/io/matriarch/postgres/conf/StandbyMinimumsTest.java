@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A parameter that a standby needs as much of as its primary, changed in both orders. */
 @Tag("real")
+@Tag("version-dependent")
 class StandbyMinimumsTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
 

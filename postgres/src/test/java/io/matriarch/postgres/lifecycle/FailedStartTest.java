@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * it is gone.
  */
 @Tag("real")
+@Tag("version-dependent")
 class FailedStartTest {
     private static final PostgresAction START =
             new PostgresAction.StartPrimary(Duration.ofSeconds(30));

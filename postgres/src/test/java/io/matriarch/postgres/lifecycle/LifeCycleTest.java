@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster of real servers through its life: made, copied, failed over, rejoined. */
 @Tag("real")
+@Tag("version-dependent")
 class LifeCycleTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
 

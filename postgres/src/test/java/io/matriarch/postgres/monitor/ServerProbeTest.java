@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("real")
+@Tag("version-dependent")
 class ServerProbeTest {
     @TempDir Path base;
 

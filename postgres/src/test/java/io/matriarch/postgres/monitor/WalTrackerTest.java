@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A member reports all WAL that it has on disk, whether or not it has replayed it. */
 @Tag("real")
+@Tag("version-dependent")
 class WalTrackerTest {
     @TempDir Path base;
 

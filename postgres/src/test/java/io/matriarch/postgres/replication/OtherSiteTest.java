@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A server that leads a standby cluster: it follows another site, until it takes writes itself. */
 @Tag("real")
+@Tag("version-dependent")
 class OtherSiteTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 

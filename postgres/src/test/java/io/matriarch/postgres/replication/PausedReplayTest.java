@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A standby whose replay stands still is promoted all the same, with all that it has. */
 @Tag("real")
+@Tag("version-dependent")
 class PausedReplayTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 

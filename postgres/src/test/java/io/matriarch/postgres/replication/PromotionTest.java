@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A standby is promoted while somebody waits for it, and never later. */
 @Tag("real")
+@Tag("version-dependent")
 public class PromotionTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final PostgresAction STANDBY =

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A promotion skips the timeline numbers that other members have used. */
 @Tag("real")
+@Tag("version-dependent")
 class TimelineSkipTest {
     @TempDir Path base;
 

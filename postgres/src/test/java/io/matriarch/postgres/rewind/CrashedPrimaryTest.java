@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A primary that ended without a shutdown follows its successor if that has all of its rows. */
 @Tag("real")
+@Tag("version-dependent")
 class CrashedPrimaryTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
 

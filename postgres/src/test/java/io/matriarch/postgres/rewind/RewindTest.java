@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A former primary whose own WAL is in the archive, and one whose rewind breaks off. */
 @Tag("real")
+@Tag("version-dependent")
 class RewindTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 

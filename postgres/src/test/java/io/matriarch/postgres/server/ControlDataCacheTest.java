@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("real")
+@Tag("version-dependent")
 class ControlDataCacheTest {
     @TempDir Path base;
 

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Reads the WAL of a real server with 1 MB segments, intact and damaged. */
 @Tag("real")
+@Tag("version-dependent")
 class WalReaderTest {
     private static final int SEGMENT = 1 << 20;
     private static final Timeline FIRST = new Timeline(1, List.of());

@@ -36,6 +36,7 @@ import org.slf4j.LoggerFactory;
 
 /** A subscriber outside of the cluster goes on after a failover, with nothing lost or doubled. */
 @Tag("real")
+@Tag("version-dependent")
 class LogicalSlotsTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final Map<String, Object> DOCUMENT =

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Which slots a server has, and what they hold back. */
 @Tag("real")
+@Tag("version-dependent")
 class SlotsTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
 

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Who may connect, by the server's role, and how the daemon itself does. */
 @Tag("real")
+@Tag("version-dependent")
 class RoleSettingsTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
     private static final List<String> ALWAYS =

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Each way to trust or distrust a server, judged by libpq, too. */
 @Tag("real")
+@Tag("version-dependent")
 class ServerTrustTest {
     @TempDir Path base;
 
