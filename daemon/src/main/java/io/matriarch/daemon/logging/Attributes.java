@@ -9,6 +9,7 @@ import io.matriarch.engine.config.LogConfig.Look;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
+import java.util.Arrays;
 import java.util.Optional;
 
 /** What is known of a record, by the peer's names for it. Asked on the thread that logs. */
@@ -16,12 +17,16 @@ final class Attributes {
     private static final long PROCESS = ProcessHandle.current().pid();
     private static final int CRITICAL_NUMBER = 50;
 
+    /** Enough to get past the frames of a stream pipeline. */
+    private static final int CALLER_FRAMES = 32;
+
     private final LoggerContext context;
     private final DateTimeFormatter time;
     private final boolean tracesAtDebugOnly;
 
     Attributes(LoggerContext context, Look look) {
         this.context = context;
+        context.setMaxCallerDataDepth(CALLER_FRAMES);
         this.time = TimeFormat.of(look.dateFormat());
         this.tracesAtDebugOnly = look.tracesAtDebugOnly();
     }
@@ -51,9 +56,12 @@ final class Attributes {
 
     /** Costly, so only for who asks. */
     private static Object ofCaller(String name, ILoggingEvent event) {
-        StackTraceElement[] callers = event.getCallerData();
+        // In "warnings.forEach(LOG::warn)", the direct caller of the logger is a class of the JDK.
         StackTraceElement caller =
-                callers.length > 0 ? callers[0] : new StackTraceElement("?", "?", "?", 0);
+                Arrays.stream(event.getCallerData())
+                        .filter(frame -> !frame.getClassName().startsWith("java."))
+                        .findFirst()
+                        .orElseGet(() -> new StackTraceElement("?", "?", "?", 0));
         String file = String.valueOf(caller.getFileName());
         return switch (name) {
             case "filename" -> file;

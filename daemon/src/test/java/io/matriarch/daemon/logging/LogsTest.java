@@ -13,9 +13,11 @@ import io.matriarch.engine.shell.HaMember;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -77,6 +79,24 @@ class LogsTest {
                 .endsWith(" INFO: something new\n");
         assertThat(line("deduplicate_heartbeat_logs: off", said))
                 .endsWith(" INFO: no action. I am (pg1)\n");
+    }
+
+    @Test
+    void theLocationIsOurCodeAlsoIfTheJdkCallsTheLogger() throws Exception {
+        Logger logger = LoggerFactory.getLogger("io.matriarch.X");
+        Runnable logging =
+                () -> {
+                    List.of("list").forEach(logger::warn);
+                    Optional.of("optional").ifPresent(logger::warn);
+                    Stream.of("stream")
+                            .flatMap(Stream::of)
+                            .sorted()
+                            .distinct()
+                            .forEach(logger::warn);
+                };
+        assertThat(line("format: '%(pathname)s:%(lineno)d'", logging).lines())
+                .hasSize(3)
+                .allMatch(line -> line.matches("io/matriarch/daemon/logging/LogsTest.java:\\d+"));
     }
 
     private String line(String section, Runnable said) throws Exception {
