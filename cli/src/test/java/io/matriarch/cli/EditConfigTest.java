@@ -51,6 +51,22 @@ class EditConfigTest {
     }
 
     @Test
+    void valuesAreReadAsInAConfigurationFile() {
+        ctl.run(
+                "",
+                "edit-config",
+                "--force",
+                "-s",
+                "slots.backup=0",
+                "-p",
+                "app.build=12e3",
+                "-p",
+                "app.path=\"\\/a\"");
+        assertThat(ctl.stored("config").orElseThrow())
+                .contains("\"backup\":0", "\"app.build\":\"12e3\"", "\"app.path\":\"/a\"");
+    }
+
+    @Test
     void showsTheDiffAndAsks() {
         CtlRun.Result result =
                 ctl.run("y\n", "edit-config", "demo", "-s", "ttl=40", "-p", "work_mem=8MB");

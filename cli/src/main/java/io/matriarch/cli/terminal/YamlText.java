@@ -4,15 +4,12 @@ import io.matriarch.engine.config.value.YamlLimits;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import org.yaml.snakeyaml.DumperOptions;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
 import org.yaml.snakeyaml.error.YAMLException;
-import org.yaml.snakeyaml.nodes.Tag;
 import org.yaml.snakeyaml.representer.Representer;
-import org.yaml.snakeyaml.resolver.Resolver;
 
 /** YAML as the tool prints and reads it: keys sorted, YAML 1.1 scalars, unicode as it is. */
 public final class YamlText {
@@ -51,7 +48,7 @@ public final class YamlText {
                         new Representer(unused),
                         unused,
                         options,
-                        new WithoutDates())
+                        io.matriarch.engine.config.value.YamlText.resolver())
                 .load(text);
     }
 
@@ -120,15 +117,5 @@ public final class YamlText {
             return copy;
         }
         return value;
-    }
-
-    /** A date stays text: JSON, in which the document is stored, has none. */
-    private static final class WithoutDates extends Resolver {
-        @Override
-        public void addImplicitResolver(Tag tag, Pattern regexp, String first, int limit) {
-            if (!tag.equals(Tag.TIMESTAMP)) {
-                super.addImplicitResolver(tag, regexp, first, limit);
-            }
-        }
     }
 }

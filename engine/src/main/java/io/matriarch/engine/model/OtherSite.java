@@ -63,7 +63,9 @@ public record OtherSite(
     }
 
     private static Optional<String> text(Object value) {
-        return Optional.ofNullable(value).map(Object::toString).filter(text -> !text.isBlank());
+        return EmptyValue.is(value)
+                ? Optional.empty()
+                : Optional.of(value.toString()).filter(text -> !text.isBlank());
     }
 
     /** Of a list, or of one text with commas. */

@@ -22,11 +22,25 @@ final class SlotEntries {
     /** The other sections of the dynamic configuration whose value is a mapping. */
     private static final Set<String> OTHER_SECTIONS = Set.of("postgresql", "standby_cluster");
 
+    /** The settings for which 0, false or true is a normal value. */
+    private static final Set<String> SCALAR_SETTINGS =
+            Set.of(
+                    """
+                    ttl short_ttl loop_wait retry_timeout maximum_lag_on_failover
+                    maximum_lag_on_syncnode maximum_silence_on_syncnode maximum_lag_on_slot
+                    check_timeline primary_start_timeout master_start_timeout primary_stop_timeout
+                    master_stop_timeout primary_race_backoff synchronous_mode synchronous_mode_strict
+                    synchronous_node_count failsafe_mode pause max_timelines_history member_slots_ttl
+                    pg_ctl_timeout use_slots use_pg_rewind remove_data_directory_on_rewind_failure
+                    remove_data_directory_on_diverged_timelines use_unix_socket use_unix_socket_repl
+                    """
+                            .split("\\s+"));
+
     private SlotEntries() {}
 
     /** Whether an entry of {@code slots} is an attribute that lost its indentation. */
     static boolean isStrayAttribute(String name, Object value) {
-        return ATTRIBUTES.contains(name) && !isEmpty(value) && !(value instanceof Map);
+        return ATTRIBUTES.contains(name) && !EmptyValue.is(value) && !(value instanceof Map);
     }
 
     /**
@@ -40,10 +54,18 @@ final class SlotEntries {
                     "must have a name of lower-case letters, digits and"
                             + " underscores, at most 63 characters long");
         }
-        if (isEmpty(value)) {
+        if (SCALAR_SETTINGS.contains(name)
+                && (value instanceof Boolean || value instanceof Number)) {
+            return Optional.of(
+                    "must be empty or a mapping, and looks like a wrongly indented setting");
+        }
+        if (EmptyValue.is(value)) {
             return mayHaveLostAttributes(slots)
                     ? Optional.of("is empty, and its attributes may be wrongly indented")
                     : Optional.empty();
+        }
+        if (isShorthand(value)) {
+            return Optional.empty();
         }
         if (!(value instanceof Map<?, ?> slot)) {
             return Optional.of("must be empty or a mapping such as {type: physical}");
@@ -74,17 +96,28 @@ final class SlotEntries {
             return Optional.of("is logical and needs both a database and a plugin");
         }
         Object cluster = slot.get("cluster_type");
-        return cluster == null || cluster.equals("primary") || cluster.equals("standby")
+        return EmptyValue.is(cluster) || cluster.equals("primary") || cluster.equals("standby")
                 ? Optional.empty()
                 : Optional.of("must have the cluster_type primary or standby, but has " + cluster);
     }
 
     static boolean decodes(Map<?, ?> slot) {
-        return slot.get("database") != null && slot.get("plugin") != null;
+        return !EmptyValue.is(slot.get("database")) && !EmptyValue.is(slot.get("plugin"));
     }
 
-    /** One warning for each key of a usable entry of {@code slots} that has no effect. */
-    static List<String> unknownAttributes(String path, Object value) {
+    /** Whether an attribute of an entry of {@code ignore_slots} narrows the selection. */
+    static boolean selects(String attribute, Object value) {
+        // In Patroni, an empty name selects no slot, but other empty attributes select all.
+        return attribute.equals("name") ? value != null : !EmptyValue.is(value);
+    }
+
+    /** The warnings about a usable entry of {@code slots}. */
+    static List<String> warnings(String path, Object value) {
+        if (isShorthand(value)) {
+            return List.of(
+                    path
+                            + " is a physical slot, but Patroni members reject this value; write {type: physical}");
+        }
         if (!(value instanceof Map<?, ?> slot)) {
             return List.of();
         }
@@ -96,7 +129,7 @@ final class SlotEntries {
 
     /** One warning for each part of {@code ignore_slots} that does not select what it seems to. */
     static List<String> ignoreProblems(Object value) {
-        if (isEmpty(value)) {
+        if (EmptyValue.is(value)) {
             return List.of();
         }
         if (!(value instanceof List<?> entries)) {
@@ -115,7 +148,8 @@ final class SlotEntries {
             entry.keySet().stream()
                     .filter(key -> !SELECTORS.contains(String.valueOf(key)))
                     .forEach(key -> problems.add(unknownAttribute(path, key)));
-            if (!entry.isEmpty() && SELECTORS.stream().allMatch(key -> entry.get(key) == null)) {
+            if (!entry.isEmpty()
+                    && SELECTORS.stream().noneMatch(key -> selects(key, entry.get(key)))) {
                 problems.add(
                         path + " has no name, type, database or plugin, so it matches every slot");
             }
@@ -131,10 +165,8 @@ final class SlotEntries {
         return ATTRIBUTES.contains(String.valueOf(key));
     }
 
-    static boolean isEmpty(Object value) {
-        return value == null
-                || value.equals("")
-                || value.equals(Map.of())
-                || value.equals(List.of());
+    /** Whether the value asks for a physical slot in a form that Patroni rejects. */
+    private static boolean isShorthand(Object value) {
+        return Boolean.TRUE.equals(value) || "physical".equals(value);
     }
 }

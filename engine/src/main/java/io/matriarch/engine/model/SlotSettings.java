@@ -84,12 +84,12 @@ public record SlotSettings(
                                 ignored.add(Map.of("name", name));
                             } else {
                                 permanent.put(name, permanent(value));
-                                problems.addAll(SlotEntries.unknownAttributes(path, value));
+                                problems.addAll(SlotEntries.warnings(path, value));
                             }
                         });
                 break;
             }
-            if (!SlotEntries.isEmpty(entries)) {
+            if (!EmptyValue.is(entries)) {
                 problems.add(
                         section
                                 + " must be a mapping of slot names, so it defines no slot; write each name as a key, without a dash");
@@ -132,7 +132,9 @@ public record SlotSettings(
                                         slot.get("database").toString(),
                                         slot.get("plugin").toString()))
                         : Optional.empty(),
-                Optional.ofNullable(slot.get("cluster_type")).map(Object::toString));
+                Optional.ofNullable(slot.get("cluster_type"))
+                        .filter(type -> !EmptyValue.is(type))
+                        .map(Object::toString));
     }
 
     private static List<Map<String, String>> ignored(Object value) {
@@ -142,7 +144,7 @@ public record SlotSettings(
                 if (each instanceof Map<?, ?> description) {
                     Map<String, String> attributes = new TreeMap<>();
                     for (String name : SlotEntries.SELECTORS) {
-                        if (description.get(name) != null) {
+                        if (SlotEntries.selects(name, description.get(name))) {
                             attributes.put(name, description.get(name).toString());
                         }
                     }

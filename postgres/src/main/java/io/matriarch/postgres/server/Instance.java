@@ -250,7 +250,7 @@ public final class Instance {
     public String tool(String name) {
         String file = config.binNames().getOrDefault(name, name);
         String directory = binaries.directory();
-        return directory.isEmpty() ? file : Path.of(directory, file).toString();
+        return directory.isEmpty() ? file : Path.of(directory).resolve(file).toString();
     }
 
     public BinDirOverride binaries() {

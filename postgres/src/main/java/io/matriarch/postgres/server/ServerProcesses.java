@@ -99,10 +99,11 @@ public final class ServerProcesses {
     }
 
     boolean isServerProgram(String name) {
+        String configured = config.get().binNames().getOrDefault("postgres", "postgres");
         return name.equals(executable)
                 || name.equals("postgres")
                 || name.equals("postmaster")
-                || name.equals(config.get().binNames().getOrDefault("postgres", "postgres"));
+                || name.equals(configured.substring(configured.lastIndexOf('/') + 1));
     }
 
     /** Every process of a PostgreSQL program that works in the data directory. */

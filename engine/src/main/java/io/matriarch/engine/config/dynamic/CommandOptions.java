@@ -2,6 +2,7 @@ package io.matriarch.engine.config.dynamic;
 
 import io.matriarch.engine.config.value.ConfigException;
 import io.matriarch.engine.config.value.Words;
+import io.matriarch.engine.model.EmptyValue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -67,7 +68,7 @@ public final class CommandOptions {
             map.forEach(made::pair);
         } else if (options instanceof List<?> list) {
             list.forEach(made::item);
-        } else if (options != null) {
+        } else if (!EmptyValue.is(options)) {
             problems.accept("the options of " + tool + " must be a list or a mapping");
         }
         return List.copyOf(made.words);

@@ -6,6 +6,7 @@ import io.matriarch.engine.config.declared.Setting;
 import io.matriarch.engine.config.value.ConfigException;
 import io.matriarch.engine.config.value.GucNumber;
 import io.matriarch.engine.config.value.Words;
+import io.matriarch.engine.model.EmptyValue;
 import io.matriarch.engine.model.OtherSite;
 import io.matriarch.engine.model.PrimaryHealth;
 import io.matriarch.engine.model.Settings;
@@ -130,7 +131,8 @@ public final class DynamicConfig {
 
     /** What the peer's members do not know and so cannot refuse; they go on with ttl. */
     private long shortTtl(long ttl) {
-        return document.get("short_ttl") == null ? ttl : timing("short_ttl");
+        Object value = document.get("short_ttl");
+        return EmptyValue.is(value) && !(value instanceof Number) ? ttl : timing("short_ttl");
     }
 
     private static Setting declared(String key) {
@@ -148,7 +150,7 @@ public final class DynamicConfig {
         }
         long smallest = (long) declared(key).type().least();
         long value =
-                Words.integer(document.get(key))
+                Words.truncated(document.get(key))
                         .filter(seconds -> Math.abs(seconds) <= Integer.MAX_VALUE)
                         .orElseThrow(
                                 () ->
@@ -175,7 +177,7 @@ public final class DynamicConfig {
         if (value == null) {
             return otherwise;
         }
-        Optional<Long> number = Words.integer(value).filter(n -> n >= 0);
+        Optional<Long> number = Words.rounded(value).filter(n -> n >= 0);
         if (number.isEmpty()) {
             unusable(key, value, "a whole number, 0 or more", otherwise);
         }
@@ -226,7 +228,7 @@ public final class DynamicConfig {
         long least = (long) declared("primary_health.timeout").type().least();
         Object given = values.get("timeout");
         Optional<Long> timeout =
-                Words.integer(given).filter(n -> n >= least && n <= Integer.MAX_VALUE);
+                Words.rounded(given).filter(n -> n >= least && n <= Integer.MAX_VALUE);
         if (given != null && timeout.isEmpty()) {
             unusable("primary_health.timeout", given, "whole seconds, " + least + " or more", ttl);
         }
@@ -251,7 +253,7 @@ public final class DynamicConfig {
     }
 
     private boolean below(String key) {
-        return Words.integer(document.get(key)).filter(n -> n < 0).isPresent();
+        return Words.rounded(document.get(key)).filter(n -> n < 0).isPresent();
     }
 
     private SynchronousMode synchronousMode() {

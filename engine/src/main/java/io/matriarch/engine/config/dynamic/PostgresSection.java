@@ -62,11 +62,11 @@ final class PostgresSection {
                 roleParameters(section),
                 AccessRules.normalised(section.lines("pg_hba"), "postgresql.pg_hba", warnings),
                 section.lines("pg_ident"),
-                section.text("custom_conf"),
+                section.textUnlessOff("custom_conf"),
                 gucs(section.section("recovery_conf")),
                 section.texts("callbacks"),
-                section.text("pre_promote"),
-                section.text("before_stop"),
+                section.textUnlessOff("pre_promote"),
+                section.textUnlessOff("before_stop"),
                 startTimeout(section, warnings),
                 section.flag("use_pg_rewind"),
                 CommandOptions.rewind(section.values().get("rewind"), warnings),
@@ -79,7 +79,7 @@ final class PostgresSection {
                 section.flag("use_unix_socket"),
                 roleLines(section, "pg_hba", warnings),
                 roleLines(section, "pg_ident", warnings),
-                section.text("krbsrvname"),
+                section.textUnlessOff("krbsrvname"),
                 section.flag("use_unix_socket_repl"),
                 site);
     }
@@ -194,7 +194,7 @@ final class PostgresSection {
 
     private static Duration startTimeout(YamlSection section, List<String> warnings) {
         Optional<Object> value = section.value("pg_ctl_timeout");
-        Optional<Long> seconds = value.flatMap(Words::integer).filter(n -> n >= 0);
+        Optional<Long> seconds = value.flatMap(Words::rounded).filter(n -> n >= 0);
         if (value.isPresent() && seconds.isEmpty()) {
             warnings.add(
                     "postgresql.pg_ctl_timeout must be a number of seconds; "
@@ -208,9 +208,9 @@ final class PostgresSection {
     private static List<String> methods(YamlSection section) {
         List<String> methods =
                 section.list(
-                        section.has("create_replica_methods")
-                                ? "create_replica_methods"
-                                : "create_replica_method");
+                        section.list("create_replica_methods").isEmpty()
+                                ? "create_replica_method"
+                                : "create_replica_methods");
         return methods.isEmpty() ? List.of(section.usual("create_replica_methods")) : methods;
     }
 

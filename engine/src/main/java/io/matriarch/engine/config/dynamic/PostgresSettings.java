@@ -9,6 +9,7 @@ import io.matriarch.engine.config.guc.PostgresParameters;
 import io.matriarch.engine.config.schema.YamlSection;
 import io.matriarch.engine.config.value.ConfigException;
 import io.matriarch.engine.config.value.Places;
+import io.matriarch.engine.model.EmptyValue;
 import io.matriarch.engine.model.OtherSite;
 import io.matriarch.engine.model.SlotSettings;
 import java.util.ArrayList;
@@ -121,7 +122,7 @@ public final class PostgresSettings {
     }
 
     private static Map<String, Object> section(Object value, String path) {
-        if (value == null) {
+        if (EmptyValue.is(value)) {
             return Map.of();
         }
         if (value instanceof Map<?, ?> map) {

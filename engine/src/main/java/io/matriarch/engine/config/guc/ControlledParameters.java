@@ -104,7 +104,7 @@ public final class ControlledParameters {
     }
 
     private static Optional<String> number(Setting setting, Object value) {
-        return Words.integer(value)
+        return Words.rounded(value)
                 .filter(n -> setting.type().contains(n) && n <= Integer.MAX_VALUE)
                 .map(String::valueOf);
     }

@@ -160,7 +160,7 @@ record ConfigSources(Map<String, Object> values, Places places, List<String> war
     }
 
     private ConfigSources with(EnvironmentVariables.Document environment) {
-        return merged(environment.values(), environment.places(), List.of());
+        return merged(environment.values(), environment.places(), environment.warnings());
     }
 
     private ConfigSources merged(

@@ -6,6 +6,7 @@ import io.matriarch.engine.config.value.ConfigException;
 import io.matriarch.engine.config.value.GucNumber;
 import io.matriarch.engine.config.value.Words;
 import io.matriarch.engine.config.value.YamlText;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -41,6 +42,7 @@ final class EnvironmentVariables {
             Pattern.compile(
                     "[\\w.:/%-]+|(\\w+://)?\\[[0-9a-fA-F.]*:[0-9a-fA-F.]*:[\\w.:%-]*](:[0-9]+)?");
     private static final Pattern OF_STORE = Pattern.compile("([A-Z0-9]+)_([A-Z0-9_]+)");
+    private static final Pattern NUMERIC = Pattern.compile(" *[-+]?[0-9][\\w.:+-]*\\s*");
     private static final String ANY_KEY = "MATRIARCH_CFG__";
 
     /** Made when the first variable is there: the command-line tool mostly has none. */
@@ -52,12 +54,15 @@ final class EnvironmentVariables {
     private final Map<String, Object> values = new LinkedHashMap<>();
     private final Map<String, String> places = new HashMap<>();
 
+    private final List<String> warnings = new ArrayList<>();
+
     private EnvironmentVariables(Set<String> sections) {
         this.sections = sections;
     }
 
     /** A document, and the variable that each of its keys came from. */
-    record Document(Map<String, Object> values, Map<String, String> places) {}
+    record Document(
+            Map<String, Object> values, Map<String, String> places, List<String> warnings) {}
 
     /**
      * @param sections the words that {@code PATRONI_WORD_SUFFIX} may name, in lower case
@@ -73,7 +78,7 @@ final class EnvironmentVariables {
                         }
                     });
         }
-        return new Document(variables.values, variables.places);
+        return new Document(variables.values, variables.places, variables.warnings);
     }
 
     private void take(String variable, String name, String text) {
@@ -83,7 +88,7 @@ final class EnvironmentVariables {
             put(variable, any, YamlText.parse(variable, text).value());
         } else if (path != null) {
             Kind kind = Declarations.at(path).orElseThrow().type().kind();
-            put(variable, path, converted(variable, text, kind));
+            set(variable, path, text, kind);
         } else {
             ofStore(variable, name, text);
         }
@@ -97,14 +102,38 @@ final class EnvironmentVariables {
         String section = matcher.group(1).toLowerCase(Locale.ROOT);
         String key = matcher.group(2).toLowerCase(Locale.ROOT);
         if (sections.contains(section)) {
-            kind(section, key)
-                    .ifPresent(
-                            kind ->
-                                    put(
-                                            variable,
-                                            section + "." + key,
-                                            converted(variable, text, kind)));
+            kind(section, key).ifPresent(kind -> set(variable, section + "." + key, text, kind));
         }
+    }
+
+    /**
+     * An invalid number or boolean is ignored, as in Patroni. It need not come from the operator:
+     * for a service named patroni-etcd, Kubernetes sets PATRONI_ETCD_PORT to a URL in every pod.
+     */
+    private void set(String variable, String path, String text, Kind kind) {
+        Optional<?> value =
+                switch (kind) {
+                    case INTEGER -> integer(variable, text);
+                    case BOOLEAN -> Words.flag(text);
+                    default -> Optional.of(converted(variable, text, kind));
+                };
+        if (value.isPresent()) {
+            put(variable, path, value.get());
+        } else {
+            warnings.add(
+                    "environment variable %s is ignored because it is not %s; correct it"
+                            .formatted(
+                                    variable,
+                                    kind == Kind.INTEGER ? "a whole number" : "a boolean"));
+        }
+    }
+
+    private static Optional<?> integer(String variable, String text) {
+        if (!NUMERIC.matcher(text).matches()) {
+            return Optional.empty();
+        }
+        Object value = YamlText.parse(variable, text).value();
+        return value instanceof Integer ? Optional.of(value) : Words.rounded(value);
     }
 
     /** A plug-in's settings are not declared; most have the name of one that other stores have. */
@@ -144,12 +173,8 @@ final class EnvironmentVariables {
 
     private static Object converted(String variable, String text, Kind kind) {
         switch (kind) {
-            case INTEGER:
-                return wanted(variable, YamlText.parse(variable, text).value(), Number.class);
             case NUMBER:
                 return GucNumber.real(text, "").orElseThrow(() -> wrong(variable, "a number"));
-            case BOOLEAN:
-                return Words.flag(text).orElseThrow(() -> wrong(variable, "a boolean"));
             case LINES:
             case TEXTS:
             case LIST:
@@ -175,11 +200,7 @@ final class EnvironmentVariables {
         if (type.isInstance(value)) {
             return value;
         }
-        String what =
-                type == Number.class
-                        ? "a whole number"
-                        : type == List.class ? "a list" : "a mapping";
-        throw wrong(variable, what);
+        throw wrong(variable, type == List.class ? "a list" : "a mapping");
     }
 
     private static ConfigException wrong(String variable, String wanted) {

@@ -189,6 +189,12 @@ final class LocalDocument {
         YamlSection section = required("restapi");
         RestApiConfig restapi = RestSections.restapi(section);
         RestSections.checkClientVerification(section, restapi, warnings);
+        if (restapi.password().filter(String::isEmpty).isPresent()) {
+            warnings.add(
+                    section.told(
+                            "authentication",
+                            ": the password is empty, so the user name alone gives access; set a password"));
+        }
         if (restapi.connectAddress().isEveryAddress()) {
             warnings.add(
                     section.told(
@@ -292,7 +298,8 @@ final class LocalDocument {
                         CommandOptions.initdb(section.values().get("initdb")),
                         AccessRules.normalised(
                                 section.lines("pg_hba"), section.told("pg_hba", ""), warnings),
-                        section.text("post_bootstrap").or(() -> section.text("post_init"))));
+                        section.textUnlessOff("post_bootstrap")
+                                .or(() -> section.textUnlessOff("post_init"))));
     }
 
     private WatchdogConfig watchdog(YamlSection section) {

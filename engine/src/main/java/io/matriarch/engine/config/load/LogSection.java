@@ -14,6 +14,10 @@ import java.util.OptionalInt;
 
 /** Reads the section {@code log}. */
 final class LogSection {
+    /** Python's logging also accepts a level as a number. */
+    private static final Map<Object, String> NUMBERED_LEVELS =
+            Map.of(10, "DEBUG", 20, "INFO", 30, "WARNING", 40, "ERROR", 50, "CRITICAL");
+
     private LogSection() {}
 
     static LogConfig read(YamlSection section, List<String> warnings) {
@@ -37,7 +41,7 @@ final class LogSection {
 
     private static OptionalInt number(YamlSection section, String key) {
         return section.allowed(key)
-                .flatMap(Words::integer)
+                .flatMap(Words::rounded)
                 .map(number -> OptionalInt.of((int) Math.min(Integer.MAX_VALUE, number)))
                 .orElse(OptionalInt.empty());
     }
@@ -65,6 +69,10 @@ final class LogSection {
     }
 
     private static String level(YamlSection section, String key) {
+        Optional<String> numbered = section.value(key).map(NUMBERED_LEVELS::get);
+        if (numbered.isPresent()) {
+            return numbered.get();
+        }
         String level = section.wordOf("log.level", key).toUpperCase(Locale.ROOT);
         return switch (level) {
             case "WARN" -> "WARNING";

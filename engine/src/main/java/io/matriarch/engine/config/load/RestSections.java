@@ -23,7 +23,7 @@ final class RestSections {
     static RestApiConfig restapi(YamlSection section) {
         HostPort listen = listen(section);
         Login login = login(section);
-        Optional<String> certificate = section.text("certfile");
+        Optional<String> certificate = section.textUnlessOff("certfile");
         Map<String, String> headers = new LinkedHashMap<>(section.texts("http_extra_headers"));
         if (certificate.isPresent()) {
             headers.putAll(section.texts("https_extra_headers"));
@@ -71,7 +71,7 @@ final class RestSections {
 
     private static int count(YamlSection section, String key) {
         return section.allowed(key)
-                .flatMap(Words::integer)
+                .flatMap(Words::rounded)
                 .orElseGet(() -> Long.parseLong(section.usual(key)))
                 .intValue();
     }
@@ -123,7 +123,10 @@ final class RestSections {
     private static Login login(YamlSection section) {
         YamlSection authentication = section.section("authentication");
         Optional<String> username = authentication.text("username");
-        Optional<String> password = authentication.text("password");
+        boolean emptyPassword =
+                username.isPresent() && "".equals(authentication.values().get("password"));
+        Optional<String> password =
+                emptyPassword ? Optional.of("") : authentication.text("password");
         if (username.isPresent() != password.isPresent()) {
             throw section.refused(
                     "authentication", " needs both username and password; add the missing one");

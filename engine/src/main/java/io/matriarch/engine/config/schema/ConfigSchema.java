@@ -9,6 +9,7 @@ import io.matriarch.engine.config.value.Places;
 import io.matriarch.engine.config.value.Problem;
 import io.matriarch.engine.config.value.Problem.Grade;
 import io.matriarch.engine.config.value.Secrets;
+import io.matriarch.engine.config.value.Words;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -99,7 +100,9 @@ public final class ConfigSchema {
                             places.nearest(path)));
             return;
         }
-        Optional<String> objection = ValueCheck.objection(setting.type(), value);
+        Optional<String> objection =
+                ValueCheck.objection(setting.type(), value)
+                        .or(() -> leaseObjection(setting, value));
         if (objection.isPresent()) {
             // Where a mapping is wanted somebody may have written user and password in one.
             Kind kind = setting.type().kind();
@@ -117,6 +120,15 @@ public final class ConfigSchema {
                     .filter(key -> isKeyOfParent(path, key))
                     .forEach(key -> unknown(path, key, Set.of()));
         }
+    }
+
+    /** These settings have fewer forms than other numbers. */
+    private static Optional<String> leaseObjection(Setting setting, Object value) {
+        boolean ofLease =
+                Set.of("ttl", "short_ttl", "loop_wait", "retry_timeout").contains(setting.key());
+        return ofLease && value != null && Words.truncated(value).isEmpty()
+                ? Optional.of("is not an integer, allowed: " + setting.type().allowed())
+                : Optional.empty();
     }
 
     /** Keys whose names an operator chooses. */

@@ -28,7 +28,7 @@ final class ValueCheck {
             case TEXT, SECRET, FILE -> unless(scalar, "is not a string");
             case ADDRESS -> scalar ? address(value.toString()) : Optional.of("is not a string");
             case INTEGER ->
-                    within(type, Words.integer(value).map(Long::doubleValue), "is not an integer");
+                    within(type, Words.rounded(value).map(Long::doubleValue), "is not an integer");
             case NUMBER -> within(type, GucNumber.real(value.toString(), ""), "is not a number");
             case TIME -> amount(value, "s");
             case SIZE -> amount(value, "B");

@@ -7,6 +7,7 @@ import io.matriarch.engine.config.value.ConfigException;
 import io.matriarch.engine.config.value.HostPort;
 import io.matriarch.engine.config.value.Places;
 import io.matriarch.engine.config.value.Words;
+import io.matriarch.engine.model.EmptyValue;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -45,13 +46,22 @@ public final class YamlSection {
     /** A scalar; absent if empty. */
     public Optional<String> text(String key) {
         Object value = values.get(key);
-        if (value == null) {
+        if (value == null || isEmptyCollection(value)) {
             return Optional.empty();
         }
         if (!Words.isScalar(value)) {
             throw wrong(key, "a string");
         }
         return Optional.of(value.toString()).filter(text -> !text.isEmpty());
+    }
+
+    /** A command or a file name. Unlike in {@link #text}, false and 0 mean that there is none. */
+    public Optional<String> textUnlessOff(String key) {
+        return EmptyValue.is(values.get(key)) ? Optional.empty() : text(key);
+    }
+
+    private static boolean isEmptyCollection(Object value) {
+        return !Words.isScalar(value) && EmptyValue.is(value);
     }
 
     /** Likewise, or what holds without it. */
@@ -74,11 +84,13 @@ public final class YamlSection {
     }
 
     public boolean flag(String key) {
-        return Words.flag(given(key)).orElseThrow(() -> wrong(key, "a boolean"));
+        Object value = given(key);
+        return !EmptyValue.is(value)
+                && Words.flag(value).orElseThrow(() -> wrong(key, "a boolean"));
     }
 
     public long integer(String key) {
-        return Words.integer(given(key)).orElseThrow(() -> wrong(key, "a whole number"));
+        return Words.rounded(given(key)).orElseThrow(() -> wrong(key, "a whole number"));
     }
 
     private Object given(String key) {
@@ -93,7 +105,7 @@ public final class YamlSection {
     /** A YAML list of scalars. */
     public List<String> lines(String key) {
         Object value = values.get(key);
-        if (value == null) {
+        if (EmptyValue.is(value)) {
             return List.of();
         }
         if (!(value instanceof List<?> items) || !items.stream().allMatch(Words::isScalar)) {
@@ -105,7 +117,7 @@ public final class YamlSection {
     /** A YAML list, or comma-separated text. */
     public List<String> list(String key) {
         Object value = values.get(key);
-        return value instanceof List || value == null
+        return value instanceof List || EmptyValue.is(value)
                 ? lines(key)
                 : Words.split(text(key).orElse(""));
     }
@@ -113,7 +125,7 @@ public final class YamlSection {
     /** A mapping; an absent one, or one without a value, is empty. */
     public YamlSection section(String key) {
         Object value = values.get(key);
-        if (value == null) {
+        if (EmptyValue.is(value)) {
             return new YamlSection(pathOf(key), Map.of(), places);
         }
         if (!(value instanceof Map<?, ?> map)) {
@@ -160,7 +172,7 @@ public final class YamlSection {
     /** One of the words that are declared at another path. */
     public String wordOf(String path, String key) {
         Setting declared = declared(path);
-        String word = text(key).orElse(declared.usual());
+        String word = textUnlessOff(key).orElse(declared.usual());
         if (declared.type().words().stream().noneMatch(word::equalsIgnoreCase)) {
             throw wrong(key, "one of " + String.join(", ", declared.type().words()));
         }

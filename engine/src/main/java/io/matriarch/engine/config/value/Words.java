@@ -49,6 +49,26 @@ public final class Words {
         return Optional.empty();
     }
 
+    /**
+     * Like {@link #integer}, but also hexadecimal, or with a fraction or an exponent. The number is
+     * rounded half to even, as in PostgreSQL and Patroni.
+     */
+    public static Optional<Long> rounded(Object value) {
+        return integer(value).or(() -> GucNumber.integer(String.valueOf(value), ""));
+    }
+
+    /**
+     * Whole seconds for the timing of the lease. Patroni members must arrive at the same number:
+     * they cut off a fraction, and accept only digits and underscores in a string.
+     */
+    public static Optional<Long> truncated(Object value) {
+        if (value instanceof Double real) {
+            return integer(real - real % 1);
+        }
+        return integer(
+                value instanceof String text ? text.replaceAll("(?<=\\d)_(?=\\d)", "") : value);
+    }
+
     public static boolean isScalar(Object value) {
         return !(value instanceof Map) && !(value instanceof Collection);
     }

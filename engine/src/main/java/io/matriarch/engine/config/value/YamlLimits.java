@@ -16,6 +16,7 @@ import org.yaml.snakeyaml.events.ScalarEvent;
 import org.yaml.snakeyaml.parser.Parser;
 import org.yaml.snakeyaml.parser.ParserImpl;
 import org.yaml.snakeyaml.reader.StreamReader;
+import org.yaml.snakeyaml.scanner.ScannerImpl;
 
 /**
  * Checks a YAML text against {@link InputLimits} before it is loaded. An alias counts as a copy of
@@ -34,6 +35,12 @@ public final class YamlLimits {
 
         private boolean mapping;
         private int children;
+    }
+
+    static {
+        // JSON and Patroni's parser allow "\/". SnakeYAML has no option for it, only this table.
+        // Every text is checked here before it is loaded.
+        ScannerImpl.ESCAPE_REPLACEMENTS.put('/', "/");
     }
 
     private final Map<String, Size> anchors = new HashMap<>();

@@ -72,17 +72,18 @@ public record YamlText(Object value, Map<String, String> places, List<String> wa
         return text == null ? "unreadable" : text.lines().findFirst().orElse("unreadable");
     }
 
+    /** Decides which type an unquoted scalar has, as Patroni's parser does. */
+    public static Resolver resolver() {
+        return new PeerResolver();
+    }
+
     private static Yaml yaml() {
         LoaderOptions options = YamlLimits.options();
         options.setAllowDuplicateKeys(true);
         options.setWarnOnDuplicateKeys(false);
         DumperOptions unused = new DumperOptions();
         return new Yaml(
-                new SafeConstructor(options),
-                new Representer(unused),
-                unused,
-                options,
-                new PeerResolver());
+                new SafeConstructor(options), new Representer(unused), unused, options, resolver());
     }
 
     /** Finds the place of each key, and keys that are there twice. */

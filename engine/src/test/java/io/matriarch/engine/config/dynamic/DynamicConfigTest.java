@@ -95,7 +95,7 @@ class DynamicConfigTest {
                 "{\"loop_wait\":[]}",
                 "{\"retry_timeout\":\"10s\"}",
                 "{\"ttl\":true}",
-                "{\"ttl\":30.5}",
+                "{\"ttl\":\"30.5\"}",
                 "{\"ttl\":99999999999}"
             })
     void aTimingThatIsNoNumberRejectsTheWholeDocument(String json) {

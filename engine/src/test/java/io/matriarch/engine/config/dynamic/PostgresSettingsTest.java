@@ -204,9 +204,9 @@ class PostgresSettingsTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "{\"parameters\":[]}",
+                "{\"parameters\":[{\"wal_level\":\"logical\"}]}",
                 "{\"pg_hba\":\"x\"}",
-                "[]",
+                "[1]",
                 "{\"use_pg_rewind\":\"maybe\"}",
                 "{\"callbacks\":5}"
             })

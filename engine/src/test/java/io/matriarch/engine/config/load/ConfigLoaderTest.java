@@ -291,12 +291,13 @@ class ConfigLoaderTest {
     }
 
     @Test
-    void badVariablesAreNamed() {
+    void badVariablesAreNamed() throws IOException {
         for (String variable :
                 List.of("PATRONI_LOG_FILE_NUM", "PATRONI_CTL_INSECURE", "PATRONI_LOG_MODE")) {
-            assertThatThrownBy(() -> load(SMALL, Map.of(variable, "maybe")))
-                    .isInstanceOf(ConfigException.class)
-                    .hasMessageContaining(variable);
+            assertThat(load(SMALL, Map.of(variable, "maybe")).warnings())
+                    .singleElement()
+                    .asString()
+                    .contains(variable);
         }
     }
 
