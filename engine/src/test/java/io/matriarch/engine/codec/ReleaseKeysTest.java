@@ -1,0 +1,137 @@
+package io.matriarch.engine.codec;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.FailoverRequest;
+import io.matriarch.engine.model.HistoryLine;
+import io.matriarch.engine.model.MaintenanceRun;
+import io.matriarch.engine.model.Member;
+import io.matriarch.engine.model.Role;
+import io.matriarch.spi.Entry;
+import io.matriarch.spi.EntryKind;
+import io.matriarch.spi.Snapshot;
+import io.matriarch.spi.Version;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The keys that each release has written to the DCS. */
+class ReleaseKeysTest {
+    private static Map<String, String> keys(String file) throws IOException {
+        Map<String, String> keys = new TreeMap<>();
+        for (String line : Files.readAllLines(Path.of("../dev/release-samples", file))) {
+            String[] pair = line.split(" ", 2);
+            keys.put(pair[0], pair[1]);
+        }
+        return keys;
+    }
+
+    private static ClusterView view(Map<String, String> keys) {
+        Map<EntryKind, Entry> entries = new HashMap<>();
+        SortedMap<String, Entry> members = new TreeMap<>();
+        keys.forEach(
+                (key, text) -> {
+                    EntryKind kind = EntryKind.ofKey(key).orElseThrow();
+                    Entry entry = new Entry(kind, text, new Version("1"), Optional.empty());
+                    if (kind == EntryKind.MEMBER) {
+                        members.put(key.substring("members/".length()), entry);
+                    } else {
+                        entries.put(kind, entry);
+                    }
+                });
+        return ClusterCodec.view(new Snapshot(entries, members, 0));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"72babd6, false, false", "8fb68d3f, true, false", "defdaa03, true, true"})
+    void theClusterAfterASwitchover(String release, boolean synchronous, boolean terms)
+            throws IOException {
+        Map<String, String> keys = keys(release + "/keys.txt");
+        ClusterView view = view(keys);
+        assertThat(view.systemId()).contains(keys.get("initialize"));
+        assertThat(view.leader()).contains("pg2");
+        assertThat(view.timeline()).isEqualTo(3);
+        assertThat(view.history().orElseThrow())
+                .extracting(HistoryLine::newLeader)
+                .containsExactly(Optional.of("pg1"), Optional.of("pg2"));
+        FailoverRequest request = view.failover().orElseThrow();
+        assertThat(request.candidate()).contains("pg1");
+        assertThat(request.scheduledAt().orElseThrow()).isEqualTo("2099-01-02T03:04:05+01:00");
+        assertThat(view.sync().voters().contains("pg1")).isEqualTo(synchronous);
+
+        Member leader = view.members().get("pg2");
+        assertThat(leader.role()).contains(Role.PRIMARY);
+        assertThat(leader.connUrl()).contains("postgres://localhost:5002/postgres");
+        assertThat(leader.term().isPresent()).isEqualTo(terms);
+        Member replica = view.members().get("pg1");
+        assertThat(replica.role()).contains(Role.REPLICA);
+        assertThat(replica.isRunning()).isTrue();
+        assertThat(replica.tags().failoverPriority()).isEqualTo(2);
+    }
+
+    @Test
+    void theProgressOfAMajorUpgrade() throws IOException {
+        MaintenanceRun run =
+                MaintenanceRunCodec.read(view(keys("defdaa03/keys-upgraded.txt"))).orElseThrow();
+        assertThat(run.procedure()).isEqualTo("major upgrade");
+        assertThat(run.steps()).hasSize(7).allMatch(MaintenanceRun.Step::done);
+        assertThat(run.steps().get(2).title()).isEqualTo("run pg_upgrade --link on pg1");
+        assertThat(run.owner()).isEmpty();
+    }
+
+    /** If a field were lost or misread, it would differ when the key is written again. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "72babd6/keys.txt",
+                "8fb68d3f/keys.txt",
+                "defdaa03/keys.txt",
+                "defdaa03/keys-upgraded.txt"
+            })
+    void everyFieldIsRead(String file) throws IOException {
+        Map<String, String> keys = keys(file);
+        ClusterView view = view(keys);
+        assertThat(keys).containsKeys("config", "status", "members/pg1", "members/pg2");
+        keys.forEach(
+                (key, text) ->
+                        assertThat(withoutVersions(written(view, key)))
+                                .as(key)
+                                .isEqualTo(withoutVersions(text)));
+    }
+
+    private static String written(ClusterView view, String key) {
+        return switch (key) {
+            case "config" -> ClusterCodec.config(view.config().orElseThrow()).text();
+            case "failover" ->
+                    view.failover()
+                            .map(ClusterCodec::failover)
+                            .orElse(ClusterCodec.noFailover())
+                            .text();
+            case "failsafe" -> ClusterCodec.failsafe(view.failsafe()).text();
+            case "history" -> ClusterCodec.history(view.history().orElseThrow()).text();
+            case "initialize" -> view.systemId().orElseThrow();
+            case "leader" -> view.leader().orElseThrow();
+            case "status" -> ClusterCodec.status(view.status()).text();
+            case "sync" -> ClusterCodec.sync(view.sync()).text();
+            default ->
+                    ClusterCodec.member(view.members().get(key.substring("members/".length())))
+                            .value()
+                            .text();
+        };
+    }
+
+    /** A member always writes its own version. */
+    private static String withoutVersions(String text) {
+        return text.replaceAll("version\":\"[^\"]*\"", "version\":\"\"");
+    }
+}
