@@ -1,3 +1,5 @@
+package tools;
+
 import io.matriarch.dcs.raft.RaftProvider;
 import io.matriarch.spi.Dcs;
 import io.matriarch.spi.DcsConfig;
