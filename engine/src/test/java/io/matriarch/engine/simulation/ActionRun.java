@@ -70,7 +70,7 @@ final class ActionRun {
         } else if (action instanceof PostgresAction.FetchWal fetch) {
             fetchWal(fetch);
         } else if (action instanceof PostgresAction.Promote promote) {
-            long usual = world.chance(0.1) ? 3_000 : 250;
+            long usual = node.noise("slow pre_promote").chance(0.1) ? 3_000 : 250;
             later(
                     server.tempo().slowPrePromote ? 600_000 : usual,
                     () -> promote(promote.highestTimeline()));
@@ -124,7 +124,7 @@ final class ActionRun {
     /** A step of the daemon that takes up to this many milliseconds. */
     private void later(long mostMillis, Runnable step) {
         lane.timer(
-                world.millis(mostMillis / 10, mostMillis),
+                node.noise(action.getClass().getSimpleName()).millis(mostMillis / 10, mostMillis),
                 () -> {
                     if (!ended) {
                         step.run();
@@ -178,7 +178,7 @@ final class ActionRun {
         later(
                 6_000,
                 () -> {
-                    if (reachable(source).isEmpty() || world.chance(0.03)) {
+                    if (reachable(source).isEmpty() || node.noise("base backup failure").chance(0.03)) {
                         failFilling("pg_basebackup from " + source + " failed");
                         return;
                     }
@@ -346,7 +346,7 @@ final class ActionRun {
             fail("PostgreSQL is not a running standby");
             return;
         }
-        if (world.chance(0.01)) {
+        if (server.tempo().prePromoteFails || node.noise("pre_promote failure").chance(0.01)) {
             finish(new ActionResult.PrePromoteFailed("pre_promote exited with 1"));
             return;
         }
@@ -370,7 +370,7 @@ final class ActionRun {
             return;
         }
         server.configure(true, upstream);
-        if (world.chance(0.05)) {
+        if (node.noise("restart to follow").chance(0.05)) {
             restart(Duration.ofSeconds(60));
         } else {
             finish(SUCCEEDED);

@@ -7,6 +7,7 @@ import java.util.List;
 /** What the clients of a server were told: up to where it has acknowledged their commits. */
 final class Commits {
     private final World world;
+    private final RandomStream reloads;
     private StandbyNames names = StandbyNames.OFF;
 
     /** Sessions hear of a change one after the other. */
@@ -15,8 +16,9 @@ final class Commits {
     private long heardByAllAt;
     private long acknowledged;
 
-    Commits(World world) {
+    Commits(World world, RandomStream reloads) {
         this.world = world;
+        this.reloads = reloads;
     }
 
     /** The value that a session is shown. */
@@ -27,7 +29,7 @@ final class Commits {
     void await(StandbyNames next) {
         before = names;
         names = next;
-        heardByAllAt = world.nanos() + world.millis(0, 80);
+        heardByAllAt = world.nanos() + reloads.millis(0, 80);
     }
 
     /** It came up as a standby: whom it waits for when it leads again is decided then. */

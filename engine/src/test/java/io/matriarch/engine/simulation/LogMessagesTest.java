@@ -75,7 +75,7 @@ class LogMessagesTest {
         List<String> wrong = new ArrayList<>();
         for (long seed = 1; seed <= Long.getLong("simulation.logSeeds", 10); seed++) {
             Simulation simulation =
-                    new Simulation(seed, 1, RealMember.FACTORY, Cluster.Wrapping.NONE);
+                    Simulation.ofSeed(seed, 1, Cluster.Wrapping.NONE);
             try (LogChecks log = new LogChecks(simulation.cluster())) {
                 simulation.run();
 

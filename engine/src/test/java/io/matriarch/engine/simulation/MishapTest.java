@@ -13,7 +13,13 @@ class MishapTest {
     private final Stage stage = new Stage(11, TIMING);
     private final Node old = stage.leader();
     private final Faults faults = new Faults(stage.cluster(), TIMING);
-    private final Mishaps mishaps = new Mishaps(stage.cluster(), faults);
+
+    private void play(String... steps) {
+        ScenarioPlayer player = new ScenarioPlayer(stage.cluster(), faults, () -> {});
+        for (String step : steps) {
+            player.play(Step.parse(step));
+        }
+    }
 
     private Duration untilWritesEnd(Node node) {
         return stage.await(
@@ -63,8 +69,8 @@ class MishapTest {
 
     @Test
     void nobodyLeadsBesideOneWhoHasNotHeardThatMaintenanceIsOver() {
-        mishaps.resumeWhileParted();
-        stage.pass(60);
+        play("after 0s: pause for 42s", "after 5s: isolate primary for 60s");
+        stage.pass(55);
 
         assertThat(old.server().takesWrites()).isTrue();
         assertThat(stage.cluster().fleet().writers()).isEqualTo(1);
@@ -74,7 +80,7 @@ class MishapTest {
 
     @Test
     void maintenanceModeOutlivesADaemonAndItsStore() {
-        mishaps.restartInPauseWithoutStore();
+        play("after 0s: pause for 50s", "after 5s: stop-dcs for 40s", "after 0s: kill-daemon primary for 2s");
         stage.pass(90);
 
         assertThat(stage.leader()).isSameAs(old);
@@ -84,7 +90,7 @@ class MishapTest {
     @Test
     void aMemberWithoutDataFoundsNothingBesideTheDataOfOthers() {
         String system = old.server().systemId().orElseThrow();
-        mishaps.wipeStoreBesideAnEmptyMember();
+        play("after 0s: lose-disk " + stage.standby().name() + " for 15s", "after 0s: delete-cluster-keys");
         stage.pass(60);
 
         assertThat(stage.cluster().nodes())

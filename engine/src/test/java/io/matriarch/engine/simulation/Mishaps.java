@@ -1,204 +1,117 @@
 package io.matriarch.engine.simulation;
 
-import io.matriarch.spi.EntryKind;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 
-/** Ordinary events that do harm because they come together. */
+/** Chooses ordinary faults that do harm because they come together. */
 final class Mishaps {
     private final Cluster cluster;
-    private final World world;
     private final Faults faults;
+    private final FaultGenerator generator;
+    private final RandomStream random;
 
-    Mishaps(Cluster cluster, Faults faults) {
+    Mishaps(Cluster cluster, Faults faults, FaultGenerator generator, RandomStream random) {
         this.cluster = cluster;
-        this.world = cluster.world();
         this.faults = faults;
+        this.generator = generator;
+        this.random = random;
     }
 
-    private void pause(boolean on) {
-        faults.trace("operator: " + (on ? "pause" : "resume"));
-        cluster.store().put(EntryKind.CONFIG, faults.timing().json(on));
+    List<Runnable> all() {
+        return List.of(
+                () -> generator.withPrimary(this::resumeWhileIsolated),
+                () -> generator.withPrimary(this::restartDaemonInPauseWithoutDcs),
+                () -> generator.withStandby(this::deleteKeysAndLoseDisk),
+                () -> generator.withStandby(this::failDuringSwitchover),
+                () -> generator.withStandby(this::failAfterPause),
+                () -> generator.withStandby(this::failTwiceWhileReplayIsPaused),
+                this::corruptInitializeKey,
+                this::stopPrimaryWhileAllLag);
     }
 
-    private List<Node> standbys() {
-        return cluster.nodes().stream()
-                .filter(n -> n.server().phase() == Server.Phase.STANDBY)
-                .toList();
+    /** The primary is isolated in maintenance mode, and does not see the end of that mode. */
+    private void resumeWhileIsolated(Node primary) {
+        long untilIsolated = random.between(3_000, 8_000);
+        long untilResumed = 1_000L * faults.timing().ttl() + random.between(1_000, 11_000);
+        long isolated = untilResumed + random.between(2_000, 30_000);
+        generator.injectFor(untilIsolated + untilResumed, "pause");
+        generator.later(untilIsolated, () -> generator.injectFor(isolated, "isolate", primary));
     }
 
-    /** Whoever leads is cut off in maintenance mode and never hears of its end. */
-    void resumeWhileParted() {
-        Optional<Node> primary = cluster.servingPrimary();
-        if (primary.isEmpty()) {
-            return;
-        }
-        Node cut = primary.get();
-        pause(true);
-        faults.lasting(
-                3_000,
-                8_000,
+    /** The new daemon cannot read from the DCS that the cluster is in maintenance mode. */
+    private void restartDaemonInPauseWithoutDcs(Node primary) {
+        long untilOutage = random.between(3_000, 8_000);
+        long outage = random.between(20_000, 50_000);
+        generator.injectFor(untilOutage + outage + random.between(3_000, 10_000), "pause");
+        generator.later(
+                untilOutage,
                 () -> {
-                    faults.cutOff(cut);
-                    long expired = 1_000L * faults.timing().ttl() + 1_000;
-                    faults.lasting(
-                            expired,
-                            expired + 10_000,
-                            () -> {
-                                pause(false);
-                                faults.lasting(2_000, 30_000, () -> faults.join(cut));
-                            });
+                    generator.injectFor(outage, "stop-dcs");
+                    generator.injectBetween(500, 3_000, "kill-daemon", primary);
                 });
     }
 
-    /** Its daemon is replaced in maintenance mode while there is nobody to ask about that mode. */
-    void restartInPauseWithoutStore() {
-        Optional<Node> primary = cluster.servingPrimary();
-        if (primary.isEmpty()) {
-            return;
-        }
-        Node node = primary.get();
-        pause(true);
-        faults.lasting(
-                3_000,
-                8_000,
-                () -> {
-                    faults.trace("the store is stopped");
-                    cluster.store().set(StoreService.State.STOPPED);
-                    node.killDaemon();
-                    faults.lasting(500, 3_000, node::startDaemon);
-                    faults.lasting(
-                            20_000,
-                            50_000,
-                            () -> {
-                                faults.trace("the store is well");
-                                cluster.store().set(StoreService.State.HEALTHY);
-                                faults.lasting(3_000, 10_000, () -> pause(false));
-                            });
-                });
-    }
-
-    /** A member that lost its disk comes back while the store has forgotten the cluster. */
-    void wipeStoreBesideAnEmptyMember() {
-        boolean calm =
+    /** A member without data returns after the DCS has lost the keys of the cluster. */
+    private void deleteKeysAndLoseDisk(Node standby) {
+        boolean healthy =
                 cluster.servingPrimary().isPresent()
                         && cluster.store().state() == StoreService.State.HEALTHY
-                        && cluster.nodes().stream()
-                                .allMatch(n -> n.isDaemonRunning() && n.storeLink().isWhole());
-        List<Node> standbys = standbys();
-        if (!calm || standbys.isEmpty()) {
-            return;
+                        && cluster.nodes().stream().allMatch(n -> n.isDaemonRunning() && n.storeLink().isWhole());
+        if (healthy) {
+            long known = faults.untilKnownAgain().toMillis();
+            generator.injectBetween(known, known + 8_000, "lose-disk", standby);
+            generator.inject("delete-cluster-keys");
         }
-        Node node = world.pick(standbys);
-        faults.trace("the store forgets everything, and " + node.name() + " loses its disk");
-        node.loseDisk();
-        cluster.store().wipe();
-        long known = faults.untilKnownAgain().toMillis();
-        faults.lasting(known, known + 8_000, node::startDaemon);
     }
 
-    /**
-     * Somebody wrote into the key by hand. Not beside a server of another cluster: with the key
-     * gone nothing tells which of the two is the stranger, and an operator has to.
-     */
-    void spoilInitialize() {
-        if (cluster.nodes().stream().anyMatch(cluster::isForeign)) {
-            return;
+    /** Not if a member has foreign data: without the key, only an operator knows which is right. */
+    private void corruptInitializeKey() {
+        if (cluster.nodes().stream().noneMatch(cluster::isForeign)) {
+            generator.inject("corrupt-initialize-key");
+            if (random.chance(0.5)) {
+                generator.powerOffPrimary();
+            }
         }
-        faults.trace("operator writes initialize = oops");
-        cluster.store().put(EntryKind.INITIALIZE, "oops");
-        cluster.servingPrimary().filter(n -> world.chance(0.5)).ifPresent(faults::crashMachine);
     }
 
-    /** Also back and forth, while the last change is still being carried out. */
-    void changeSynchronousMode() {
-        Map<String, Object> next = world.chance(0.2) ? Map.of() : world.pick(Timing.SYNCHRONOUS);
-        faults.trace("operator: synchronous mode " + next);
-        faults.configure(faults.timing().with(next));
+    private void lag(Node standby) {
+        generator.injectBetween(40_000, 60_000, "lag-replication", standby);
     }
 
-    /** The next promotion or planned stop does not come to an end. */
-    void hang(Node node) {
-        faults.trace("PostgreSQL of " + node.name() + " finishes nothing");
-        node.server().tempo().stuck = true;
-        node.server().tempo().stuckEarly = world.nanos() / 1_000_000 % 2 == 0;
-        faults.lasting(60_000, 150_000, () -> Faults.heal(node.server().tempo()));
+    private void stopPrimaryWhileAllLag() {
+        generator.standbys().forEach(this::lag);
+        generator.later(5_000, 9_000, () -> generator.withPrimary(this::stopDaemon));
     }
 
-    private void lag(List<Node> nodes) {
-        nodes.forEach(n -> n.server().tempo().laggingReplication = true);
-        faults.lasting(40_000, 60_000, () -> nodes.forEach(n -> Faults.heal(n.server().tempo())));
+    private void stopDaemon(Node node) {
+        generator.injectBetween(3_000, 20_000, "stop-daemon", node);
     }
 
-    /** The leader's daemon is stopped while every standby is behind. */
-    void endWhileNobodyHasAll() {
-        lag(standbys());
-        faults.lasting(
-                5_000, 9_000, () -> cluster.servingPrimary().ifPresent(n -> faults.shutDown(n)));
+    private void failDuringSwitchover(Node candidate) {
+        lag(candidate);
+        generator.later(5_000, 9_000, () -> generator.withPrimary(old -> switchOverAndFail(old, candidate)));
     }
 
-    /** The candidate is behind when the leader dies on the way to it. */
-    void dieInASwitchover() {
-        List<Node> standbys = standbys();
-        if (standbys.isEmpty()) {
-            return;
-        }
-        Node candidate = world.pick(standbys);
-        lag(List.of(candidate));
-        faults.lasting(
-                5_000,
-                9_000,
-                () ->
-                        cluster.servingPrimary()
-                                .ifPresent(
-                                        leader -> {
-                                            faults.request(leader, candidate);
-                                            faults.lasting(
-                                                    5, 2_500, () -> faults.crashMachine(leader));
-                                        }));
+    private void switchOverAndFail(Node primary, Node candidate) {
+        generator.inject("switchover", primary, candidate);
+        generator.later(5, 2_500, () -> powerOff(primary));
     }
 
-    /**
-     * A standby receives from the next leader, and does not replay it, while that one dies, too.
-     */
-    void holdReplay() {
-        List<Node> standbys = standbys();
-        if (standbys.isEmpty()) {
-            return;
-        }
-        Node node = world.pick(standbys);
-        faults.trace("a query holds up the replay of " + node.name());
-        node.server().holdReplay();
-        faults.lasting(60_000, 120_000, () -> node.server().resumeReplay());
-        faults.lasting(
-                1_000,
-                9_000,
-                () -> cluster.servingPrimary().ifPresent(n -> faults.crashMachine(n)));
-        faults.lasting(
-                40_000,
-                60_000,
-                () -> cluster.servingPrimary().ifPresent(n -> faults.crashMachine(n)));
+    private void powerOff(Node node) {
+        generator.injectBetween(5_000, 60_000, "power-off", node);
     }
 
-    /** The leader dies when maintenance mode has just ended, and somebody is behind. */
-    void dieAfterAPause() {
-        List<Node> standbys = standbys();
-        if (standbys.isEmpty()) {
-            return;
-        }
-        pause(true);
-        lag(List.of(world.pick(standbys)));
-        faults.lasting(
-                5_000,
-                15_000,
-                () -> {
-                    pause(false);
-                    cluster.servingPrimary()
-                            .ifPresent(
-                                    leader ->
-                                            faults.lasting(
-                                                    0, 2_000, () -> faults.crashMachine(leader)));
-                });
+    /** A standby receives WAL from the next primary without replaying it; that one fails too. */
+    private void failTwiceWhileReplayIsPaused(Node standby) {
+        generator.injectBetween(60_000, 120_000, "pause-replay", standby);
+        generator.later(1_000, 9_000, generator::powerOffPrimary);
+        generator.later(40_000, 60_000, generator::powerOffPrimary);
+    }
+
+    /** The primary fails just after maintenance mode has ended, while a standby lags. */
+    private void failAfterPause(Node standby) {
+        long paused = random.between(5_000, 15_000);
+        generator.injectFor(paused, "pause");
+        lag(standby);
+        generator.later(paused, () -> generator.withPrimary(old -> generator.later(0, 2_000, () -> powerOff(old))));
     }
 }

@@ -37,8 +37,9 @@ final class ModelPeers implements PeerPort {
         node.observer()
                 .effect(node, new Observer.Effect(Observer.Effect.Kind.PROBE, member.name()));
         Optional<Node> peer = cluster.find(member.name());
-        long there = world.millis(1, 15);
-        long back = world.chance(0.02) ? world.millis(20, 1_500) : world.millis(1, 15);
+        RandomStream latency = node.noise("REST probe");
+        long there = latency.millis(1, 15);
+        long back = latency.chance(0.02) ? latency.millis(20, 1_500) : latency.millis(1, 15);
         boolean silent =
                 member.apiUrl().isEmpty()
                         || peer.filter(p -> cluster.network().passes(node.name(), p.name()))
@@ -58,7 +59,8 @@ final class ModelPeers implements PeerPort {
         lane.after(budget, () -> tell(told, Word.NONE, to));
         Optional<Node> peer = cluster.find(URI.create(apiUrl).getHost());
         if (peer.filter(p -> cluster.network().passes(node.name(), p.name())).isPresent()) {
-            long there = world.chance(0.02) ? node.hiccup(20, 4_000) : world.millis(1, 15);
+            RandomStream latency = node.noise("failsafe request");
+            long there = latency.chance(0.02) ? node.hiccup(latency, 20, 4_000) : latency.millis(1, 15);
             world.after(there, () -> hear(peer.get(), question, word -> tell(told, word, to)));
         }
     }
@@ -92,7 +94,7 @@ final class ModelPeers implements PeerPort {
                                     "",
                                     Optional.of(new Lsn(peer.server().reportedPosition())))
                             : Word.refusal("answers: " + reply.body());
-            lane.timer(world.millis(1, 15), () -> to.accept(word));
+            lane.timer(node.noise("failsafe reply").millis(1, 15), () -> to.accept(word));
         }
     }
 

@@ -75,7 +75,7 @@ final class ModelPostgres implements PostgresPort {
         server.listen(
                 why -> {
                     track();
-                    lane.timer(world.millis(1, 30), () -> listener.changed(why));
+                    lane.timer(node.noise("state change").millis(1, 30), () -> listener.changed(why));
                 });
     }
 
@@ -126,7 +126,7 @@ final class ModelPostgres implements PostgresPort {
     @Override
     public void noteAgreement(Agreement agreement, Consumer<Boolean> done) {
         lane.timer(
-                world.millis(1, 20),
+                node.noise("agreement file").millis(1, 20),
                 () -> {
                     server.agree(
                             new Agreement(agreement.leader(), lane.trueTime(agreement.until())));
@@ -147,7 +147,7 @@ final class ModelPostgres implements PostgresPort {
     @Override
     public void noteFailsafe(Map<String, String> members, Consumer<Boolean> done) {
         // One file is written after the other.
-        notedAt = Math.max(notedAt + 1, world.nanos() + world.millis(1, 20));
+        notedAt = Math.max(notedAt + 1, world.nanos() + node.noise("failsafe file").millis(1, 20));
         lane.timer(
                 notedAt - world.nanos(),
                 () -> {
@@ -176,8 +176,8 @@ final class ModelPostgres implements PostgresPort {
 
     @Override
     public void observe(Consumer<LocalState> to) {
-        boolean slow = world.chance(0.02) || server.hang().stopsProcesses();
-        long takes = slow ? world.millis(100, 2_900) : world.millis(1, 25);
+        boolean slow = node.noise("query").chance(0.02) || server.tempo().slowQueries || server.hang().stopsProcesses();
+        long takes = slow ? node.noise("query").millis(100, 2_900) : node.noise("query").millis(1, 25);
         world.after(
                 takes / 2,
                 () -> {
@@ -414,7 +414,7 @@ final class ModelPostgres implements PostgresPort {
         node.observer()
                 .effect(node, new Observer.Effect(Observer.Effect.Kind.CHECKPOINT, "CHECKPOINT"));
         lane.timer(
-                world.millis(50, 2_000),
+                node.noise("checkpoint").millis(50, 2_000),
                 () -> {
                     boolean works = server.phase() == Server.Phase.PRIMARY;
                     if (works) {
@@ -434,7 +434,7 @@ final class ModelPostgres implements PostgresPort {
     @Override
     public void awaitStandbys(StandbyNames names) {
         lane.timer(
-                world.millis(5, 60),
+                node.noise("standby names").millis(5, 60),
                 () -> {
                     server.acknowledged();
                     server.commits().await(names);
@@ -447,7 +447,7 @@ final class ModelPostgres implements PostgresPort {
     public void history(int timeline, Consumer<List<HistoryLine>> to) {
         List<HistoryLine> lines =
                 server.tempo().illegibleHistory ? List.of() : signed(server.timeline().history());
-        lane.timer(world.millis(1, 20), () -> to.accept(lines));
+        lane.timer(node.noise("history file").millis(1, 20), () -> to.accept(lines));
     }
 
     /** Of the last line alone it is known when it was written, and by whom. */
@@ -478,7 +478,7 @@ final class ModelPostgres implements PostgresPort {
 
     @Override
     public void saveTerm(Term term, Runnable done) {
-        savedAt = Math.max(savedAt + 1, world.nanos() + world.millis(1, 20));
+        savedAt = Math.max(savedAt + 1, world.nanos() + node.noise("term file").millis(1, 20));
         Runnable write =
                 () -> {
                     saved = Optional.of(term);
@@ -519,7 +519,7 @@ final class ModelPostgres implements PostgresPort {
                         .map(ModelPostgres::stateOf)
                         .orElse(ServerState.UNKNOWN);
         lane.timer(
-                state == ServerState.UNKNOWN ? budget.toNanos() : world.millis(2, 30),
+                state == ServerState.UNKNOWN ? budget.toNanos() : node.noise("server probe").millis(2, 30),
                 () -> to.accept(state));
     }
 

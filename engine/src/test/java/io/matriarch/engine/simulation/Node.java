@@ -131,10 +131,15 @@ final class Node {
      * A rare delay of a network that is well, in nanoseconds. Short leases are for networks whose
      * delays are shorter, too; longer ones are faults there.
      */
-    long hiccup(long leastMillis, long mostMillis) {
+    long hiccup(RandomStream latency, long leastMillis, long mostMillis) {
         boolean brief =
                 options.bootstrap().filter(given -> given.containsKey("short_ttl")).isPresent();
-        return world.millis(leastMillis, mostMillis) / (brief || quickNetwork ? 10 : 1);
+        return latency.millis(leastMillis, mostMillis) / (brief || quickNetwork ? 10 : 1);
+    }
+
+    /** See {@link World#noise}. */
+    RandomStream noise(String purpose) {
+        return world.noise(name, purpose);
     }
 
     /** Its rare delays are as short as those that a short lease is made for. */
@@ -167,8 +172,8 @@ final class Node {
         toldPauseAt = NEVER;
         met.clear();
         world.trace(name, "daemon starts");
-        double rate = cluster.isDrifting() ? world.fraction(0.99, 1.01) : 1.0;
-        DaemonLane lane = new DaemonLane(world, name, rate, world.millis(0, 1_000_000));
+        double rate = cluster.isDrifting() ? noise("clock").fraction(0.99, 1.01) : 1.0;
+        DaemonLane lane = new DaemonLane(world, name, rate, noise("clock").millis(0, 1_000_000));
         StoreClient store = new StoreClient(world, cluster.store(), this, lane);
         ModelPostgres postgres = new ModelPostgres(world, this, lane);
         StorePort storePort = cluster.wrap(this, store);

@@ -524,8 +524,7 @@ class PlantedBugsTest {
         Quiet.engine();
         for (long seed = 1; seed <= 60; seed++) {
             Simulation.Result result =
-                    new Simulation(seed, 40, RealMember.FACTORY, bug, failsafe || seed % 5 == 3)
-                            .run();
+                    Simulation.ofSeed(seed, 40, bug, failsafe).run();
             if (result.violation().isPresent()) {
                 assertThat(result.violation().get().invariant()).isIn((Object[]) invariants);
                 return;

@@ -128,7 +128,7 @@ class PlantedStallsTest {
                                         ? new PostgresAction.CrashRecovery()
                                         : action);
         return LongStream.rangeClosed(1, 40)
-                .mapToObj(seed -> new Simulation(seed, 1, RealMember.FACTORY, bug).run())
+                .mapToObj(seed -> Simulation.ofSeed(seed, 1, bug).run())
                 .flatMap(result -> result.violation().stream())
                 .map(Violation::invariant);
     }

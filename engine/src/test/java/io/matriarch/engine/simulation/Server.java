@@ -85,9 +85,14 @@ final class Server {
         this.world = world;
         this.name = name;
         this.fleet = fleet;
-        this.commits = new Commits(world);
+        this.commits = new Commits(world, world.noise(name, "reload"));
         this.machine = new Machine(world);
         this.hang = new Hang(world, machine);
+    }
+
+    /** See {@link World#noise}. */
+    RandomStream noise(String purpose) {
+        return world.noise(name, purpose);
     }
 
     /** The file in the data directory. */
@@ -123,7 +128,9 @@ final class Server {
         boolean slowStop;
         boolean slowCheckpoint;
         boolean slowStart;
+        boolean slowQueries;
         boolean failsToStart;
+        boolean prePromoteFails;
         boolean laggingReplication;
 
         /** Connected to its upstream, and takes nothing. */
@@ -603,9 +610,9 @@ final class Server {
         }
         long me = ++life;
         world.trace(name, "PostgreSQL starting as " + (standbySignal ? "standby" : "primary"));
-        long takes = world.millis(150, 1200) + (crashed ? world.millis(200, 3000) : 0);
+        long takes = noise("start").millis(150, 1200) + (crashed ? noise("start").millis(200, 3000) : 0);
         if (tempo.slowStart) {
-            takes += world.millis(5_000, 20_000);
+            takes += noise("slow start").millis(5_000, 20_000);
         }
         boolean fails = tempo.failsToStart;
         after(
@@ -651,7 +658,7 @@ final class Server {
             return;
         }
         after(
-                world.millis(30, 1500),
+                noise("promotion").millis(30, 1500),
                 () -> {
                     if (life == me && phase == Phase.PRIMARY) {
                         ended.run(); // by the signal of an earlier daemon
@@ -689,7 +696,7 @@ final class Server {
 
     private void whenUnstuck(long me, Runnable step) {
         after(
-                world.millis(300, 600),
+                noise("stall").millis(300, 600),
                 () -> {
                     if (life == me && tempo.stuck) {
                         whenUnstuck(me, step);
@@ -702,7 +709,7 @@ final class Server {
     /** The checkpoint that a promotion asks for is spread over minutes. */
     private void checkpointByItself(long me) {
         after(
-                world.millis(20_000, 200_000),
+                noise("spread checkpoint").millis(20_000, 200_000),
                 () -> {
                     if (life == me && phase == Phase.PRIMARY) {
                         checkpointNow();
@@ -745,13 +752,13 @@ final class Server {
             case IMMEDIATE ->
                     downAfter(
                             me,
-                            tempo.slowStop ? world.millis(4_000, 5_300) : world.millis(10, 200));
-            case KILL -> downAfter(me, world.millis(2, 40));
+                            tempo.slowStop ? noise("immediate stop").millis(4_000, 5_300) : noise("immediate stop").millis(10, 200));
+            case KILL -> downAfter(me, noise("kill").millis(2, 40));
         }
     }
 
     private void drain(long me) {
-        long takes = tempo.slowStop ? world.millis(3_000, 20_000) : world.millis(5, 200);
+        long takes = tempo.slowStop ? noise("end of sessions").millis(3_000, 20_000) : noise("end of sessions").millis(5, 200);
         boolean primary = sessions;
         boolean recovering = control.equals("in archive recovery");
         if (tempo.stuck) {
@@ -776,7 +783,7 @@ final class Server {
     }
 
     private void shutDown(long me) {
-        long takes = tempo.slowCheckpoint ? world.millis(2_000, 20_000) : world.millis(5, 400);
+        long takes = tempo.slowCheckpoint ? noise("shutdown checkpoint").millis(2_000, 20_000) : noise("shutdown checkpoint").millis(5, 400);
         after(
                 takes,
                 () -> {
@@ -789,7 +796,7 @@ final class Server {
                     fleet.drainTo(this);
                     world.trace(name, "pg_control says shut down");
                     List.copyOf(whenShutDown).forEach(Runnable::run);
-                    downAfter(me, world.millis(5, 1200));
+                    downAfter(me, noise("exit").millis(5, 1200));
                 });
     }
 
@@ -872,7 +879,7 @@ final class Server {
             return;
         }
         if (connectedAt.isEmpty()) {
-            connectedAt = Optional.of(now + world.millis(10, 1500));
+            connectedAt = Optional.of(now + noise("replication").millis(10, 1500));
             return;
         }
         if (connectedAt.get() <= now) {

@@ -103,20 +103,21 @@ final class StoreClient implements StorePort {
             missedHints = true;
             return;
         }
-        lane.timer(world.millis(1, 40), () -> listener.accept(changed));
+        lane.timer(node.noise("DCS watch").millis(1, 40), () -> listener.accept(changed));
     }
 
     /** The watch is connected again: whatever was missed, look. */
     void reconnected() {
         if (missedHints && service.serves() && node.storeLink().isWhole()) {
             missedHints = false;
-            lane.timer(world.millis(5, 800), () -> listener.accept(Set.of()));
+            lane.timer(node.noise("DCS reconnect").millis(5, 800), () -> listener.accept(Set.of()));
         }
     }
 
     /** One call on its way there and back. */
     private final class Call<T> {
         private final Lane on;
+        private final RandomStream noise;
         private final Deque<Call<?>> queue;
         private final long deadlineAt;
         private final BiFunction<Dcs, Deadline, T> call;
@@ -133,6 +134,7 @@ final class StoreClient implements StorePort {
                 BiFunction<Dcs, Deadline, T> call,
                 Consumer<StoreAnswer<T>> to) {
             this.on = on;
+            this.noise = node.noise(on.name()).split();
             this.queue = waiting.get(on);
             this.deadlineAt = deadlineAt;
             this.call = call;
@@ -148,31 +150,31 @@ final class StoreClient implements StorePort {
                 return;
             }
             lane.after(
-                    Duration.ofNanos(left + (world.chance(0.1) ? world.millis(1, 249) : 0)),
-                    () -> giveUp(world.chance(0.2) && operations.isEmpty()));
+                    Duration.ofNanos(left + (noise.chance(0.1) ? noise.millis(1, 249) : 0)),
+                    () -> giveUp(noise.chance(0.2) && operations.isEmpty()));
             StoreLink link = node.storeLink();
             if (link.holdsUp(on)) {
                 return;
             }
             if (link.refuses() || service.state() == StoreService.State.STOPPED) {
-                lane.timer(world.millis(1, 30), () -> giveUp(true));
+                lane.timer(noise.millis(1, 30), () -> giveUp(true));
             } else if (link.requestsPass() && service.serves()) {
                 world.after(latency() + link.delay(on).toNanos(), this::arrive);
-            } else if (world.chance(0.3)) {
+            } else if (noise.chance(0.3)) {
                 // Retransmitted for a while: it may still get through, perhaps too late.
-                world.after(world.millis(100, 45_000), this::arrive);
+                world.after(noise.millis(100, 45_000), this::arrive);
             }
         }
 
         private long latency() {
             if (service.state() == StoreService.State.SLOW || node.storeLink().isSlow()) {
-                return world.chance(0.2) ? world.millis(1_000, 20_000) : world.millis(50, 2_500);
+                return noise.chance(0.2) ? noise.millis(1_000, 20_000) : noise.millis(50, 2_500);
             }
-            return world.chance(0.02) ? node.hiccup(50, 900) : world.millis(1, 12);
+            return noise.chance(0.02) ? node.hiccup(noise, 50, 900) : noise.millis(1, 12);
         }
 
         private void arrive() {
-            if (lane.isFrozen() && world.chance(0.5)) {
+            if (lane.isFrozen() && noise.chance(0.5)) {
                 // Still in the frozen process: it leaves when that thaws.
                 lane.execute(this::apply);
             } else {
@@ -193,7 +195,7 @@ final class StoreClient implements StorePort {
                             dcs, service::holder, service.kind(), sentAt, sentAtMember, this::note);
             StoreAnswer<T> answer = attempt(observed, new Deadline(sending, deadlineAt));
             service.arm();
-            boolean lost = world.chance(link.lossRate()) || !link.repliesPass();
+            boolean lost = noise.chance(link.lossRate()) || !link.repliesPass();
             if (!lost) {
                 lane.timer(latency(), () -> deliver(answer));
             }

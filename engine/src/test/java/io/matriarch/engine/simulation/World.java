@@ -4,18 +4,20 @@ import io.matriarch.engine.port.Scheduler;
 import io.matriarch.spi.Ticker;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.PriorityQueue;
-import java.util.SplittableRandom;
 
 /**
- * Virtual time: a queue of events, the true clock, the one source of chance, and the verdict. What
- * happens is a function of the seed alone.
+ * Virtual time: a queue of events, the true clock, the background noise, and the verdict. What
+ * happens is a function of the noise seed and the faults alone.
  */
 final class World implements Ticker {
     private final PriorityQueue<Event> queue = new PriorityQueue<>();
-    private final SplittableRandom random;
+    private final long seed;
+    private final Map<String, Map<String, RandomStream>> noise = new HashMap<>();
     private final Trace trace;
     private final List<Watcher> watchers = new ArrayList<>();
     private long now;
@@ -25,7 +27,7 @@ final class World implements Ticker {
     private Optional<Violation> violation = Optional.empty();
 
     World(long seed, int traceLines) {
-        this.random = new SplittableRandom(seed);
+        this.seed = seed;
         this.trace = new Trace(traceLines);
     }
 
@@ -104,6 +106,20 @@ final class World implements Ticker {
         }
     }
 
+    /**
+     * Runs the events of the next instant, unless that is after {@code limit}. The clock does not
+     * advance beyond these events.
+     *
+     * @return whether an event ran
+     */
+    boolean runNext(long limit) {
+        boolean due = violation.isEmpty() && !queue.isEmpty() && queue.peek().time <= limit;
+        if (due) {
+            runUntil(queue.peek().time);
+        }
+        return due;
+    }
+
     void runFor(Duration time) {
         runUntil(now + time.toNanos());
     }
@@ -112,10 +128,9 @@ final class World implements Ticker {
     boolean runUntil(java.util.function.BooleanSupplier condition, Duration patience) {
         long last = now + patience.toNanos();
         while (!condition.getAsBoolean()) {
-            if (violation.isPresent() || queue.isEmpty() || queue.peek().time > last) {
+            if (!runNext(last)) {
                 return false;
             }
-            runUntil(queue.peek().time);
         }
         return true;
     }
@@ -153,26 +168,12 @@ final class World implements Ticker {
         return trace.lines();
     }
 
-    // ---- chance
-
-    boolean chance(double probability) {
-        return random.nextDouble() < probability;
-    }
-
-    int pick(int bound) {
-        return random.nextInt(bound);
-    }
-
-    <T> T pick(List<T> choices) {
-        return choices.get(random.nextInt(choices.size()));
-    }
-
-    /** Nanoseconds between the two, both in milliseconds. */
-    long millis(long least, long most) {
-        return random.nextLong(least * 1_000_000L, most * 1_000_000L + 1);
-    }
-
-    double fraction(double least, double most) {
-        return least + (most - least) * random.nextDouble();
+    /**
+     * The random numbers for one kind of latency, duration or rare failure of one member. Each kind
+     * has its own stream, so that one more DCS call does not change how long a promotion takes.
+     */
+    RandomStream noise(String member, String purpose) {
+        return noise.computeIfAbsent(member, any -> new HashMap<>())
+                .computeIfAbsent(purpose, any -> new RandomStream(seed, member + " " + purpose));
     }
 }

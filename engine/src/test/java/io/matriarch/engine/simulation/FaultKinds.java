@@ -1,0 +1,182 @@
+package io.matriarch.engine.simulation;
+
+import static io.matriarch.engine.simulation.FaultKind.of;
+
+import io.matriarch.engine.simulation.FaultKind.Call;
+import io.matriarch.spi.EntryKind;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Every fault and operator action of the simulator. One entry here gives a new kind its syntax, its
+ * effect and its place in seeds. {@code docs/simulator.md} describes each kind.
+ */
+final class FaultKinds {
+    /** The last step of every scenario. */
+    static final String END = "end-faults";
+
+    private static final Map<String, FaultKind> BY_NAME = new TreeMap<>();
+
+    static {
+        Stream.of(network(), dcs(), postgres(), machines(), operator())
+                .flatMap(List::stream)
+                .forEach(kind -> BY_NAME.put(kind.name(), kind));
+    }
+
+    private FaultKinds() {}
+
+    static List<FaultKind> all() {
+        return List.copyOf(BY_NAME.values());
+    }
+
+    static FaultKind named(String name) {
+        if (!BY_NAME.containsKey(name)) {
+            throw ScenarioText.expected(ScenarioText.oneOf(BY_NAME.keySet()), name);
+        }
+        return BY_NAME.get(name);
+    }
+
+    private static List<FaultKind> network() {
+        return List.of(
+                dcsLink("drop-dcs-requests", StoreLink::cutRequests),
+                dcsLink("drop-dcs-replies", StoreLink::cutReplies),
+                dcsLink("drop-some-dcs-replies", link -> link.lose(0.3)),
+                dcsLink("refuse-dcs-connections", StoreLink::refuse),
+                dcsLink("slow-dcs-link", StoreLink::slowDown),
+                dcsLink("cut-dcs-link", link -> { link.cutRequests(); link.cutReplies(); }),
+                memberLink("partition", Network::cutBoth).inSeeds(18, 1_000, 60_000),
+                memberLink("drop-packets", Network::cut).inSeeds(12, 1_000, 60_000),
+                of("isolate MEMBER", c -> c.faults().cutOff(c.node()))
+                        .endedBy(c -> c.faults().join(c.node()))
+                        .inSeeds(30, 1_000, 60_000));
+    }
+
+    private static List<FaultKind> dcs() {
+        return List.of(
+                dcsOutage("slow-dcs", StoreService.State.SLOW),
+                dcsOutage("stop-dcs", StoreService.State.STOPPED),
+                dcsOutage("freeze-dcs", StoreService.State.FROZEN),
+                of("expire-lease", c -> c.dcs().endLeaseEarly()),
+                of("extend-leases SECONDS", c -> c.dcs().prolongLeases(ScenarioText.seconds(c.argument()))),
+                of("back-up-dcs NEW_BACKUP", c -> c.faults().backUpDcs(c.argument())),
+                of("restore-dcs-keys BACKUP", c -> c.faults().restoreDcsKeys(c.argument())),
+                of("restore-dcs BACKUP", c -> c.faults().restoreDcs(c.argument())),
+                of("delete-leader-key", c -> c.dcs().deleteLeaderKey()),
+                of("delete-cluster-keys", c -> c.dcs().wipe()),
+                of("replace-dcs-with-empty", c -> c.dcs().replaceWithEmpty()),
+                of("corrupt-initialize-key", c -> c.dcs().put(EntryKind.INITIALIZE, "oops")));
+    }
+
+    private static List<FaultKind> postgres() {
+        return List.of(
+                of("crash-postgres MEMBER", c -> c.server().crash()),
+                flag("fail-start", (tempo, on) -> tempo.failsToStart = on),
+                flag("fail-pre-promote", (tempo, on) -> tempo.prePromoteFails = on),
+                flag("slow-queries", (tempo, on) -> tempo.slowQueries = on),
+                slowness("slow-start", (tempo, on) -> tempo.slowStart = on),
+                slowness("slow-stop", (tempo, on) -> tempo.slowStop = on),
+                slowness("slow-checkpoint", (tempo, on) -> tempo.slowCheckpoint = on),
+                slowness("lag-replication", (tempo, on) -> tempo.laggingReplication = on),
+                slowness("stall-replication", (tempo, on) -> tempo.mute = on),
+                stall("stall-promotion", false),
+                stall("stall-promotion-early", true),
+                of("pause-replay MEMBER", c -> c.server().holdReplay())
+                        .endedBy(c -> c.server().resumeReplay()),
+                of("delay-replay MEMBER", c -> c.server().delayReplay())
+                        .endedBy(c -> c.server().resumeReplay()),
+                of("hang-postgres MEMBER", c -> Faults.hang(c.node(), Hang.Kind.PROCESSES))
+                        .endedBy(c -> c.server().endHang()),
+                of("hang-disk MEMBER", c -> Faults.hang(c.node(), Hang.Kind.DISK))
+                        .endedBy(c -> c.server().endHang()));
+    }
+
+    private static List<FaultKind> machines() {
+        return List.of(
+                onNode("kill-daemon", Node::killDaemon, Node::startDaemon).inSeeds(30, 500, 40_000),
+                onNode("freeze-daemon", Node::freezeDaemon, Node::thawDaemon),
+                onNode("power-off", Faults::powerOff, Node::startDaemon).inSeeds(30, 5_000, 60_000),
+                onNode("freeze-machine", Node::freezeMachine, Node::thawMachine),
+                onNode("lose-disk", Node::loseDisk, Node::startDaemon),
+                of("lose-machine MEMBER", c -> c.node().loseMachine()),
+                of("stop-daemon MEMBER", c -> Faults.shutDown(c.node()))
+                        .endedBy(c -> c.faults().startAfterShutdown(c.node()))
+                        .inSeeds(30, 3_000, 20_000));
+    }
+
+    private static List<FaultKind> operator() {
+        return List.of(
+                of("switchover MEMBER MEMBER", c -> c.faults().request(c.node(), c.secondNode())),
+                of("switchover-from MEMBER", c -> c.faults().requestSwitchoverFrom(c.node())),
+                of("failover-to MEMBER", c -> c.faults().requestFailoverTo(c.node())),
+                of("pause", c -> c.faults().pause(true))
+                        .endedBy(c -> c.faults().pause(false))
+                        .inSeeds(30, 5_000, 60_000),
+                of("restart MEMBER", c -> Faults.restart(c.node())).inSeeds(30, 0, 0),
+                of("reinit MEMBER", c -> Faults.reinitialize(c.node())),
+                of("edit-config SETTINGS", c -> c.faults().editConfig(ScenarioText.settings(c.arguments()))),
+                of("add-logical-slot", c -> c.cluster().nodes().forEach(n -> n.server().slotAdded()))
+                        .inSeeds(30, 0, 0),
+                of("add-standby-cluster", c -> c.faults().addSecondSite()),
+                onSecondSite("swap-clusters", SecondSite::move),
+                onSecondSite("cancel-swap", SecondSite::changeMind),
+                onSecondSite("lose-other-cluster", SecondSite::burn),
+                of(END, c -> c.faults().end()));
+    }
+
+    private static FaultKind onNode(String name, Consumer<Node> begin, Consumer<Node> end) {
+        return of(name + " MEMBER", c -> begin.accept(c.node())).endedBy(c -> end.accept(c.node()));
+    }
+
+    private static FaultKind dcsLink(String name, Consumer<StoreLink> begin) {
+        return onNode(name, node -> begin.accept(node.storeLink()), Faults::repairDcsLink)
+                .inSeeds(10, 500, 60_000);
+    }
+
+    private interface LinkChange {
+        void apply(Network network, String from, String to);
+    }
+
+    private static FaultKind memberLink(String name, LinkChange begin) {
+        return of(name + " MEMBER MEMBER", c -> changeLink(c, begin))
+                .endedBy(c -> changeLink(c, Network::mendBoth));
+    }
+
+    private static void changeLink(Call call, LinkChange change) {
+        call.cluster().fleet().settle();
+        change.apply(call.cluster().network(), call.node().name(), call.secondNode().name());
+    }
+
+    private static FaultKind dcsOutage(String name, StoreService.State state) {
+        return of(name, c -> c.dcs().set(state))
+                .endedBy(c -> c.dcs().set(StoreService.State.HEALTHY))
+                .inSeeds(10, 500, 50_000);
+    }
+
+    private static FaultKind flag(String name, BiConsumer<Server.Tempo, Boolean> set) {
+        return onNode(
+                name,
+                node -> set.accept(node.server().tempo(), true),
+                node -> set.accept(node.server().tempo(), false));
+    }
+
+    private static FaultKind slowness(String name, BiConsumer<Server.Tempo, Boolean> set) {
+        return flag(name, set).inSeeds(12, 5_000, 60_000);
+    }
+
+    private static FaultKind stall(String name, boolean early) {
+        BiConsumer<Server.Tempo, Boolean> set =
+                (tempo, on) -> {
+                    tempo.stuck = on;
+                    tempo.stuckEarly = early;
+                };
+        return flag(name, set).inSeeds(15, 60_000, 150_000);
+    }
+
+    private static FaultKind onSecondSite(String name, Consumer<SecondSite> action) {
+        return of(name, c -> c.faults().secondSite().ifPresent(action));
+    }
+}

@@ -1,0 +1,94 @@
+package io.matriarch.engine.simulation;
+
+import io.matriarch.spi.EntryKind;
+import java.time.Duration;
+
+/** Chooses how many faults a seed has, and when they happen. */
+final class RandomSchedule {
+    /** More faults of fewer kinds, so that bugs that need overlapping faults show sooner. */
+    private static final boolean CROWDED = Boolean.getBoolean("simulation.crowded");
+
+    /** Only a safeguard: {@link BootstrapCheck} ends the run earlier. */
+    private static final Duration BOOTSTRAP_TIMEOUT = Duration.ofMinutes(10);
+
+    private final ClusterSetup setup;
+    private final Cluster cluster;
+    private final RandomStream random;
+    private final FaultGenerator generator;
+    private final OrdinaryFaults ordinary;
+    private final SevereFaults severe;
+
+    RandomSchedule(ClusterSetup setup, Cluster cluster, Faults faults, ScenarioPlayer player) {
+        this.setup = setup;
+        this.cluster = cluster;
+        this.random = new RandomStream(setup.noise(), "faults");
+        this.generator = new FaultGenerator(cluster, player, random);
+        this.ordinary = new OrdinaryFaults(cluster, faults, generator, random);
+        this.severe = new SevereFaults(cluster, generator, random);
+    }
+
+    /** Runs the cluster up to the end of all faults, or to the first violation. */
+    void play() {
+        boolean allEmpty = cluster.nodes().stream().noneMatch(node -> node.server().hasData());
+        if (allEmpty && random.chance(0.15)) {
+            interruptBootstrap();
+        }
+        cluster.world().runUntil(() -> cluster.servingPrimary().isPresent(), BOOTSTRAP_TIMEOUT);
+        generator.runFor(10_000);
+        if (RandomSetup.hasSecondSite(setup.noise())) {
+            planClusterSwaps();
+        }
+        long duration = random.between(120_000, 200_000);
+        if (CROWDED) {
+            crowd();
+        }
+        for (long i = (CROWDED ? 10 : 2) + random.between(0, 17); i > 0; i--) {
+            generator.later(0, duration, ordinary::injectOne);
+        }
+        for (long i = random.between(1, 2); i > 0; i--) {
+            generator.later(0, duration / 2, severe::injectOne);
+        }
+        if (setup.config().more().containsKey("failsafe_mode")) {
+            generator.later(0, duration, ordinary::loseDcsForMinutes);
+            duration += random.between(0, 200_000);
+        }
+        generator.runFor(duration);
+        generator.inject(FaultKinds.END);
+    }
+
+    private void interruptBootstrap() {
+        cluster.world().runUntil(() -> cluster.store().text(EntryKind.INITIALIZE).isPresent(), BOOTSTRAP_TIMEOUT);
+        generator.runFor(random.between(0, 4_000));
+        for (Node node : cluster.nodes()) {
+            if (node.server().isBootstrapping() || !node.server().hasData() && random.chance(0.5)) {
+                generator.injectBetween(0, 20_000, random.chance(0.5) ? "power-off" : "kill-daemon", node);
+            }
+        }
+    }
+
+    private void planClusterSwaps() {
+        generator.inject("add-standby-cluster");
+        generator.runFor(10_000);
+        for (int i = 0; i < 12; i++) {
+            String rare = random.chance(0.5) ? "cancel-swap" : "lose-other-cluster";
+            String action = random.chance(0.7) ? "swap-clusters" : rare;
+            generator.later(0, 200_000, () -> generator.inject(action));
+        }
+    }
+
+    /** Adds faults in the moments after the leader key has changed hands. */
+    private void crowd() {
+        ordinary.keepFewKinds();
+        cluster.observe(
+                new Observer() {
+                    @Override
+                    public void atStore(Node node, StoreCall.Operation operation) {
+                        if (!operation.holderBefore().equals(operation.holderAfter())) {
+                            for (long i = random.between(0, 3); i > 0; i--) {
+                                generator.later(0, i * i * 1_000, ordinary::injectOne);
+                            }
+                        }
+                    }
+                });
+    }
+}

@@ -1,0 +1,79 @@
+package io.matriarch.engine.simulation;
+
+import io.matriarch.engine.simulation.ClusterSetup.Member;
+import io.matriarch.engine.simulation.ClusterSetup.Option;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** Chooses the settings of a seed. */
+final class RandomSetup {
+    /** The share of seeds in synchronous mode. */
+    private static final double SYNCHRONOUS = Double.parseDouble(System.getProperty("simulation.synchronous", "0.4"));
+
+    private static final boolean ALWAYS_FAILSAFE = Boolean.getBoolean("simulation.failsafe");
+
+    private final long seed;
+    private final RandomStream random;
+
+    /** Some members run Patroni, whose model has one site and asynchronous replication. */
+    private final boolean mixed;
+
+    private RandomSetup(long seed) {
+        this.seed = seed;
+        this.random = new RandomStream(seed, "setup");
+        this.mixed = !hasSecondSite(seed) && !lacksGuardian() && seed % 7 == 0;
+    }
+
+    /**
+     * @param failsafe turns on failsafe mode, which otherwise one seed in five has
+     */
+    static ClusterSetup of(long seed, boolean failsafe) {
+        return new RandomSetup(seed).choose(failsafe || ALWAYS_FAILSAFE || seed % 5 == 3);
+    }
+
+    static boolean hasSecondSite(long seed) {
+        return seed % 10 == 7;
+    }
+
+    private boolean lacksGuardian() {
+        return seed % 10 == 9;
+    }
+
+    private ClusterSetup choose(boolean failsafe) {
+        StoreKind dcs = random.pick(List.of(StoreKind.values()));
+        boolean mayBeShort = dcs.grantsShortLeases() && !mixed;
+        Timing config = random.pick(Timing.COMMON.stream().filter(t -> mayBeShort || !t.more().containsKey("short_ttl")).toList());
+        if (!mixed && random.chance(SYNCHRONOUS)) {
+            config = config.with(random.pick(Timing.SYNCHRONOUS));
+        }
+        if (failsafe) {
+            config = config.with(Map.of("failsafe_mode", true));
+        }
+        long writeRate = random.chance(0.2) ? 0 : ClusterSetup.USUAL_WRITE_RATE;
+        int size = random.chance(0.65) ? 3 : random.pick(List.of(2, 2, 2, 4, 4, 4, 5, 5, 6, 7));
+        List<Member> members = List.of("a", "b", "c", "d", "e", "f", "g").stream().limit(size).map(this::member).toList();
+        return new ClusterSetup(dcs, config, writeRate, random.chance(0.5), seed, members);
+    }
+
+    private Member member(String name) {
+        List<Option> options = new ArrayList<>();
+        if (name.equals("c") && random.chance(0.15)) {
+            options.add(Option.NOFAILOVER);
+        }
+        if (mixed && List.of("b", "d", "f").contains(name)) {
+            options.add(Option.PATRONI);
+        }
+        if (lacksGuardian()) {
+            options.add(Option.NO_GUARDIAN);
+        }
+        long start = random.between(0, 2_000);
+        if (name.equals("c") && random.chance(0.04)) {
+            options.add(Option.FOREIGN_DATA);
+            // It starts late, so that its system identifier does not become that of the cluster.
+            start = random.between(15_000, 60_000);
+        }
+        return new Member(name, Duration.ofMillis(start), options);
+    }
+}
