@@ -178,7 +178,8 @@ final class ActionRun {
         later(
                 6_000,
                 () -> {
-                    if (reachable(source).isEmpty() || node.noise("base backup failure").chance(0.03)) {
+                    if (reachable(source).isEmpty()
+                            || node.noise("base backup failure").chance(0.03)) {
                         failFilling("pg_basebackup from " + source + " failed");
                         return;
                     }

@@ -55,7 +55,10 @@ record ClusterSetup(
     void populate(Cluster cluster) {
         for (Member member : members) {
             List<Option> options = member.options();
-            Tags tags = options.contains(Option.NOFAILOVER) ? new Tags(Map.of("nofailover", true)) : Tags.NONE;
+            Tags tags =
+                    options.contains(Option.NOFAILOVER)
+                            ? new Tags(Map.of("nofailover", true))
+                            : Tags.NONE;
             Node node = cluster.add(member.name(), tags, config.document(false));
             if (options.contains(Option.PATRONI)) {
                 node.runPeer();

@@ -34,7 +34,11 @@ final class ExtraDcsRead implements Cluster.Wrapping {
             }
 
             @Override
-            public <T> void submit(Lane lane, Duration budget, BiFunction<Dcs, Deadline, T> call, Consumer<StoreAnswer<T>> to) {
+            public <T> void submit(
+                    Lane lane,
+                    Duration budget,
+                    BiFunction<Dcs, Deadline, T> call,
+                    Consumer<StoreAnswer<T>> to) {
                 long now = node.lane().map(DaemonLane::nanos).orElse(Long.MIN_VALUE);
                 if (lane == Lane.VIEW && now >= nextAt) {
                     nextAt = now + node.setting("loop_wait") * 9 / 10;

@@ -23,7 +23,9 @@ final class FaultGenerator {
     private final Cluster cluster;
     private final ScenarioPlayer player;
     private final RandomStream random;
-    private final PriorityQueue<Plan> plans = new PriorityQueue<>(Comparator.comparingLong(Plan::millis).thenComparingLong(Plan::order));
+    private final PriorityQueue<Plan> plans =
+            new PriorityQueue<>(
+                    Comparator.comparingLong(Plan::millis).thenComparingLong(Plan::order));
     private long millis;
     private long order;
     private int backups;
@@ -51,7 +53,8 @@ final class FaultGenerator {
         later(duration, stop);
         while (world.violation().isEmpty()) {
             // An event can plan a choice that comes before all others.
-            if (!world.runNext(plans.element().millis() * NANOS_PER_MILLI) && world.violation().isEmpty()) {
+            if (!world.runNext(plans.element().millis() * NANOS_PER_MILLI)
+                    && world.violation().isEmpty()) {
                 Plan next = plans.remove();
                 millis = next.millis();
                 if (next.choice() == stop) {
@@ -98,7 +101,9 @@ final class FaultGenerator {
     }
 
     List<Node> standbys() {
-        return cluster.nodes().stream().filter(node -> node.server().phase() == Server.Phase.STANDBY).toList();
+        return cluster.nodes().stream()
+                .filter(node -> node.server().phase() == Server.Phase.STANDBY)
+                .toList();
     }
 
     Node anyMember() {
@@ -120,6 +125,8 @@ final class FaultGenerator {
     }
 
     private static String text(Object... words) {
-        return Stream.of(words).map(word -> word instanceof Node node ? node.name() : word.toString()).collect(Collectors.joining(" "));
+        return Stream.of(words)
+                .map(word -> word instanceof Node node ? node.name() : word.toString())
+                .collect(Collectors.joining(" "));
     }
 }

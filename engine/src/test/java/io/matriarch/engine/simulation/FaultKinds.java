@@ -47,7 +47,12 @@ final class FaultKinds {
                 dcsLink("drop-some-dcs-replies", link -> link.lose(0.3)),
                 dcsLink("refuse-dcs-connections", StoreLink::refuse),
                 dcsLink("slow-dcs-link", StoreLink::slowDown),
-                dcsLink("cut-dcs-link", link -> { link.cutRequests(); link.cutReplies(); }),
+                dcsLink(
+                        "cut-dcs-link",
+                        link -> {
+                            link.cutRequests();
+                            link.cutReplies();
+                        }),
                 memberLink("partition", Network::cutBoth).inSeeds(18, 1_000, 60_000),
                 memberLink("drop-packets", Network::cut).inSeeds(12, 1_000, 60_000),
                 of("isolate MEMBER", c -> c.faults().cutOff(c.node()))
@@ -61,7 +66,9 @@ final class FaultKinds {
                 dcsOutage("stop-dcs", StoreService.State.STOPPED),
                 dcsOutage("freeze-dcs", StoreService.State.FROZEN),
                 of("expire-lease", c -> c.dcs().endLeaseEarly()),
-                of("extend-leases SECONDS", c -> c.dcs().prolongLeases(ScenarioText.seconds(c.argument()))),
+                of(
+                        "extend-leases SECONDS",
+                        c -> c.dcs().prolongLeases(ScenarioText.seconds(c.argument()))),
                 of("back-up-dcs NEW_BACKUP", c -> c.faults().backUpDcs(c.argument())),
                 of("restore-dcs-keys BACKUP", c -> c.faults().restoreDcsKeys(c.argument())),
                 of("restore-dcs BACKUP", c -> c.faults().restoreDcs(c.argument())),
@@ -117,8 +124,12 @@ final class FaultKinds {
                         .inSeeds(30, 5_000, 60_000),
                 of("restart MEMBER", c -> Faults.restart(c.node())).inSeeds(30, 0, 0),
                 of("reinit MEMBER", c -> Faults.reinitialize(c.node())),
-                of("edit-config SETTINGS", c -> c.faults().editConfig(ScenarioText.settings(c.arguments()))),
-                of("add-logical-slot", c -> c.cluster().nodes().forEach(n -> n.server().slotAdded()))
+                of(
+                        "edit-config SETTINGS",
+                        c -> c.faults().editConfig(ScenarioText.settings(c.arguments()))),
+                of(
+                                "add-logical-slot",
+                                c -> c.cluster().nodes().forEach(n -> n.server().slotAdded()))
                         .inSeeds(30, 0, 0),
                 of("add-standby-cluster", c -> c.faults().addSecondSite()),
                 onSecondSite("swap-clusters", SecondSite::move),

@@ -110,7 +110,8 @@ final class Faults {
     }
 
     void request(Node leader, Node candidate) {
-        writeRequest("{\"leader\":\"%s\",\"member\":\"%s\"}".formatted(leader.name(), candidate.name()));
+        writeRequest(
+                "{\"leader\":\"%s\",\"member\":\"%s\"}".formatted(leader.name(), candidate.name()));
     }
 
     void requestSwitchoverFrom(Node leader) {
@@ -150,14 +151,22 @@ final class Faults {
     static void restart(Node node) {
         if (node.lane().isPresent() && !node.isPeer()) {
             node.ordered();
-            node.lane().orElseThrow().execute(() -> node.control().orElseThrow().restart(RestartOrder.UNCONDITIONAL, Optional.empty()));
+            node.lane()
+                    .orElseThrow()
+                    .execute(
+                            () ->
+                                    node.control()
+                                            .orElseThrow()
+                                            .restart(RestartOrder.UNCONDITIONAL, Optional.empty()));
         }
     }
 
     static void reinitialize(Node node) {
         if (node.isDaemonRunning() && !node.isPeer()) {
             node.reinitializeOrdered();
-            node.lane().orElseThrow().execute(() -> node.control().orElseThrow().reinitialize(false, true));
+            node.lane()
+                    .orElseThrow()
+                    .execute(() -> node.control().orElseThrow().reinitialize(false, true));
         }
     }
 

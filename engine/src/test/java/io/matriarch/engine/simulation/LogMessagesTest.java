@@ -74,8 +74,7 @@ class LogMessagesTest {
     void noSeedLogsAJavaObjectOrAResultThatDidNotHappen() {
         List<String> wrong = new ArrayList<>();
         for (long seed = 1; seed <= Long.getLong("simulation.logSeeds", 10); seed++) {
-            Simulation simulation =
-                    Simulation.ofSeed(seed, 1, Cluster.Wrapping.NONE);
+            Simulation simulation = Simulation.ofSeed(seed, 1, Cluster.Wrapping.NONE);
             try (LogChecks log = new LogChecks(simulation.cluster())) {
                 simulation.run();
 

@@ -80,7 +80,10 @@ class MishapTest {
 
     @Test
     void maintenanceModeOutlivesADaemonAndItsStore() {
-        play("after 0s: pause for 50s", "after 5s: stop-dcs for 40s", "after 0s: kill-daemon primary for 2s");
+        play(
+                "after 0s: pause for 50s",
+                "after 5s: stop-dcs for 40s",
+                "after 0s: kill-daemon primary for 2s");
         stage.pass(90);
 
         assertThat(stage.leader()).isSameAs(old);
@@ -90,7 +93,9 @@ class MishapTest {
     @Test
     void aMemberWithoutDataFoundsNothingBesideTheDataOfOthers() {
         String system = old.server().systemId().orElseThrow();
-        play("after 0s: lose-disk " + stage.standby().name() + " for 15s", "after 0s: delete-cluster-keys");
+        play(
+                "after 0s: lose-disk " + stage.standby().name() + " for 15s",
+                "after 0s: delete-cluster-keys");
         stage.pass(60);
 
         assertThat(stage.cluster().nodes())

@@ -55,7 +55,8 @@ final class Mishaps {
         boolean healthy =
                 cluster.servingPrimary().isPresent()
                         && cluster.store().state() == StoreService.State.HEALTHY
-                        && cluster.nodes().stream().allMatch(n -> n.isDaemonRunning() && n.storeLink().isWhole());
+                        && cluster.nodes().stream()
+                                .allMatch(n -> n.isDaemonRunning() && n.storeLink().isWhole());
         if (healthy) {
             long known = faults.untilKnownAgain().toMillis();
             generator.injectBetween(known, known + 8_000, "lose-disk", standby);
@@ -88,7 +89,10 @@ final class Mishaps {
 
     private void failDuringSwitchover(Node candidate) {
         lag(candidate);
-        generator.later(5_000, 9_000, () -> generator.withPrimary(old -> switchOverAndFail(old, candidate)));
+        generator.later(
+                5_000,
+                9_000,
+                () -> generator.withPrimary(old -> switchOverAndFail(old, candidate)));
     }
 
     private void switchOverAndFail(Node primary, Node candidate) {
@@ -112,6 +116,8 @@ final class Mishaps {
         long paused = random.between(5_000, 15_000);
         generator.injectFor(paused, "pause");
         lag(standby);
-        generator.later(paused, () -> generator.withPrimary(old -> generator.later(0, 2_000, () -> powerOff(old))));
+        generator.later(
+                paused,
+                () -> generator.withPrimary(old -> generator.later(0, 2_000, () -> powerOff(old))));
     }
 }

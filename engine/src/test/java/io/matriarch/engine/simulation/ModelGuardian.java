@@ -57,7 +57,10 @@ final class ModelGuardian {
                         () -> {
                             if (there && mine == proofs && server.isAlive()) {
                                 // It is a process among others.
-                                server.machine().after(server.noise("guardian").millis(0, 10), () -> end(mine, mode));
+                                server.machine()
+                                        .after(
+                                                server.noise("guardian").millis(0, 10),
+                                                () -> end(mine, mode));
                             }
                         });
     }

@@ -60,7 +60,8 @@ final class ModelPeers implements PeerPort {
         Optional<Node> peer = cluster.find(URI.create(apiUrl).getHost());
         if (peer.filter(p -> cluster.network().passes(node.name(), p.name())).isPresent()) {
             RandomStream latency = node.noise("failsafe request");
-            long there = latency.chance(0.02) ? node.hiccup(latency, 20, 4_000) : latency.millis(1, 15);
+            long there =
+                    latency.chance(0.02) ? node.hiccup(latency, 20, 4_000) : latency.millis(1, 15);
             world.after(there, () -> hear(peer.get(), question, word -> tell(told, word, to)));
         }
     }

@@ -75,7 +75,8 @@ final class ModelPostgres implements PostgresPort {
         server.listen(
                 why -> {
                     track();
-                    lane.timer(node.noise("state change").millis(1, 30), () -> listener.changed(why));
+                    lane.timer(
+                            node.noise("state change").millis(1, 30), () -> listener.changed(why));
                 });
     }
 
@@ -176,8 +177,12 @@ final class ModelPostgres implements PostgresPort {
 
     @Override
     public void observe(Consumer<LocalState> to) {
-        boolean slow = node.noise("query").chance(0.02) || server.tempo().slowQueries || server.hang().stopsProcesses();
-        long takes = slow ? node.noise("query").millis(100, 2_900) : node.noise("query").millis(1, 25);
+        boolean slow =
+                node.noise("query").chance(0.02)
+                        || server.tempo().slowQueries
+                        || server.hang().stopsProcesses();
+        long takes =
+                slow ? node.noise("query").millis(100, 2_900) : node.noise("query").millis(1, 25);
         world.after(
                 takes / 2,
                 () -> {
@@ -519,7 +524,9 @@ final class ModelPostgres implements PostgresPort {
                         .map(ModelPostgres::stateOf)
                         .orElse(ServerState.UNKNOWN);
         lane.timer(
-                state == ServerState.UNKNOWN ? budget.toNanos() : node.noise("server probe").millis(2, 30),
+                state == ServerState.UNKNOWN
+                        ? budget.toNanos()
+                        : node.noise("server probe").millis(2, 30),
                 () -> to.accept(state));
     }
 

@@ -39,8 +39,11 @@ final class OrdinaryFaults {
     }
 
     void injectOne() {
-        if (!faults.timing().more().isEmpty() && cluster.nodes().stream().noneMatch(Node::isPeer) && random.chance(0.15)) {
-            Map<String, Object> mode = random.chance(0.2) ? Map.of() : random.pick(Timing.SYNCHRONOUS);
+        if (!faults.timing().more().isEmpty()
+                && cluster.nodes().stream().noneMatch(Node::isPeer)
+                && random.chance(0.15)) {
+            Map<String, Object> mode =
+                    random.chance(0.2) ? Map.of() : random.pick(Timing.SYNCHRONOUS);
             generator.inject("edit-config", ScenarioText.settings(mode));
         } else {
             random.pick(choices).run();
@@ -49,7 +52,8 @@ final class OrdinaryFaults {
 
     /** In a mixture of all kinds, one fault often hides the effect of the next. */
     void keepFewKinds() {
-        List<Runnable> few = Stream.generate(() -> random.pick(choices)).limit(random.between(5, 14)).toList();
+        List<Runnable> few =
+                Stream.generate(() -> random.pick(choices)).limit(random.between(5, 14)).toList();
         choices.clear();
         choices.addAll(few);
     }
@@ -99,13 +103,16 @@ final class OrdinaryFaults {
     }
 
     private void freezeDaemon() {
-        generator.injectBetween(100, random.chance(0.5) ? 2_000 : 45_000, "freeze-daemon", target());
+        generator.injectBetween(
+                100, random.chance(0.5) ? 2_000 : 45_000, "freeze-daemon", target());
     }
 
     private void changePrimary() {
         generator.withPrimary(
                 primary -> {
-                    Node candidate = random.pick(cluster.nodes().stream().filter(n -> n != primary).toList());
+                    Node candidate =
+                            random.pick(
+                                    cluster.nodes().stream().filter(n -> n != primary).toList());
                     switch ((int) random.between(1, 3)) {
                         case 1 -> generator.inject("switchover-from", primary);
                         case 2 -> generator.inject("switchover", primary, candidate);
@@ -115,7 +122,10 @@ final class OrdinaryFaults {
     }
 
     private void reinitialize() {
-        List<Node> standbys = generator.standbys().stream().filter(n -> n.isDaemonRunning() && !n.isPeer()).toList();
+        List<Node> standbys =
+                generator.standbys().stream()
+                        .filter(n -> n.isDaemonRunning() && !n.isPeer())
+                        .toList();
         if (!standbys.isEmpty()) {
             generator.inject("reinit", random.pick(standbys));
         }
@@ -142,7 +152,8 @@ final class OrdinaryFaults {
                 60_000,
                 () -> {
                     generator.inject("stop-dcs");
-                    generator.later(5_000, 60_000, () -> generator.inject("restore-dcs-keys", backup));
+                    generator.later(
+                            5_000, 60_000, () -> generator.inject("restore-dcs-keys", backup));
                 });
     }
 }

@@ -523,8 +523,7 @@ class PlantedBugsTest {
             boolean failsafe, Cluster.Wrapping bug, String... invariants) {
         Quiet.engine();
         for (long seed = 1; seed <= 60; seed++) {
-            Simulation.Result result =
-                    Simulation.ofSeed(seed, 40, bug, failsafe).run();
+            Simulation.Result result = Simulation.ofSeed(seed, 40, bug, failsafe).run();
             if (result.violation().isPresent()) {
                 assertThat(result.violation().get().invariant()).isIn((Object[]) invariants);
                 return;

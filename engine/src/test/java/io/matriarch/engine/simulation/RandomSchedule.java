@@ -57,11 +57,15 @@ final class RandomSchedule {
     }
 
     private void interruptBootstrap() {
-        cluster.world().runUntil(() -> cluster.store().text(EntryKind.INITIALIZE).isPresent(), BOOTSTRAP_TIMEOUT);
+        cluster.world()
+                .runUntil(
+                        () -> cluster.store().text(EntryKind.INITIALIZE).isPresent(),
+                        BOOTSTRAP_TIMEOUT);
         generator.runFor(random.between(0, 4_000));
         for (Node node : cluster.nodes()) {
             if (node.server().isBootstrapping() || !node.server().hasData() && random.chance(0.5)) {
-                generator.injectBetween(0, 20_000, random.chance(0.5) ? "power-off" : "kill-daemon", node);
+                generator.injectBetween(
+                        0, 20_000, random.chance(0.5) ? "power-off" : "kill-daemon", node);
             }
         }
     }

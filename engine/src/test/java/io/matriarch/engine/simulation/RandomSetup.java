@@ -10,7 +10,8 @@ import java.util.Map;
 /** Chooses the settings of a seed. */
 final class RandomSetup {
     /** The share of seeds in synchronous mode. */
-    private static final double SYNCHRONOUS = Double.parseDouble(System.getProperty("simulation.synchronous", "0.4"));
+    private static final double SYNCHRONOUS =
+            Double.parseDouble(System.getProperty("simulation.synchronous", "0.4"));
 
     private static final boolean ALWAYS_FAILSAFE = Boolean.getBoolean("simulation.failsafe");
 
@@ -44,7 +45,11 @@ final class RandomSetup {
     private ClusterSetup choose(boolean failsafe) {
         StoreKind dcs = random.pick(List.of(StoreKind.values()));
         boolean mayBeShort = dcs.grantsShortLeases() && !mixed;
-        Timing config = random.pick(Timing.COMMON.stream().filter(t -> mayBeShort || !t.more().containsKey("short_ttl")).toList());
+        Timing config =
+                random.pick(
+                        Timing.COMMON.stream()
+                                .filter(t -> mayBeShort || !t.more().containsKey("short_ttl"))
+                                .toList());
         if (!mixed && random.chance(SYNCHRONOUS)) {
             config = config.with(random.pick(Timing.SYNCHRONOUS));
         }
@@ -53,7 +58,11 @@ final class RandomSetup {
         }
         long writeRate = random.chance(0.2) ? 0 : ClusterSetup.USUAL_WRITE_RATE;
         int size = random.chance(0.65) ? 3 : random.pick(List.of(2, 2, 2, 4, 4, 4, 5, 5, 6, 7));
-        List<Member> members = List.of("a", "b", "c", "d", "e", "f", "g").stream().limit(size).map(this::member).toList();
+        List<Member> members =
+                List.of("a", "b", "c", "d", "e", "f", "g").stream()
+                        .limit(size)
+                        .map(this::member)
+                        .toList();
         return new ClusterSetup(dcs, config, writeRate, random.chance(0.5), seed, members);
     }
 

@@ -36,7 +36,8 @@ record Scenario(Optional<KnownFailure> knownFailure, ClusterSetup setup, List<St
         String check = knownFailure.get().check();
         String mark = "the scenario is marked as a known failure of " + check;
         if (violation.isEmpty()) {
-            return Optional.of(mark + ", but passes. If the bug is fixed, delete the known-failure line.");
+            return Optional.of(
+                    mark + ", but passes. If the bug is fixed, delete the known-failure line.");
         }
         return violation
                 .filter(found -> !found.invariant().equals(check))

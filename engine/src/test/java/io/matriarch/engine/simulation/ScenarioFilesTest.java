@@ -50,7 +50,9 @@ class ScenarioFilesTest {
         assertThat(scenario.mismatch(result.violation()))
                 .as(() -> file + "\n" + String.join("\n", result.trace()))
                 .isEmpty();
-        assertThat(faults(result.scenario())).as("the faults of " + file).isEqualTo(faults(scenario));
+        assertThat(faults(result.scenario()))
+                .as("the faults of " + file)
+                .isEqualTo(faults(scenario));
     }
 
     private static List<Step> faults(Scenario scenario) {

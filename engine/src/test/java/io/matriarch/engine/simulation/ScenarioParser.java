@@ -17,7 +17,8 @@ import java.util.stream.Stream;
 /** Reads the text of a scenario file. */
 final class ScenarioParser {
     private static final Pattern KNOWN_FAILURE = Pattern.compile("(\\S+) ([A-Z]\\d+\\w*): (.+)");
-    private static final List<String> TIMEOUTS = List.of("ttl", "loop_wait", "retry_timeout", "primary_start_timeout");
+    private static final List<String> TIMEOUTS =
+            List.of("ttl", "loop_wait", "retry_timeout", "primary_start_timeout");
 
     private final List<ClusterSetup.Member> members = new ArrayList<>();
     private final List<Step> steps = new ArrayList<>();
@@ -46,7 +47,8 @@ final class ScenarioParser {
             }
             return parser.finish();
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException(file + ":" + Math.max(1, number) + ": " + e.getMessage(), e);
+            throw new IllegalArgumentException(
+                    file + ":" + Math.max(1, number) + ": " + e.getMessage(), e);
         }
     }
 
@@ -75,10 +77,14 @@ final class ScenarioParser {
             case "known-failure" -> knownFailure = Optional.of(knownFailure(value));
             case "dcs" -> dcs = constant(StoreKind.values(), value);
             case "config" -> config = config(value);
-            case "write-rate" -> writeRate = Long.parseLong(matching("\\d{1,9}", "bytes per second", value));
+            case "write-rate" ->
+                    writeRate = Long.parseLong(matching("\\d{1,9}", "bytes per second", value));
             case "clock-drift" -> clockDrift = matching("on|off", "on or off", value).equals("on");
             case "noise" -> noise = Long.parseLong(matching("\\d{1,18}", "a number", value));
-            default -> throw expected("one of known-failure, dcs, config, write-rate, clock-drift, noise, member, at, after, when", keyword);
+            default ->
+                    throw expected(
+                            "one of known-failure, dcs, config, write-rate, clock-drift, noise, member, at, after, when",
+                            keyword);
         }
     }
 
@@ -132,7 +138,8 @@ final class ScenarioParser {
 
     private Scenario finish() {
         if (!hasEnded()) {
-            throw new IllegalArgumentException("expected a last step such as \"after 60s: " + FaultKinds.END + "\"");
+            throw new IllegalArgumentException(
+                    "expected a last step such as \"after 60s: " + FaultKinds.END + "\"");
         }
         ClusterSetup setup = new ClusterSetup(dcs, config, writeRate, clockDrift, noise, members);
         return new Scenario(knownFailure, setup, steps);

@@ -47,8 +47,14 @@ final class ScenarioPlayer {
             return world.nanos() + after.delay().toNanos();
         }
         Trigger.When when = (Trigger.When) trigger;
-        if (!world.runUntil(() -> when.holds(cluster), TRIGGER_TIMEOUT) && world.violation().isEmpty()) {
-            world.violated(NOT_PLAYABLE, "\"" + when + "\" did not happen within " + ScenarioText.seconds(TRIGGER_TIMEOUT));
+        if (!world.runUntil(() -> when.holds(cluster), TRIGGER_TIMEOUT)
+                && world.violation().isEmpty()) {
+            world.violated(
+                    NOT_PLAYABLE,
+                    "\""
+                            + when
+                            + "\" did not happen within "
+                            + ScenarioText.seconds(TRIGGER_TIMEOUT));
         }
         return world.nanos();
     }

@@ -7,9 +7,11 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Reduces the failures of an engine with a planted bug: a crashed standby starts as a primary. */
+/** Reduces the failures of an engine with a planted bug: a standby is started as a primary. */
+@Tag("slow")
 class ScenarioReducerTest {
     private static final Cluster.Wrapping BUG =
             Meddling.replacing(
@@ -38,19 +40,23 @@ class ScenarioReducerTest {
 
         Scenario reduced = ScenarioReducer.reduce(scenario, check(scenario), BUG);
 
-        assertThat(reduced.steps()).map(Step::toString).containsExactly("at 60s: crash-postgres b", "at 90s: end-faults");
+        assertThat(reduced.steps())
+                .map(Step::toString)
+                .containsExactly("at 60s: crash-postgres b", "at 90s: end-faults");
     }
 
     @Test
     void aFailingSeedPrintsAScenarioThatViolatesTheSameCheck() {
-        PrintStream ignored = new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
+        PrintStream ignored =
+                new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
         List<String> reports = new SeedRunner(BUG, 5, ignored).run(2, 1);
 
         assertThat(reports).singleElement().asString().contains("./test simulation --scenario");
         String printed = reports.get(0).split("----- (end of )?scenario\n")[1];
         Scenario reduced = ScenarioParser.parse("printed", printed);
         assertThat(reports.get(0)).startsWith("seed 2: " + check(reduced) + " at ");
-        assertThat(reduced.steps()).hasSizeLessThan(Simulation.ofSeed(2, 1, BUG).run().scenario().steps().size());
+        assertThat(reduced.steps())
+                .hasSizeLessThan(Simulation.ofSeed(2, 1, BUG).run().scenario().steps().size());
     }
 
     private static String check(Scenario scenario) {

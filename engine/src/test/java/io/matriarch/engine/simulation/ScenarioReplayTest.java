@@ -4,14 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A scenario reproduces its seed, and keeps its meaning when the engine changes. */
+@Tag("slow")
 class ScenarioReplayTest {
     private static final int ALL_LINES = Integer.MAX_VALUE;
-    private static final String THREE_MEMBERS = "member a\nmember b start=2s\nmember c start=2s nofailover\n";
+    private static final String THREE_MEMBERS =
+            "member a\nmember b start=2s\nmember c start=2s nofailover\n";
 
     @BeforeAll
     static void silenceTheEngine() {
@@ -35,7 +38,8 @@ class ScenarioReplayTest {
     @Test
     void oneMoreDcsReadPerCycleChangesTheRunButNoFault() {
         Simulation.Result original = Simulation.run(2, ALL_LINES);
-        Simulation.Result changed = Simulation.of(original.scenario(), ALL_LINES, new ExtraDcsRead()).run();
+        Simulation.Result changed =
+                Simulation.of(original.scenario(), ALL_LINES, new ExtraDcsRead()).run();
 
         assertThat(changed.trace()).isNotEqualTo(original.trace());
         assertThat(faults(changed)).hasSizeGreaterThan(5).isEqualTo(faults(original));
@@ -74,10 +78,17 @@ class ScenarioReplayTest {
 
     @Test
     void aStepWaitsUntilItsMemberIsInTheState() {
-        List<String> trace = play("at 20s: lose-machine a\nwhen b is primary: pause\nafter 1s: end-faults").trace();
-        String promotion = trace.stream().filter(line -> line.contains("b  promoted to")).findFirst().orElseThrow();
+        List<String> trace =
+                play("at 20s: lose-machine a\nwhen b is primary: pause\nafter 1s: end-faults")
+                        .trace();
+        String promotion =
+                trace.stream()
+                        .filter(line -> line.contains("b  promoted to"))
+                        .findFirst()
+                        .orElseThrow();
 
-        assertThat(trace).contains(promotion.substring(0, promotion.indexOf('b')) + "##  step: pause");
+        assertThat(trace)
+                .contains(promotion.substring(0, promotion.indexOf('b')) + "##  step: pause");
     }
 
     @ParameterizedTest
@@ -89,7 +100,11 @@ class ScenarioReplayTest {
 
     @Test
     void aClusterThatNeverGetsItsFirstPrimaryFailsTheRun() {
-        assertThat(play("at 0s: stop-dcs\nat 300s: end-faults").violation().map(Violation::invariant)).contains("P5");
+        assertThat(
+                        play("at 0s: stop-dcs\nat 300s: end-faults")
+                                .violation()
+                                .map(Violation::invariant))
+                .contains("P5");
     }
 
     private static Simulation.Result play(String steps) {
@@ -99,6 +114,8 @@ class ScenarioReplayTest {
 
     /** The beginning and the end of each fault, with its time and target. */
     private static List<String> faults(Simulation.Result result) {
-        return result.trace().stream().filter(line -> line.contains("##  step: ") || line.contains("##  end of: ")).toList();
+        return result.trace().stream()
+                .filter(line -> line.contains("##  step: ") || line.contains("##  end of: "))
+                .toList();
     }
 }

@@ -43,12 +43,15 @@ final class SeedRunner {
         Runnable work =
                 () -> {
                     for (long i = next.getAndIncrement(); i < seeds; i = next.getAndIncrement()) {
-                        Simulation.Result result = Simulation.ofSeed(first + i, traceLines, wrapping).run();
+                        Simulation.Result result =
+                                Simulation.ofSeed(first + i, traceLines, wrapping).run();
                         result.violation().ifPresent(violation -> report(result, violation));
                         count(result, seeds);
                     }
                 };
-        IntStream.range(0, Runtime.getRuntime().availableProcessors()).parallel().forEach(cpu -> work.run());
+        IntStream.range(0, Runtime.getRuntime().availableProcessors())
+                .parallel()
+                .forEach(cpu -> work.run());
         out.printf(
                 "seeds %d to %d in %d s; two primaries while a daemon could not act: %d ms in all;"
                         + " members left for an operator: %d%n",
@@ -77,8 +80,15 @@ final class SeedRunner {
         String scenario =
                 failures.incrementAndGet() <= MAX_REDUCTIONS
                         ? reducedScenario(result, violation)
-                        : "To print its scenario, run: ./test simulation --seeds 1 --first " + result.seed();
-        String report = "seed %d: %s%n%s%n%s".formatted(result.seed(), violation, String.join("\n", result.trace()), scenario);
+                        : "To print its scenario, run: ./test simulation --seeds 1 --first "
+                                + result.seed();
+        String report =
+                "seed %d: %s%n%s%n%s"
+                        .formatted(
+                                result.seed(),
+                                violation,
+                                String.join("\n", result.trace()),
+                                scenario);
         synchronized (this) {
             reports.put(result.seed(), report);
             out.println();
@@ -87,7 +97,8 @@ final class SeedRunner {
     }
 
     private String reducedScenario(Simulation.Result result, Violation violation) {
-        Scenario reduced = ScenarioReducer.reduce(result.scenario(), violation.invariant(), wrapping);
+        Scenario reduced =
+                ScenarioReducer.reduce(result.scenario(), violation.invariant(), wrapping);
         return """
                 ----- scenario
                 # Seed %d, reduced from %d to %d steps. It violates %s.
@@ -95,7 +106,12 @@ final class SeedRunner {
                 Save the lines between the markers as engine/src/test/resources/scenarios/NAME.scenario.
                 To replay that file, run: ./test simulation --scenario FILE --trace 400
                 """
-                .formatted(result.seed(), result.scenario().steps().size(), reduced.steps().size(), violation.invariant(), reduced.text());
+                .formatted(
+                        result.seed(),
+                        result.scenario().steps().size(),
+                        reduced.steps().size(),
+                        violation.invariant(),
+                        reduced.text());
     }
 
     private String unusedRules() {

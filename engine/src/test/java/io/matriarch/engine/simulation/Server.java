@@ -610,7 +610,8 @@ final class Server {
         }
         long me = ++life;
         world.trace(name, "PostgreSQL starting as " + (standbySignal ? "standby" : "primary"));
-        long takes = noise("start").millis(150, 1200) + (crashed ? noise("start").millis(200, 3000) : 0);
+        long takes =
+                noise("start").millis(150, 1200) + (crashed ? noise("start").millis(200, 3000) : 0);
         if (tempo.slowStart) {
             takes += noise("slow start").millis(5_000, 20_000);
         }
@@ -752,13 +753,18 @@ final class Server {
             case IMMEDIATE ->
                     downAfter(
                             me,
-                            tempo.slowStop ? noise("immediate stop").millis(4_000, 5_300) : noise("immediate stop").millis(10, 200));
+                            tempo.slowStop
+                                    ? noise("immediate stop").millis(4_000, 5_300)
+                                    : noise("immediate stop").millis(10, 200));
             case KILL -> downAfter(me, noise("kill").millis(2, 40));
         }
     }
 
     private void drain(long me) {
-        long takes = tempo.slowStop ? noise("end of sessions").millis(3_000, 20_000) : noise("end of sessions").millis(5, 200);
+        long takes =
+                tempo.slowStop
+                        ? noise("end of sessions").millis(3_000, 20_000)
+                        : noise("end of sessions").millis(5, 200);
         boolean primary = sessions;
         boolean recovering = control.equals("in archive recovery");
         if (tempo.stuck) {
@@ -783,7 +789,10 @@ final class Server {
     }
 
     private void shutDown(long me) {
-        long takes = tempo.slowCheckpoint ? noise("shutdown checkpoint").millis(2_000, 20_000) : noise("shutdown checkpoint").millis(5, 400);
+        long takes =
+                tempo.slowCheckpoint
+                        ? noise("shutdown checkpoint").millis(2_000, 20_000)
+                        : noise("shutdown checkpoint").millis(5, 400);
         after(
                 takes,
                 () -> {

@@ -54,17 +54,22 @@ final class SevereFaults {
     }
 
     private void freezeMachine() {
-        generator.injectBetween(100, random.chance(0.3) ? 5_000 : 90_000, "freeze-machine", target());
+        generator.injectBetween(
+                100, random.chance(0.3) ? 5_000 : 90_000, "freeze-machine", target());
     }
 
     private void hangServer() {
-        generator.injectBetween(1_000, 150_000, random.chance(0.5) ? "hang-postgres" : "hang-disk", target());
+        generator.injectBetween(
+                1_000, 150_000, random.chance(0.5) ? "hang-postgres" : "hang-disk", target());
     }
 
     private void restoreDcs() {
         String backup = generator.backUpDcs();
         if (random.chance(0.5)) {
-            generator.withPrimary(old -> generator.withStandby(next -> generator.inject("switchover", old, next)));
+            generator.withPrimary(
+                    old ->
+                            generator.withStandby(
+                                    next -> generator.inject("switchover", old, next)));
         }
         generator.later(10_000, 20_000, () -> stall(generator.anyMember()));
         generator.later(

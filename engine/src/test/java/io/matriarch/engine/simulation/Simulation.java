@@ -32,12 +32,18 @@ final class Simulation {
     private final LostMemberCheck lostMembers;
     private long leftForOperator;
 
-    private Simulation(ClusterSetup setup, Optional<List<Step>> steps, int traceLines, Cluster.Wrapping wrapping) {
+    private Simulation(
+            ClusterSetup setup,
+            Optional<List<Step>> steps,
+            int traceLines,
+            Cluster.Wrapping wrapping) {
         this.setup = setup;
         this.steps = steps;
         this.world = new World(setup.noise(), traceLines);
         this.timing = setup.config();
-        this.cluster = new Cluster(world, RealMember.FACTORY, wrapping, setup.writeRate(), setup.clockDrift());
+        this.cluster =
+                new Cluster(
+                        world, RealMember.FACTORY, wrapping, setup.writeRate(), setup.clockDrift());
         cluster.store().behaveLike(setup.dcs());
         this.checks = Checks.install(cluster);
         this.faults = new Faults(cluster, timing);
@@ -48,7 +54,8 @@ final class Simulation {
     }
 
     static Simulation of(Scenario scenario, int traceLines, Cluster.Wrapping wrapping) {
-        return new Simulation(scenario.setup(), Optional.of(scenario.steps()), traceLines, wrapping);
+        return new Simulation(
+                scenario.setup(), Optional.of(scenario.steps()), traceLines, wrapping);
     }
 
     static Simulation ofSeed(long seed, int traceLines, Cluster.Wrapping wrapping) {
@@ -58,8 +65,10 @@ final class Simulation {
     /**
      * @param failsafe turns on failsafe mode, which otherwise only some seeds have
      */
-    static Simulation ofSeed(long seed, int traceLines, Cluster.Wrapping wrapping, boolean failsafe) {
-        return new Simulation(RandomSetup.of(seed, failsafe), Optional.empty(), traceLines, wrapping);
+    static Simulation ofSeed(
+            long seed, int traceLines, Cluster.Wrapping wrapping, boolean failsafe) {
+        return new Simulation(
+                RandomSetup.of(seed, failsafe), Optional.empty(), traceLines, wrapping);
     }
 
     /**

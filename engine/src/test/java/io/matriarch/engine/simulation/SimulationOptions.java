@@ -46,7 +46,9 @@ record SimulationOptions(Optional<Path> scenario, long seeds, long first, int tr
     private static long number(String option, String text, long least, long most) {
         long value = text.matches("\\d{1,18}") ? Long.parseLong(text) : -1;
         if (value < least || value > most) {
-            throw new IllegalArgumentException("%s needs a number from %d to %d, not \"%s\"".formatted(option, least, most, text));
+            throw new IllegalArgumentException(
+                    "%s needs a number from %d to %d, not \"%s\""
+                            .formatted(option, least, most, text));
         }
         return value;
     }

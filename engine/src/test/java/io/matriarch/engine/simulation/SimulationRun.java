@@ -52,7 +52,8 @@ public final class SimulationRun {
         Simulation.Result result = Simulation.of(scenario, traceLines, Cluster.Wrapping.NONE).run();
         result.trace().forEach(out::println);
         Optional<String> mismatch = scenario.mismatch(result.violation());
-        String expected = result.violation().map(found -> "known failure: " + found).orElse("passed");
+        String expected =
+                result.violation().map(found -> "known failure: " + found).orElse("passed");
         out.println(file + ": " + mismatch.orElse(expected));
         return mismatch.isPresent() ? FAILED : 0;
     }
