@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 /** The seeds that follow those of {@link SimulationTest}: about one CPU minute. */
 @Tag("slow")
 class ManySeedsTest {
-    private static final long SEEDS = 80;
+    private static final long SEEDS = 140;
 
     @Test
     void noSeedViolatesAnInvariant() {

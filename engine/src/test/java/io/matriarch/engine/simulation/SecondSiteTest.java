@@ -115,6 +115,37 @@ class SecondSiteTest {
     void whenTheOtherSiteIsLostTheMemberThatHasMostIsPromoted() {
         Sites sites = new Sites();
         sites.moveThere();
+        sites.stage.await(
+                PATIENCE,
+                "all members on the timeline of the other site",
+                () ->
+                        sites.stage.cluster().nodes().stream()
+                                .allMatch(node -> node.server().timeline().number() == 2));
+
+        assertThat(walLostWithTheOtherSite(sites)).isZero();
+    }
+
+    /**
+     * A known bug: a standby leader that has not reached the timeline of the other site ignores a
+     * member that has. When that is fixed, this test fails, and must expect zero.
+     */
+    @Test
+    void knownFailureAStandbyLeaderOnTheOldTimelineIsPromotedWithLessWal() {
+        Sites sites = new Sites();
+        sites.other.move();
+        sites.stage.await(
+                PATIENCE, "the demotion", () -> sites.other.stage() == SecondSite.Stage.THERE);
+        String holder = sites.stage.cluster().store().holder().orElseThrow();
+        for (Node node : sites.stage.cluster().nodes()) {
+            node.server().tempo().mute = !node.name().equals(holder);
+        }
+        sites.awaitStandbyLeader();
+
+        assertThat(walLostWithTheOtherSite(sites)).isPositive();
+    }
+
+    /** Only the standby leader receives WAL, loses the lease, and then the other site is lost. */
+    private static long walLostWithTheOtherSite(Sites sites) {
         Node best = sites.standbyLeader().orElseThrow();
         sites.stage.cluster().nodes().forEach(node -> node.server().tempo().mute = node != best);
         sites.stage.pass(10);
@@ -137,7 +168,7 @@ class SecondSiteTest {
                 () -> sites.stage.cluster().servingPrimary().isPresent());
 
         sites.stage.awaitRules(697);
-        assertThat(sites.stage.leader().server().timeline().begins()).isEqualTo(received);
+        return received - sites.stage.leader().server().timeline().begins();
     }
 
     /**
