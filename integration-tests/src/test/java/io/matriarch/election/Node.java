@@ -99,7 +99,7 @@ public final class Node {
     }
 
     /** Kills the daemon, the guardian and PostgreSQL. */
-    void kill() throws LabException, InterruptedException {
+    public void kill() throws LabException, InterruptedException {
         Process daemon = daemon();
         lab.loseNode(name());
         daemon.waitFor();
@@ -119,7 +119,7 @@ public final class Node {
     }
 
     /** Stops sending WAL to a standby. The standby stays in pg_stat_replication. */
-    void freezeWalSender(Node standby) throws SQLException, LabException {
+    public void freezeWalSender(Node standby) throws SQLException, LabException {
         Signals.freeze(Long.parseLong(walSender(standby, "pid")));
     }
 
@@ -142,7 +142,7 @@ public final class Node {
     }
 
     /** Commits 100 rows with this label, one at a time. */
-    void commitRows(String label, String... settings) throws SQLException {
+    public void commitRows(String label, String... settings) throws SQLException {
         try (Connection connection = connect();
                 Statement statement = connection.createStatement()) {
             for (String setting : settings) {
@@ -155,7 +155,7 @@ public final class Node {
         }
     }
 
-    int rows(String label) throws SQLException {
+    public int rows(String label) throws SQLException {
         return column(CommitWriter.SELECT_IDS + " where id like '" + label + "-%'").size();
     }
 

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  */
 public final class TestCluster implements AfterEachCallback {
     /** How many rows {@link Node#commitRows} commits. */
-    static final int ROWS = 100;
+    public static final int ROWS = 100;
 
     /** Stands for the cluster's directory in a configuration file. */
     static final String DIRECTORY = "@DIRECTORY@";
@@ -38,9 +38,23 @@ public final class TestCluster implements AfterEachCallback {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final Duration POLL = Duration.ofMillis(300);
 
+    private final Duration timeout;
     private Lab lab;
     private List<Node> nodes = List.of();
     private Optional<Path> home = Optional.empty();
+
+    public TestCluster() {
+        this(TIMEOUT);
+    }
+
+    private TestCluster(Duration timeout) {
+        this.timeout = timeout;
+    }
+
+    /** For the short tests: each wait fails after one minute instead of three. */
+    public static TestCluster failingFast() {
+        return new TestCluster(Duration.ofMinutes(1));
+    }
 
     /**
      * Starts a healthy cluster, and returns its primary. Except on embedded Raft, that is node1.
@@ -166,7 +180,7 @@ public final class TestCluster implements AfterEachCallback {
         await("replication to " + names, () -> primary.column(query).containsAll(names));
     }
 
-    void switchover(Node primary, Node candidate) throws Exception {
+    public void switchover(Node primary, Node candidate) throws Exception {
         lab.rest().switchover(lab.member(primary.name()), primary.name(), candidate.name());
         awaitPrimary(List.of(candidate));
     }
@@ -213,9 +227,9 @@ public final class TestCluster implements AfterEachCallback {
         return polling(what).until(search, Optional::isPresent).orElseThrow();
     }
 
-    private static ConditionFactory polling(String what) {
+    private ConditionFactory polling(String what) {
         return Awaitility.await(what)
-                .atMost(TIMEOUT)
+                .atMost(timeout)
                 .pollDelay(Duration.ZERO)
                 .pollInterval(POLL)
                 .ignoreExceptionsInstanceOf(SQLException.class);

@@ -36,6 +36,11 @@ final class OutsidePrograms {
 
     /** Where the program is; the test is skipped if it is missing. */
     static String installed(String name) {
+        return installed(name, "clients");
+    }
+
+    /** Likewise, for a program of another group of {@code dev/provision}. */
+    static String installed(String name, String group) {
         Optional<Path> found =
                 Programs.onPath(name)
                         .or(
@@ -43,7 +48,8 @@ final class OutsidePrograms {
                                         Optional.of(Path.of("/usr/sbin", name))
                                                 .filter(Files::isExecutable));
         Assumptions.assumeTrue(
-                found.isPresent(), "no " + name + " found; dev/provision clients installs it");
+                found.isPresent(),
+                "no " + name + " found; dev/provision " + group + " installs it");
         return found.orElseThrow().toString();
     }
 

@@ -19,20 +19,30 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /**
- * Two PgBouncers, set up by the commands of docs/poolers.md: the first behind HAProxy, the second
- * with the callback script. Only paths, addresses and {@code systemctl} are replaced.
+ * PgBouncers, set up by the commands of docs/poolers.md. Only paths, addresses and {@code
+ * systemctl} are replaced.
  */
-final class PoolerHosts {
+public final class PoolerHosts {
+    /** How a PgBouncer reaches the primary, in the order of step 3 of the page. */
+    public enum Route {
+        HAPROXY,
+        DIRECT
+    }
+
     static final String PAGE = "poolers.md";
     static final String PASSWORD = "CHANGE-ME";
 
     private final Lab lab;
-    private final List<Integer> ports = Ports.free(2);
+    private final List<Route> routes;
+    private final List<Integer> ports;
     private final List<Integer> haproxy = Ports.free(2);
     private final Map<Integer, Process> pgbouncers = new ConcurrentHashMap<>();
 
-    PoolerHosts(Lab lab) throws IOException {
+    /** One host for each route. At most one route can be HAProxy. */
+    public PoolerHosts(Lab lab, Route... routes) throws IOException {
         this.lab = lab;
+        this.routes = List.of(routes);
+        this.ports = Ports.free(routes.length);
     }
 
     List<Integer> ports() {
@@ -48,7 +58,7 @@ final class PoolerHosts {
     }
 
     /** Steps 1 to 4. */
-    void setUp() throws Exception {
+    public void setUp() throws Exception {
         List<Manual.Block> steps = Manual.chapter(PAGE, "Set up");
         for (int host = 0; host < ports.size(); host++) {
             Account.choose().own(Files.createDirectory(file(host, "")));
@@ -56,14 +66,15 @@ final class PoolerHosts {
         run(0, steps.get(0));
         for (int host = 0; host < ports.size(); host++) {
             run(host, steps.get(1));
-            run(host, steps.get(2 + host));
+            run(host, steps.get(2 + routes.get(host).ordinal()));
         }
+        String addresses =
+                ports.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(", "));
         String section =
                 Manual.chapter(PAGE, "")
                         .get(0)
                         .text()
-                        .replace("192.168.1.21:6432", "127.0.0.1:" + ports.get(0))
-                        .replace("192.168.1.22:6432", "127.0.0.1:" + ports.get(1));
+                        .replace("192.168.1.21:6432, 192.168.1.22:6432", addresses);
         for (LabMember member : lab.members()) {
             Path file = lab.directory().resolve(member.name() + ".yml");
             Files.writeString(file, "\n" + Manual.local(section), StandardOpenOption.APPEND);
@@ -71,7 +82,7 @@ final class PoolerHosts {
         run(0, steps.get(4));
     }
 
-    /** Runs each line on one of the two hosts, and returns the output of the last. */
+    /** Runs each line on one of the hosts, and returns the output of the last. */
     String run(int host, Manual.Block block) throws Exception {
         String output = "";
         for (String written : block.lines()) {
@@ -134,7 +145,7 @@ final class PoolerHosts {
 
     void startPgbouncer(int host) throws Exception {
         String file = localized(host, "pgbouncer.ini").toString();
-        List<String> command = List.of(OutsidePrograms.installed("pgbouncer"), file);
+        List<String> command = List.of(OutsidePrograms.installed("pgbouncer", "servers"), file);
         pgbouncers.put(host, lab.startBeside(command, "pgbouncer" + host + ".log"));
     }
 
@@ -144,6 +155,16 @@ final class PoolerHosts {
         if (!line.contains(" watch")) {
             assertThat(script.waitFor()).as(line).isZero();
         }
+    }
+
+    /** Whether a member has paused the pooler. */
+    public boolean isPaused(int host) throws Exception {
+        ToolRun databases = console(host, "SHOW DATABASES");
+        assertThat(databases.code()).as(databases.output()).isZero();
+        return databases
+                .output()
+                .lines()
+                .anyMatch(row -> row.matches("matriarch_primary\\|.*\\|1\\|[01]"));
     }
 
     /** Runs a command on the admin console, as an operator would. */

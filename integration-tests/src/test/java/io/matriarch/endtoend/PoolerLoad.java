@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** pgbench through one pooler. It retries nothing, so any client error makes it fail. */
-final class PoolerLoad implements AutoCloseable {
+public final class PoolerLoad implements AutoCloseable {
     /** In pgbench's log of transactions. */
     private static final int LATENCY_COLUMN = 2;
 
@@ -37,7 +37,7 @@ final class PoolerLoad implements AutoCloseable {
      *
      * @return the highest latency of a transaction, in milliseconds
      */
-    long finish() throws Exception {
+    public long finish() throws Exception {
         if (process.isAlive()) {
             // This is how pgbench learns that its time is up.
             new ProcessBuilder("kill", "-ALRM", Long.toString(process.pid())).start().waitFor();

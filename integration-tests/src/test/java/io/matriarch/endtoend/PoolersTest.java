@@ -1,12 +1,14 @@
 package io.matriarch.endtoend;
 
+import static io.matriarch.endtoend.PoolerClients.APP_PASSWORD;
+import static io.matriarch.endtoend.PoolerClients.execute;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.matriarch.endtoend.PoolerHosts.Route;
 import io.matriarch.lab.Lab;
 import io.matriarch.lab.LabPlan;
-import io.matriarch.lab.Pgbench;
 import io.matriarch.lab.Signals;
 import io.matriarch.lab.ToolRun;
 import java.io.IOException;
@@ -14,8 +16,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
-import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
@@ -37,7 +37,6 @@ class PoolersTest {
     @RegisterExtension static final Course COURSE = new Course(LabPlan.three(), PoolersTest::start);
 
     private static final int SWITCHOVERS = Integer.getInteger("poolers.switchovers", 30);
-    private static final String APP_PASSWORD = "it's-the-app";
     private static final String CHECK = "{\"action\": \"check\"}";
 
     private static final String SECTION = "\npoolers:\n";
@@ -49,6 +48,7 @@ class PoolersTest {
     private static final Duration WATCHERS = Duration.ofSeconds(15);
 
     private static PoolerHosts hosts;
+    private static PoolerClients clients;
 
     private static void start(Lab lab) throws Exception {
         lab.start();
@@ -57,23 +57,21 @@ class PoolersTest {
 
     @BeforeAll
     static void setUp() throws Exception {
-        Lab lab = COURSE.lab();
-        String leader = COURSE.leader();
-        Pgbench.run(lab, lab.member(leader).postgresPort(), List.of("-i", "-q"));
-        COURSE.command(
-                leader,
-                "SET password_encryption = 'scram-sha-256'; CREATE ROLE app LOGIN PASSWORD $$"
-                        + APP_PASSWORD
-                        + "$$");
-        COURSE.command(leader, "GRANT ALL ON ALL TABLES IN SCHEMA public TO app");
-        hosts = new PoolerHosts(lab);
+        hosts = new PoolerHosts(COURSE.lab(), Route.HAPROXY, Route.DIRECT);
+        clients = new PoolerClients(COURSE.lab(), hosts, COURSE.leader());
         hosts.setUp();
     }
 
     @BeforeEach
     @AfterEach
     void bothPoolersServe() {
-        COURSE.await50("both poolers", () -> writes(0) && writes(1) && !marked(0) && !marked(1));
+        COURSE.await50(
+                "both poolers",
+                () ->
+                        clients.writes(0)
+                                && clients.writes(1)
+                                && !hosts.isPaused(0)
+                                && !hosts.isPaused(1));
     }
 
     @Test
@@ -164,15 +162,17 @@ class PoolersTest {
         withoutClientErrors(
                 "a stop of the daemon",
                 () -> {
-                    try (Connection open = transaction(0)) {
+                    try (Connection open = clients.transaction(0)) {
                         COURSE.lab().daemon(leader).destroy();
-                        COURSE.await50("the pause", () -> marked(0));
+                        COURSE.await50("the pause", () -> hosts.isPaused(0));
                         // HAProxy would end this if the health check were already closed.
                         execute(open, "SELECT pg_sleep(1)");
                         open.commit();
                     }
                     assertThat(COURSE.lab().daemon(leader).waitFor()).isZero();
-                    assertThat(marked(0) || marked(1)).as("paused after the exit").isFalse();
+                    assertThat(hosts.isPaused(0) || hosts.isPaused(1))
+                            .as("paused after the exit")
+                            .isFalse();
                 });
         edit(leader, PATIENT_SECTION, SECTION);
         COURSE.lab().startDaemon(COURSE.lab().member(leader));
@@ -181,12 +181,14 @@ class PoolersTest {
     @Test
     void aLongTransactionRefusesASwitchoverAndARestartButNotAStop() throws Throwable {
         String leader = COURSE.leader();
-        try (Connection open = transaction(1)) {
+        try (Connection open = clients.transaction(1)) {
             withoutClientErrors(
                     "two refusals",
                     () -> {
                         Course.Answer switchover = switchover(COURSE.replicas().get(0), "");
-                        assertThat(marked(0) || marked(1)).as("paused after a refusal").isFalse();
+                        assertThat(hosts.isPaused(0) || hosts.isPaused(1))
+                                .as("paused after a refusal")
+                                .isFalse();
                         Course.Answer restart = COURSE.post(leader, "/restart", "");
                         for (Course.Answer refusal : List.of(switchover, restart)) {
                             assertThat(refusal.code()).isEqualTo(503);
@@ -211,10 +213,10 @@ class PoolersTest {
         String next = COURSE.replicas().get(0);
         CompletableFuture<ToolRun> request;
         reconfigure(leader, SECTION, PATIENT_SECTION);
-        try (Connection open = transaction(0)) {
+        try (Connection open = clients.transaction(0)) {
             String line = "matriarchctl switchover demo --force --candidate " + next;
             request = CompletableFuture.supplyAsync(() -> shell(line));
-            COURSE.await50("the pause", () -> marked(0) && marked(1));
+            COURSE.await50("the pause", () -> hosts.isPaused(0) && hosts.isPaused(1));
             Signals.freeze(daemon.pid());
             open.commit();
         }
@@ -223,10 +225,10 @@ class PoolersTest {
             if (killed) {
                 daemon.destroyForcibly().waitFor();
             }
-            assertThat(writes(0)).as("a write during the pause").isFalse();
+            assertThat(clients.writes(0)).as("a write during the pause").isFalse();
             await().atMost(Duration.ofSeconds(30).minusNanos(System.nanoTime() - since))
                     .pollInterval(Duration.ofMillis(500))
-                    .until(() -> !marked(0) && !marked(1));
+                    .until(() -> !hosts.isPaused(0) && !hosts.isPaused(1));
             System.out.printf("resumed after %d ms%n", (System.nanoTime() - since) / 1_000_000);
         } finally {
             edit(leader, PATIENT_SECTION, SECTION);
@@ -270,9 +272,13 @@ class PoolersTest {
                     assertThat(hosts.run(0, steps.get(0))).containsPattern("paused.*paused");
                     assertThat(COURSE.post(COURSE.leader(), "/restart", "").code()).isEqualTo(200);
                     Thread.sleep(WATCHERS.toMillis());
-                    assertThat(writes(0) || writes(1)).as("a write during the pause").isFalse();
+                    assertThat(clients.writes(0) || clients.writes(1))
+                            .as("a write during the pause")
+                            .isFalse();
                     hosts.run(0, steps.get(1));
-                    assertThat(marked(0) || marked(1)).as("paused after resume").isFalse();
+                    assertThat(hosts.isPaused(0) || hosts.isPaused(1))
+                            .as("paused after resume")
+                            .isFalse();
 
                     hosts.run(0, steps.get(0));
                     assertThat(COURSE.tool("", "resume", "demo", "--wait").code()).isZero();
@@ -283,11 +289,11 @@ class PoolersTest {
     void aHungPoolerIsSkipped() throws Exception {
         String next = COURSE.replicas().get(0);
         Signals.freeze(hosts.pgbouncer(1).pid());
-        try (PoolerLoad load = load(0)) {
+        try (PoolerLoad load = clients.load(0)) {
             assertThat(COURSE.post(next, "/poolers", CHECK).body()).contains("unreachable");
             assertThat(switchover(next, "").code()).isEqualTo(200);
             COURSE.awaitLeader(next);
-            COURSE.await50("the first pooler", () -> writes(0));
+            COURSE.await50("the first pooler", () -> clients.writes(0));
             load.finish();
         } finally {
             Signals.thaw(hosts.pgbouncer(1).pid());
@@ -320,8 +326,8 @@ class PoolersTest {
     }
 
     private void withoutClientErrors(String what, Executable change) throws Throwable {
-        try (PoolerLoad proxied = load(0);
-                PoolerLoad direct = load(1)) {
+        try (PoolerLoad proxied = clients.load(0);
+                PoolerLoad direct = clients.load(1)) {
             awaitTransactions();
             change.execute();
             bothPoolersServe();
@@ -351,55 +357,10 @@ class PoolersTest {
         assertThat(COURSE.post(member, "/reload", "").code()).isEqualTo(202);
     }
 
-    private static PoolerLoad load(int host) throws Exception {
-        return new PoolerLoad(COURSE.lab(), hosts.ports().get(host), "app", APP_PASSWORD);
-    }
-
     private static Course.Answer switchover(String next, String more) throws Exception {
         String leader = COURSE.leader();
         String body = "{\"leader\": \"%s\", \"candidate\": \"%s\"%s}".formatted(leader, next, more);
         return COURSE.post(leader, "/switchover", body);
-    }
-
-    /** Whether a member has paused the pooler. */
-    private static boolean marked(int host) throws Exception {
-        ToolRun databases = hosts.console(host, "SHOW DATABASES");
-        assertThat(databases.code()).as(databases.output()).isZero();
-        return databases
-                .output()
-                .lines()
-                .anyMatch(row -> row.matches("matriarch_primary\\|.*\\|1\\|[01]"));
-    }
-
-    private static boolean writes(int host) {
-        try (Connection client = transaction(host)) {
-            client.commit();
-            return true;
-        } catch (SQLException e) {
-            return false;
-        }
-    }
-
-    /** A client in the middle of a transaction that has written. */
-    private static Connection transaction(int host) throws SQLException {
-        String url = "jdbc:postgresql://127.0.0.1:%d/postgres?socketTimeout=5&prepareThreshold=0";
-        Connection client =
-                DriverManager.getConnection(
-                        url.formatted(hosts.ports().get(host)), "app", APP_PASSWORD);
-        try {
-            client.setAutoCommit(false);
-            execute(client, "INSERT INTO pgbench_history (tid) VALUES (0)");
-            return client;
-        } catch (SQLException e) {
-            client.close();
-            throw e;
-        }
-    }
-
-    private static void execute(Connection client, String sql) throws SQLException {
-        try (Statement statement = client.createStatement()) {
-            statement.execute(sql);
-        }
     }
 
     private static ToolRun shell(String line) {

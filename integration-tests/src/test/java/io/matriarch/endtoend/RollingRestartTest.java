@@ -1,5 +1,6 @@
 package io.matriarch.endtoend;
 
+import static io.matriarch.endtoend.RollingRestarts.tool;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.election.Node;
@@ -20,7 +21,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,6 +33,7 @@ class RollingRestartTest {
     private static final LabPlan PLAN = LabPlan.three().timed(30, 2, 10);
 
     @RegisterExtension final TestCluster cluster = new TestCluster();
+    private final RollingRestarts restarts = new RollingRestarts(cluster);
 
     @Test
     void limitsAndBinariesChangeUnderLoad() throws Exception {
@@ -53,12 +54,12 @@ class RollingRestartTest {
         cluster.awaitSynchronous(first, cluster.others(first));
 
         try (Workload load = Workload.start(cluster)) {
-            assertRolls(1, runbook::run);
-            assertOnAll("max_connections", "200");
+            restarts.assertRolls(1, runbook::run);
+            restarts.assertOnAll("max_connections", "200");
 
             // As a package manager does, replace the file that the running servers have open.
             runbook.shell("cd pg/bin && cp -p postgres new && mv new postgres", "");
-            assertRolls(1, runbook::run);
+            restarts.assertRolls(1, runbook::run);
             runbook.assertFinished();
             for (long postmaster : postmasters(cluster).values()) {
                 String file = lab.directory().resolve("pg/bin/postgres").toString();
@@ -66,13 +67,16 @@ class RollingRestartTest {
                 assertThat(lab.startBeside(same, "test.log").waitFor()).isZero();
             }
 
-            assertRolls(0, () -> change("--pg", "max_connections=60"));
-            assertOnAll("max_connections", "60");
+            restarts.assertRolls(0, () -> restarts.change("--pg", "max_connections=60"));
+            restarts.assertOnAll("max_connections", "60");
 
-            assertRolls(
-                    0, () -> change("--pg", "max_connections=50", "--pg", "max_wal_senders=15"));
-            assertOnAll("max_connections", "50");
-            assertOnAll("max_wal_senders", "15");
+            restarts.assertRolls(
+                    0,
+                    () ->
+                            restarts.change(
+                                    "--pg", "max_connections=50", "--pg", "max_wal_senders=15"));
+            restarts.assertOnAll("max_connections", "50");
+            restarts.assertOnAll("max_wal_senders", "15");
 
             Node primary = cluster.awaitHealthy();
             load.awaitCommits(primary);
@@ -101,7 +105,7 @@ class RollingRestartTest {
         cluster.awaitHealthy();
         long finished = cluster.node("node2").postmaster();
         Runbook runbook = new Runbook(lab, "Interrupted procedures");
-        assertRolls(1, runbook::run);
+        restarts.assertRolls(1, runbook::run);
         assertThat(cluster.node("node2").postmaster()).isEqualTo(finished);
 
         // A replica whose replay is paused keeps the next run in its first step.
@@ -146,8 +150,8 @@ class RollingRestartTest {
         first.execute("create table commits (id text primary key)");
 
         try (Workload load = Workload.start(cluster)) {
-            assertRolls(1, () -> change("--pg", "max_connections=70"));
-            assertOnAll("max_connections", "70");
+            restarts.assertRolls(1, () -> restarts.change("--pg", "max_connections=70"));
+            restarts.assertOnAll("max_connections", "70");
             load.awaitCommits(cluster.node("node2"));
             load.assertNoLoss(cluster.node("node2"));
         }
@@ -156,9 +160,9 @@ class RollingRestartTest {
     @Test
     void aSingleMemberRestartsInPlace() throws Exception {
         cluster.start(PLAN.withMembers(1));
-        assertThat(assertRolls(0, () -> change("--pg", "max_connections=70")))
+        assertThat(restarts.assertRolls(0, () -> restarts.change("--pg", "max_connections=70")))
                 .contains("there is no replica");
-        assertOnAll("max_connections", "70");
+        restarts.assertOnAll("max_connections", "70");
     }
 
     @Test
@@ -172,11 +176,11 @@ class RollingRestartTest {
         lab.startDaemon(lab.member("node2"), LabPlan.Product.PEER);
         cluster.awaitHealthy();
 
-        assertRolls(1, () -> change("--pg", "max_connections=70"));
-        assertRolls(0, () -> change("--pg", "max_connections=60"));
-        assertOnAll("max_connections", "60");
-        assertRolls(1, () -> change("--pg", "max_connections=80"));
-        assertOnAll("max_connections", "80");
+        restarts.assertRolls(1, () -> restarts.change("--pg", "max_connections=70"));
+        restarts.assertRolls(0, () -> restarts.change("--pg", "max_connections=60"));
+        restarts.assertOnAll("max_connections", "60");
+        restarts.assertRolls(1, () -> restarts.change("--pg", "max_connections=80"));
+        restarts.assertOnAll("max_connections", "80");
     }
 
     @Test
@@ -186,56 +190,12 @@ class RollingRestartTest {
             Lab standby = sites.second();
             String leader = standby.picture().standbyLeader().orElseThrow();
             try (DownMembers down = new DownMembers(standby)) {
-                change(standby, "--pg", "max_connections=70");
+                RollingRestarts.change(standby, "--pg", "max_connections=70");
                 assertThat(down.seen()).hasSize(2).allMatch(members -> members.size() == 1);
             }
             assertThat(standby.picture().standbyLeader().orElseThrow()).isNotEqualTo(leader);
             sites.awaitFollowing(standby);
         }
-    }
-
-    /** Checks the number of switchovers, and that one member at a time is down. */
-    private String assertRolls(int switchovers, Callable<String> restart) throws Exception {
-        int before = timeline();
-        try (DownMembers down = new DownMembers(cluster.lab())) {
-            String output = restart.call();
-            assertThat(down.seen()).isNotEmpty().allMatch(members -> members.size() == 1);
-            assertThat(timeline()).isEqualTo(before + switchovers);
-            return output;
-        }
-    }
-
-    private int timeline() throws Exception {
-        String segment =
-                cluster.awaitPrimary(cluster.nodes())
-                        .value("select pg_walfile_name(pg_current_wal_lsn())");
-        return Integer.parseInt(segment.substring(0, 8), 16);
-    }
-
-    private void assertOnAll(String parameter, String value) throws Exception {
-        for (Node node : cluster.nodes()) {
-            assertThat(node.value("show " + parameter)).as(node.name()).isEqualTo(value);
-            assertThat(node.request("GET", "/patroni", "").body())
-                    .doesNotContain("pending_restart");
-        }
-    }
-
-    private String change(String... options) throws Exception {
-        return change(cluster.lab(), options);
-    }
-
-    private static String change(Lab lab, String... options) throws Exception {
-        String edit = "edit-config --force " + String.join(" ", options);
-        assertThat(tool(lab, edit.split(" ")).code()).isZero();
-        ToolRun run = tool(lab, "restart", "demo", "--rolling", "--pending", "--force");
-        assertThat(run.code()).as(run.output()).isZero();
-        return run.output();
-    }
-
-    private static ToolRun tool(Lab lab, String... arguments) throws Exception {
-        ToolRun run = lab.tool("", arguments);
-        System.out.println("$ matriarchctl " + String.join(" ", arguments) + "\n" + run.output());
-        return run;
     }
 
     static Map<String, Long> postmasters(TestCluster cluster) throws LabException {

@@ -16,7 +16,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -25,7 +24,6 @@ import org.junit.jupiter.api.Test;
  * follows the first, and the writes move there and back while clients go on.
  */
 @Tag("real")
-@Tag("long")
 class TwoSitesTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Duration PACE = Duration.ofMillis(25);
@@ -40,10 +38,9 @@ class TwoSitesTest {
     private Lab second;
     private SiteClients clients;
 
-    @BeforeEach
-    void start() throws Exception {
+    private void start(LabPlan plan) throws Exception {
         Course.assumePostgres();
-        sites = TwoSites.prepare(SMALL, Course.home(), WAY);
+        sites = TwoSites.prepare(plan, Course.home(), WAY);
         first = sites.first();
         second = sites.second();
         sites.start();
@@ -62,6 +59,8 @@ class TwoSitesTest {
 
     @Test
     void writesMoveThereAndBackAndNoneIsLost() throws Exception {
+        // No lease has to expire here, so the timeouts can suit a loaded machine.
+        start(SMALL.timed(30, 1, 10));
         LabMember leader = second.member(second.picture().standbyLeader().orElseThrow());
         assertThat(code(leader, "standby-leader")).isEqualTo(200);
         assertThat(code(leader, "primary")).isEqualTo(503);
@@ -72,7 +71,9 @@ class TwoSitesTest {
     }
 
     @Test
+    @Tag("long")
     void aLostStandbyLeaderIsReplacedAndComesBack() throws Exception {
+        start(SMALL);
         String lost = second.picture().standbyLeader().orElseThrow();
         second.loseNode(lost);
         second.await(
@@ -85,7 +86,9 @@ class TwoSitesTest {
 
     /** Each time some server dies on the way. */
     @Test
+    @Tag("long")
     void writesMoveWhileServersDie() throws Exception {
+        start(SMALL);
         Random random = new Random();
         List<Lab> turns = new ArrayList<>(List.of(first, second));
         for (int round = 0; round < Integer.getInteger("sites.rounds", 20); round++) {

@@ -8,16 +8,11 @@ import io.matriarch.lab.LabPlan;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
-import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** A whole cluster on each store: failover, switchover, the store restarted, the store gone. */
 @Tag("real")
@@ -30,35 +25,11 @@ class StoreRoundsTest {
 
     private static final Duration CALM = Duration.ofSeconds(2);
 
-    /**
-     * Stores of which all was green with the very backend that is there, see {@code dev/green}: the
-     * default tier leaves them out.
-     */
-    private static final Set<String> KNOWN =
-            Set.of(System.getProperty("stores.known", "").split(","));
-
-    /** The other end-to-end tests are on etcd. */
-    static Stream<LabPlan.Store> stores() {
-        return Arrays.stream(LabPlan.Store.values())
-                .filter(store -> store != LabPlan.Store.ETCD3)
-                .filter(store -> !KNOWN.contains(store.name().toLowerCase(Locale.ROOT)));
-    }
-
-    @ParameterizedTest(allowZeroInvocations = true)
-    @MethodSource("stores")
-    void theQuickEvents(LabPlan.Store store) throws Exception {
-        run(store, 1, List.of(StoreEvent.SWITCHOVER, StoreEvent.STORE_RESTART));
-    }
-
     @ParameterizedTest
     @EnumSource(LabPlan.Store.class)
     @Tag("long")
     void threeRoundsOfEachEvent(LabPlan.Store store) throws Exception {
-        run(store, Integer.getInteger("stores.rounds", 3), List.of(StoreEvent.values()));
-    }
-
-    private static void run(LabPlan.Store store, int rounds, List<StoreEvent> events)
-            throws Exception {
+        int rounds = Integer.getInteger("stores.rounds", 3);
         LabPlan plan = LabPlan.three().on(store);
         String name = store.name().toLowerCase(Locale.ROOT);
         RoundReport report =
@@ -73,7 +44,7 @@ class StoreRoundsTest {
             Writers writers = Writers.on(lab);
             try {
                 for (int i = 0; i < rounds; i++) {
-                    for (StoreEvent event : events) {
+                    for (StoreEvent event : StoreEvent.values()) {
                         report.add(round(lab, writers, event));
                     }
                 }

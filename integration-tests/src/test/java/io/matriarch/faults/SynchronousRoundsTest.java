@@ -7,7 +7,6 @@ import io.matriarch.lab.LabPlan;
 import io.matriarch.lab.MemberFile;
 import io.matriarch.lab.ToolRun;
 import java.util.List;
-import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,14 +15,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** See {@link FaultRounds}: with synchronous replication no acknowledged row is lost. */
 @Tag("real")
 class SynchronousRoundsTest {
-    /** Seconds of a lease: with a short one a round takes half the time. */
-    private static final int SHORT = 5;
-
-    private static final int USUAL = 20;
     private static final int ROUNDS = Integer.getInteger("faults.rounds", 25);
 
-    private static long lost(int ttl, int standbys, String mode, boolean strict, int rounds)
-            throws Exception {
+    private static long lost(int standbys, String mode, boolean strict) throws Exception {
         String settings =
                 "maximum_lag_on_failover: 1048576\n"
                         + "    synchronous_mode: "
@@ -32,14 +26,13 @@ class SynchronousRoundsTest {
                         + strict;
         LabPlan plan =
                 LabPlan.three()
-                        .timed(ttl, 5, 5)
                         .withMembers(standbys + 1)
                         .customized(
                                 (name, yaml) ->
                                         yaml.replace("maximum_lag_on_failover: 1048576", settings));
         String title =
                 "Synchronous rounds %s%s %d".formatted(mode, strict ? " strict" : "", standbys);
-        return new FaultRounds(plan, title).with(new Operator()).run(rounds);
+        return new FaultRounds(plan, title).with(new Operator()).run(ROUNDS);
     }
 
     /** A third of the faults meets a set of standbys that is being changed. */
@@ -68,38 +61,31 @@ class SynchronousRoundsTest {
         }
     }
 
-    @Test
-    @DisplayName("a few faults lose no acknowledged row in quorum mode")
-    void aFewRounds() throws Exception {
-        assertThat(lost(SHORT, 2, "quorum", false, Integer.getInteger("faults.rounds", 5)))
-                .isZero();
-    }
-
     @Tag("long")
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
     void manyRounds(int standbys) throws Exception {
-        assertThat(lost(USUAL, standbys, "on", false, ROUNDS)).isZero();
+        assertThat(lost(standbys, "on", false)).isZero();
     }
 
     @Tag("long")
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
     void manyRoundsInStrictMode(int standbys) throws Exception {
-        assertThat(lost(USUAL, standbys, "on", true, ROUNDS)).isZero();
+        assertThat(lost(standbys, "on", true)).isZero();
     }
 
     @Tag("long")
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
     void manyRoundsInQuorumMode(int standbys) throws Exception {
-        assertThat(lost(USUAL, standbys, "quorum", false, ROUNDS)).isZero();
+        assertThat(lost(standbys, "quorum", false)).isZero();
     }
 
     /** Else the rounds above prove nothing. */
     @Tag("long")
     @Test
     void theSameFaultsLoseRowsWithoutTheMode() throws Exception {
-        assertThat(lost(USUAL, 2, "off", false, ROUNDS)).isPositive();
+        assertThat(lost(2, "off", false)).isPositive();
     }
 }

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The ways in which a test makes PostgreSQL hang. The member's daemon keeps running. */
-enum Hang {
+public enum Hang {
     ALL_PROCESSES_STOPPED("connection"),
     POSTMASTER_STOPPED("connection"),
     DATA_DISK_FROZEN("data_disk"),

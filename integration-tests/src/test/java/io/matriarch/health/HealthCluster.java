@@ -23,8 +23,8 @@ import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** Three members with a short {@code primary_health.timeout}, shared by the tests of one class. */
-final class HealthCluster implements AfterEachCallback, AfterAllCallback {
+/** A cluster in which PostgreSQL is made to hang, shared by the tests of one class. */
+public final class HealthCluster implements AfterEachCallback, AfterAllCallback {
     static final Duration TIMEOUT = Duration.ofSeconds(5);
     static final Duration LOOP_WAIT = Duration.ofSeconds(2);
 
@@ -35,9 +35,17 @@ final class HealthCluster implements AfterEachCallback, AfterAllCallback {
     private static final int DISK_MEGABYTES = 500;
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    private final TestCluster cluster = new TestCluster();
+    private final TestCluster cluster;
     private final Map<String, FrozenDisk> dataDisks = new HashMap<>();
     private final Map<String, FrozenDisk> walDisks = new HashMap<>();
+
+    HealthCluster() {
+        this(new TestCluster());
+    }
+
+    public HealthCluster(TestCluster cluster) {
+        this.cluster = cluster;
+    }
 
     static LabPlan plan(Store store, String mode) {
         return Plans.withDynamic(
@@ -47,7 +55,7 @@ final class HealthCluster implements AfterEachCallback, AfterAllCallback {
                 "primary_health: {mode: '%s', timeout: %d}".formatted(mode, TIMEOUT.toSeconds()));
     }
 
-    TestCluster members() {
+    public TestCluster members() {
         return cluster;
     }
 
@@ -104,7 +112,7 @@ final class HealthCluster implements AfterEachCallback, AfterAllCallback {
     }
 
     /** Waits until all members are healthy, removes earlier commits, and returns the primary. */
-    Node reset() throws Exception {
+    public Node reset() throws Exception {
         Node primary = cluster.awaitHealthy();
         primary.execute("truncate commits");
         cluster.awaitReplication(primary, cluster.others(primary));
@@ -115,7 +123,7 @@ final class HealthCluster implements AfterEachCallback, AfterAllCallback {
     }
 
     /** Changes the dynamic configuration, and waits until all members have read it. */
-    void configure(Node primary, String patch) throws Exception {
+    public void configure(Node primary, String patch) throws Exception {
         HttpResponse<String> response = primary.request("PATCH", "/config", patch);
         assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
         JsonNode stored = JSON.readTree(response.body());

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.function.Executable;
  *
  * @param time from the beginning of the hang to the first commit of the new primary
  */
-record Takeover(Node newPrimary, Duration time) {
+public record Takeover(Node newPrimary, Duration time) {
     /** The longest time that an automatic failover may take. */
     static final Duration LIMIT =
             HealthCluster.TIMEOUT
@@ -38,7 +38,7 @@ record Takeover(Node newPrimary, Duration time) {
      * @param writers the members on which clients try to commit all the time
      * @param operator what is done while the primary hangs
      */
-    static Takeover run(
+    public static Takeover run(
             HealthCluster cluster, Node old, Hang hang, List<Node> writers, Executable operator)
             throws Throwable {
         TestCluster members = cluster.members();

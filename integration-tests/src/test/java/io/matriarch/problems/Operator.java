@@ -16,12 +16,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** What an operator does in an incident. */
-final class Operator {
+public final class Operator {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final TestCluster cluster;
 
-    Operator(TestCluster cluster) {
+    public Operator(TestCluster cluster) {
         this.cluster = cluster;
     }
 
@@ -37,7 +37,7 @@ final class Operator {
     }
 
     /** Waits until the member reports exactly these problems, and returns {@link #explain()}. */
-    String awaitOnly(Node asked, String... codes) throws Exception {
+    public String awaitOnly(Node asked, String... codes) throws Exception {
         cluster.await("the problems " + List.of(codes), () -> codes(asked).equals(List.of(codes)));
         return explain();
     }
@@ -49,7 +49,7 @@ final class Operator {
     }
 
     /** Waits until all members stream and none reports a problem, and returns the primary. */
-    Node awaitNoProblems() {
+    public Node awaitNoProblems() {
         Node primary = cluster.awaitHealthy();
         for (Node node : cluster.nodes()) {
             cluster.await("no problems on " + node.name(), () -> codes(node).isEmpty());
@@ -65,12 +65,12 @@ final class Operator {
         return run.output();
     }
 
-    ToolRun check() throws Exception {
+    public ToolRun check() throws Exception {
         return cluster.lab().tool("", "explain", "--check");
     }
 
     /** Pastes the first command of the explanation into a shell, and confirms its questions. */
-    void runFirstCommand(String explanation) throws Exception {
+    public void runFirstCommand(String explanation) throws Exception {
         String label = "    Command:  ";
         String command =
                 explanation

@@ -78,16 +78,6 @@ class PrimaryProblemsTest {
     }
 
     @Test
-    void aHungPrimaryIsReplacedByTheCommand() throws Exception {
-        Signals.freeze(primary.postmaster());
-
-        String explanation = operator.awaitOnly(replica, "primary_cannot_commit");
-        assertThat(explanation).contains("new connections get no response");
-        operator.runFirstCommand(explanation);
-        cluster.awaitPrimary(cluster.others(primary));
-    }
-
-    @Test
     void aFailingArchiverIsNamed() throws Exception {
         archiveWith("false");
         Operator.switchWal(primary, 1);

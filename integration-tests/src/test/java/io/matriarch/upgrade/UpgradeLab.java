@@ -24,6 +24,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
@@ -31,7 +32,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * Three members in synchronous mode, each with a tablespace and a separate WAL directory. A client
  * keeps committing rows on every member that accepts writes.
  */
-final class UpgradeLab implements AfterEachCallback {
+public final class UpgradeLab implements AfterEachCallback {
     private static final String CREDENTIALS =
             "  authentication: {username: admin, password: secret}\n";
 
@@ -53,15 +54,33 @@ final class UpgradeLab implements AfterEachCallback {
                 || (select string_agg(s::text, '' order by i) from spaced s) || lo_get(4711)::text)
             """;
 
-    final TestCluster cluster = new TestCluster();
+    final TestCluster cluster;
     private final List<Thread> writers = new ArrayList<>();
     private final Set<Long> acknowledged = ConcurrentHashMap.newKeySet();
     private final AtomicLong ids = new AtomicLong();
     private String checksum = "";
     private int commands;
 
+    UpgradeLab() {
+        this(new TestCluster());
+    }
+
+    public UpgradeLab(TestCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    /** Skips the test if the version is missing. Without this check, the test would download it. */
+    public static void assumeInstalled(int major) throws IOException, InterruptedException {
+        Process check =
+                new ProcessBuilder("../dev/postgresql", "--check", Integer.toString(major))
+                        .redirectErrorStream(true)
+                        .start();
+        String output = new String(check.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        Assumptions.assumeFalse(check.waitFor() == 1, output.strip());
+    }
+
     /** The binaries of a major version. */
-    static String binDir(int major) throws IOException, InterruptedException {
+    public static String binDir(int major) throws IOException, InterruptedException {
         Process process =
                 new ProcessBuilder("../dev/postgresql", Integer.toString(major))
                         .redirectError(ProcessBuilder.Redirect.INHERIT)
@@ -77,7 +96,7 @@ final class UpgradeLab implements AfterEachCallback {
      *
      * @param dynamicLines of the dynamic configuration, or parameters for the WAL and its archive
      */
-    Node start(LabPlan.Store store, int major, String... dynamicLines) throws Exception {
+    public Node start(LabPlan.Store store, int major, String... dynamicLines) throws Exception {
         String binDir = binDir(major);
         LabPlan plan =
                 Plans.withDynamic(
@@ -192,7 +211,7 @@ final class UpgradeLab implements AfterEachCallback {
     }
 
     /** A command that runs as the members' user. */
-    record Command(Process process, Path log) {
+    public record Command(Process process, Path log) {
         String output() throws IOException {
             return Files.readString(log);
         }
@@ -202,7 +221,7 @@ final class UpgradeLab implements AfterEachCallback {
             return process.exitValue();
         }
 
-        String succeed() throws IOException, InterruptedException {
+        public String succeed() throws IOException, InterruptedException {
             assertThat(await()).as(output()).isZero();
             return output();
         }
@@ -224,7 +243,7 @@ final class UpgradeLab implements AfterEachCallback {
         }
     }
 
-    Command ctl(String... arguments) throws Exception {
+    public Command ctl(String... arguments) throws Exception {
         return begin(cluster.lab().toolOf(LabPlan.Product.MATRIARCH, arguments));
     }
 
@@ -285,7 +304,7 @@ final class UpgradeLab implements AfterEachCallback {
     }
 
     /** The member whose PostgreSQL is stopped. */
-    Node spare() throws InterruptedException {
+    public Node spare() throws InterruptedException {
         List<Node> stopped = new ArrayList<>();
         for (Node node : cluster.nodes()) {
             if (node.status("/health") != 200) {
@@ -297,7 +316,7 @@ final class UpgradeLab implements AfterEachCallback {
     }
 
     /** Checks that these members run this version, and have the tables and all commits. */
-    Node verify(int major, List<Node> nodes) throws Exception {
+    public Node verify(int major, List<Node> nodes) throws Exception {
         Node primary = cluster.awaitPrimary(nodes);
         awaitCommit();
         Set<Long> expected = commits();
@@ -333,7 +352,7 @@ final class UpgradeLab implements AfterEachCallback {
     }
 
     /** Checks that nothing of an upgrade or of another version is left. */
-    void verifyClean(int major) throws Exception {
+    public void verifyClean(int major) throws Exception {
         for (Node node : cluster.nodes()) {
             assertThat(directory().resolve(node.name() + ".upgrade")).doesNotExist();
             assertThat(directory().resolve(node.name() + ".upgrade-check")).doesNotExist();

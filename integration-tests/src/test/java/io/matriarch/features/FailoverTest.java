@@ -1,0 +1,47 @@
+package io.matriarch.features;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.election.Node;
+import io.matriarch.election.TestCluster;
+import io.matriarch.election.Workload;
+import io.matriarch.lab.LabPlan;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** On every DCS, the leader lease moves when it is released and when it expires. */
+@Tag("real")
+class FailoverTest {
+    @RegisterExtension final TestCluster cluster = TestCluster.failingFast();
+
+    @ParameterizedTest
+    @EnumSource(LabPlan.Store.class)
+    void aReplicaTakesOverInASwitchoverAndFromALostNode(LabPlan.Store dcs) throws Exception {
+        // Embedded Raft needs a majority after the loss. Consul has no shorter lease than 20 s.
+        Node first =
+                cluster.start(
+                        LabPlan.three().on(dcs).withMembers(dcs.isApart() ? 2 : 3).timed(20, 2, 8));
+        Node second = cluster.others(first).get(0);
+
+        try (Workload workload = Workload.start(cluster)) {
+            workload.awaitCommits(first);
+            cluster.switchover(first, second);
+            assertThat(cluster.awaitHealthy()).isSameAs(second);
+            workload.awaitCommits(second);
+            workload.assertNoLoss(second);
+
+            List<Node> survivors = cluster.others(second);
+            second.commitRows("replicated");
+            cluster.awaitReplication(second, survivors);
+            second.kill();
+
+            Node promoted = cluster.awaitPrimary(survivors);
+            workload.awaitCommits(promoted);
+            assertThat(promoted.rows("replicated")).isEqualTo(TestCluster.ROWS);
+            workload.assertNoSplitBrain();
+        }
+    }
+}

@@ -1,0 +1,122 @@
+package io.matriarch.features;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.election.Node;
+import io.matriarch.election.TestCluster;
+import io.matriarch.election.Workload;
+import io.matriarch.endtoend.RollingRestarts;
+import io.matriarch.health.Hang;
+import io.matriarch.health.HealthCluster;
+import io.matriarch.health.Takeover;
+import io.matriarch.lab.LabPlan;
+import io.matriarch.lab.Signals;
+import io.matriarch.lab.ToolRun;
+import io.matriarch.problems.Operator;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Four features on one cluster of two members. Each test also runs alone. */
+@Tag("real")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class OperationsTest {
+    @RegisterExtension
+    static final HealthCluster SHARED = new HealthCluster(TestCluster.failingFast());
+
+    private final TestCluster cluster = SHARED.members();
+    private Node primary;
+    private Node replica;
+
+    @BeforeAll
+    static void start() throws Exception {
+        SHARED.members().start(LabPlan.three().withMembers(2).timed(20, 2, 8));
+    }
+
+    @BeforeEach
+    void reset() throws Exception {
+        primary = SHARED.reset();
+        replica = cluster.others(primary).get(0);
+        SHARED.configure(primary, "{\"primary_health\": null}");
+    }
+
+    @Test
+    @Order(1)
+    void rollingRestartAppliesAParameter() throws Exception {
+        RollingRestarts restarts = new RollingRestarts(cluster);
+        try (Workload workload = Workload.start(cluster)) {
+            workload.awaitCommits(primary);
+
+            restarts.assertRolls(1, () -> restarts.change("--pg", "max_connections=70"));
+
+            restarts.assertOnAll("max_connections", "70");
+            workload.awaitCommits(replica);
+            workload.assertNoLoss(replica);
+        }
+    }
+
+    /** This comes before the hangs, after which the old primary needs a rewind, too. */
+    @Test
+    @Order(2)
+    void divergedPrimaryIsRewound() throws Exception {
+        primary.execute("create table unchanged as select 1; checkpoint");
+        Path table =
+                primary.dataDirectory()
+                        .resolve(primary.value("select pg_relation_filepath('unchanged')"));
+        // A rewind keeps this file, and a base backup would replace it.
+        Path original = Files.createLink(cluster.lab().directory().resolve("unchanged"), table);
+        primary.commitRows("replicated");
+        cluster.awaitReplication(primary, cluster.others(primary));
+        primary.freezeWalSender(replica);
+        primary.commitRows("diverged");
+        primary.kill();
+        cluster.awaitPrimary(cluster.others(primary)).commitRows("new");
+
+        primary.start();
+
+        cluster.await(
+                "the new commits on the old primary",
+                () -> primary.rows("new") == TestCluster.ROWS);
+        assertThat(cluster.awaitHealthy()).isSameAs(replica);
+        assertThat(primary.rows("replicated")).isEqualTo(TestCluster.ROWS);
+        assertThat(primary.rows("diverged")).isZero();
+        assertThat(Files.isSameFile(table, original)).as("the old data directory is kept").isTrue();
+    }
+
+    @Test
+    @Order(3)
+    void hungPrimaryIsReplaced() throws Throwable {
+        SHARED.configure(primary, "{\"primary_health\": {\"timeout\": 5}}");
+
+        Takeover takeover =
+                Takeover.run(
+                        SHARED, primary, Hang.ALL_PROCESSES_STOPPED, cluster.nodes(), () -> {});
+
+        assertThat(takeover.newPrimary()).isSameAs(replica);
+    }
+
+    @Test
+    @Order(4)
+    void explainNamesTheCauseAndAWorkingRemedy() throws Exception {
+        SHARED.configure(primary, "{\"primary_health\": {\"mode\": \"observe\", \"timeout\": 5}}");
+        Operator operator = new Operator(cluster);
+        operator.awaitNoProblems();
+
+        Signals.freeze(primary.postmaster());
+
+        String explanation = operator.awaitOnly(replica, "primary_cannot_commit");
+        assertThat(explanation).contains("new connections get no response");
+        ToolRun check = operator.check();
+        assertThat(check.code()).as(check.output()).isEqualTo(2);
+        operator.runFirstCommand(explanation);
+        cluster.awaitPrimary(cluster.others(primary));
+        operator.awaitNoProblems();
+    }
+}
