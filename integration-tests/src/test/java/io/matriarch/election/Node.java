@@ -105,11 +105,11 @@ public final class Node {
         daemon.waitFor();
     }
 
-    void killDaemon() throws InterruptedException {
+    public void killDaemon() throws InterruptedException {
         daemon().destroyForcibly().waitFor();
     }
 
-    void killPostmaster() throws LabException {
+    public void killPostmaster() throws LabException {
         Signals.kill(postmaster());
     }
 

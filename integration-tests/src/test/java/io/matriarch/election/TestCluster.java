@@ -51,7 +51,7 @@ public final class TestCluster implements AfterEachCallback {
         this.timeout = timeout;
     }
 
-    /** For the short tests: each wait fails after one minute instead of three. */
+    /** For the short tests: waits fail after one minute instead of three. */
     public static TestCluster failingFast() {
         return new TestCluster(Duration.ofMinutes(1));
     }
@@ -75,7 +75,7 @@ public final class TestCluster implements AfterEachCallback {
     public Node startMembers() throws Exception {
         nodes.get(0).start();
         if (lab.plan().store().isApart()) {
-            awaitPrimary(nodes);
+            polling("the bootstrap").atMost(TIMEOUT).until(() -> primaryAmong(nodes).isPresent());
         }
         for (Node node : others(nodes.get(0))) {
             node.start();
@@ -127,20 +127,23 @@ public final class TestCluster implements AfterEachCallback {
     public Node awaitPrimary(List<Node> candidates) {
         return awaitNode(
                 "a primary among " + candidates.stream().map(Node::name).toList(),
-                () -> {
-                    for (Node node : candidates) {
-                        if (node.status("/primary") == 200 && node.isPrimary()) {
-                            return Optional.of(node);
-                        }
-                    }
-                    return Optional.empty();
-                });
+                () -> primaryAmong(candidates));
+    }
+
+    private static Optional<Node> primaryAmong(List<Node> candidates) throws InterruptedException {
+        for (Node node : candidates) {
+            if (node.status("/primary") == 200 && node.isPrimary()) {
+                return Optional.of(node);
+            }
+        }
+        return Optional.empty();
     }
 
     /** Waits until all other members stream from a primary, and returns the primary. */
     public Node awaitHealthy() {
+        // This can include initdb and a base backup, so it never fails fast.
         return awaitNode(
-                "a primary from which all other members stream",
+                polling("a primary from which all other members stream").atMost(TIMEOUT),
                 () -> {
                     ClusterPicture picture = lab.picture();
                     if (!lab.isWhole(picture)) {
@@ -186,7 +189,7 @@ public final class TestCluster implements AfterEachCallback {
     }
 
     /** Turns maintenance mode on or off, and waits until these members report the change. */
-    void setPaused(boolean paused, List<Node> running) throws Exception {
+    public void setPaused(boolean paused, List<Node> running) throws Exception {
         HttpResponse<String> response =
                 running.get(0).request("PATCH", "/config", "{\"pause\": " + paused + "}");
         assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
@@ -224,7 +227,11 @@ public final class TestCluster implements AfterEachCallback {
     }
 
     private Node awaitNode(String what, Callable<Optional<Node>> search) {
-        return polling(what).until(search, Optional::isPresent).orElseThrow();
+        return awaitNode(polling(what), search);
+    }
+
+    private static Node awaitNode(ConditionFactory polling, Callable<Optional<Node>> search) {
+        return polling.until(search, Optional::isPresent).orElseThrow();
     }
 
     private ConditionFactory polling(String what) {

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The beginning of {@link DebianPathTest}, on two machines, and a failover. */
 @Tag("real")
+@Tag("long")
 class DebianPackageTest {
     private static final StepTable STEPS = new StepTable();
 

@@ -233,6 +233,7 @@ class MixedClusterTest {
 
     /** The server goes on under the new daemon, which finds the records of its own name. */
     @Test
+    @Tag("long")
     @Order(8)
     void eachTakesThePlaceOfTheOtherAtALeader() throws Exception {
         COURSE.awaitLeader(OURS);

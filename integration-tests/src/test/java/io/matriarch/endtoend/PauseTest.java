@@ -20,6 +20,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Maintenance mode: members do what they are told, and nothing by themselves. */
 @Tag("real")
+@Tag("long")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class PauseTest {
     private static final LabPlan PLAN = LabPlan.three().timed(6, 5, 5);

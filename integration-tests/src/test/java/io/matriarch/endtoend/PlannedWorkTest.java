@@ -17,6 +17,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The second half of the lab, in a new cluster. */
 @Tag("real")
+@Tag("long")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class PlannedWorkTest implements PlannedSteps {
     @RegisterExtension

@@ -38,13 +38,13 @@ class TwoSitesTest {
     private Lab second;
     private SiteClients clients;
 
-    private void start(LabPlan plan) throws Exception {
+    private void start(LabPlan plan, Duration pace) throws Exception {
         Course.assumePostgres();
         sites = TwoSites.prepare(plan, Course.home(), WAY);
         first = sites.first();
         second = sites.second();
         sites.start();
-        clients = SiteClients.start(sites, PACE);
+        clients = SiteClients.start(sites, pace);
     }
 
     @AfterEach
@@ -59,8 +59,8 @@ class TwoSitesTest {
 
     @Test
     void writesMoveThereAndBackAndNoneIsLost() throws Exception {
-        // No lease has to expire here, so the timeouts can suit a loaded machine.
-        start(SMALL.timed(30, 1, 10));
+        // No lease has to expire here, so the timeouts and the clients can suit a loaded machine.
+        start(SMALL.timed(30, 2, 10), PACE.multipliedBy(4));
         LabMember leader = second.member(second.picture().standbyLeader().orElseThrow());
         assertThat(code(leader, "standby-leader")).isEqualTo(200);
         assertThat(code(leader, "primary")).isEqualTo(503);
@@ -73,7 +73,7 @@ class TwoSitesTest {
     @Test
     @Tag("long")
     void aLostStandbyLeaderIsReplacedAndComesBack() throws Exception {
-        start(SMALL);
+        start(SMALL, PACE);
         String lost = second.picture().standbyLeader().orElseThrow();
         second.loseNode(lost);
         second.await(
@@ -88,7 +88,7 @@ class TwoSitesTest {
     @Test
     @Tag("long")
     void writesMoveWhileServersDie() throws Exception {
-        start(SMALL);
+        start(SMALL, PACE);
         Random random = new Random();
         List<Lab> turns = new ArrayList<>(List.of(first, second));
         for (int round = 0; round < Integer.getInteger("sites.rounds", 20); round++) {

@@ -96,6 +96,7 @@ class DeadDaemonTest {
     private final List<String> report = new ArrayList<>();
 
     @Test
+    @Tag("long")
     void noServerOutlivesItsLease() throws Exception {
         rounds(Store.ETCD3, 1, Duration.ZERO);
     }

@@ -32,6 +32,7 @@ class InheritedPrimaryTest {
 
     @Test
     @DisplayName("a restarted daemon that is cut off stops the primary that it finds")
+    @Tag("long")
     void restartedWithoutStore() throws Exception {
         try (Lab lab = Product.lab(PLAN)) {
             lab.start();

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** The leader's host loses its network, for real. */
 @Tag("real")
+@Tag("long")
 class LostNetworkTest {
     private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final int SOME_ROWS = 50;

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** A container whose first process does not reap: whoever is killed there stays as a zombie. */
 @Tag("real")
+@Tag("long")
 class ZombiePostmasterTest {
     /** Well before the lease of one that is taken for alive could have ended. */
     private static final Duration FEW_SECONDS = Duration.ofSeconds(LabPlan.three().ttl() * 3L / 4);

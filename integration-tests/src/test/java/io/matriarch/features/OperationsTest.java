@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Four features on one cluster of two members. Each test also runs alone. */
+/** Several features on one cluster of two members. Each test also runs alone. */
 @Tag("real")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class OperationsTest {
@@ -118,5 +118,37 @@ class OperationsTest {
         operator.runFirstCommand(explanation);
         cluster.awaitPrimary(cluster.others(primary));
         operator.awaitNoProblems();
+    }
+
+    @Test
+    @Order(5)
+    void maintenanceModeLeavesPostgresqlAlone() throws Exception {
+        cluster.setPaused(true, cluster.nodes());
+        try {
+            replica.killPostmaster();
+            cluster.await(
+                    "the HA loop to notice",
+                    () -> !replica.logLines("PAUSE: postgres is not running").isEmpty());
+            assertThat(replica.status("/health")).isEqualTo(503);
+        } finally {
+            cluster.setPaused(false, cluster.nodes());
+        }
+        cluster.await("the replica to be started", () -> replica.status("/replica") == 200);
+    }
+
+    @Test
+    @Order(6)
+    void primaryWithoutItsDaemonIsFenced() throws Exception {
+        try (Workload workload = Workload.start(cluster)) {
+            workload.awaitCommits(primary);
+
+            primary.killDaemon();
+
+            workload.awaitCommits(replica);
+            workload.assertNoSplitBrain();
+            assertThat(primary.isPrimary()).as("the old primary accepts writes").isFalse();
+        } finally {
+            primary.start();
+        }
     }
 }

@@ -9,6 +9,8 @@
  * hung primary             OperationsTest.hungPrimaryIsReplaced
  * explain in an incident   OperationsTest.explainNamesTheCauseAndAWorkingRemedy
  * rewind                   OperationsTest.divergedPrimaryIsRewound
+ * maintenance mode         OperationsTest.maintenanceModeLeavesPostgresqlAlone
+ * fencing                  OperationsTest.primaryWithoutItsDaemonIsFenced
  * poolers                  PoolerSwitchoverTest
  * major upgrade            UpgradeTest
  * standby cluster          endtoend.TwoSitesTest.writesMoveThereAndBackAndNoneIsLost
