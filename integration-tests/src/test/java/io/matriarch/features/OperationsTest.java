@@ -1,6 +1,7 @@
 package io.matriarch.features;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.matriarch.election.Node;
 import io.matriarch.election.TestCluster;
@@ -15,6 +16,7 @@ import io.matriarch.lab.ToolRun;
 import io.matriarch.problems.Operator;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.MethodOrderer;
@@ -129,7 +131,8 @@ class OperationsTest {
             cluster.await(
                     "the HA loop to notice",
                     () -> !replica.logLines("PAUSE: postgres is not running").isEmpty());
-            assertThat(replica.status("/health")).isEqualTo(503);
+            cluster.await("the health check to fail", () -> replica.status("/health") == 503);
+            assertThatThrownBy(replica::connect).isInstanceOf(SQLException.class);
         } finally {
             cluster.setPaused(false, cluster.nodes());
         }
