@@ -30,7 +30,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  */
 public final class TestCluster implements AfterEachCallback {
     /** How many rows {@link Node#commitRows} commits. */
-    static final int ROWS = 100;
+    public static final int ROWS = 100;
 
     /** Stands for the cluster's directory in a configuration file. */
     static final String DIRECTORY = "@DIRECTORY@";
@@ -38,9 +38,23 @@ public final class TestCluster implements AfterEachCallback {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final Duration POLL = Duration.ofMillis(300);
 
+    private final Duration timeout;
     private Lab lab;
     private List<Node> nodes = List.of();
     private Optional<Path> home = Optional.empty();
+
+    public TestCluster() {
+        this(TIMEOUT);
+    }
+
+    private TestCluster(Duration timeout) {
+        this.timeout = timeout;
+    }
+
+    /** For the short tests: waits fail after one minute instead of three. */
+    public static TestCluster failingFast() {
+        return new TestCluster(Duration.ofMinutes(1));
+    }
 
     /**
      * Starts a healthy cluster, and returns its primary. Except on embedded Raft, that is node1.
@@ -61,7 +75,7 @@ public final class TestCluster implements AfterEachCallback {
     public Node startMembers() throws Exception {
         nodes.get(0).start();
         if (lab.plan().store().isApart()) {
-            awaitPrimary(nodes);
+            polling("the bootstrap").atMost(TIMEOUT).until(() -> primaryAmong(nodes).isPresent());
         }
         for (Node node : others(nodes.get(0))) {
             node.start();
@@ -113,20 +127,23 @@ public final class TestCluster implements AfterEachCallback {
     public Node awaitPrimary(List<Node> candidates) {
         return awaitNode(
                 "a primary among " + candidates.stream().map(Node::name).toList(),
-                () -> {
-                    for (Node node : candidates) {
-                        if (node.status("/primary") == 200 && node.isPrimary()) {
-                            return Optional.of(node);
-                        }
-                    }
-                    return Optional.empty();
-                });
+                () -> primaryAmong(candidates));
+    }
+
+    private static Optional<Node> primaryAmong(List<Node> candidates) throws InterruptedException {
+        for (Node node : candidates) {
+            if (node.status("/primary") == 200 && node.isPrimary()) {
+                return Optional.of(node);
+            }
+        }
+        return Optional.empty();
     }
 
     /** Waits until all other members stream from a primary, and returns the primary. */
     public Node awaitHealthy() {
+        // This can include initdb and a base backup, so it never fails fast.
         return awaitNode(
-                "a primary from which all other members stream",
+                polling("a primary from which all other members stream").atMost(TIMEOUT),
                 () -> {
                     ClusterPicture picture = lab.picture();
                     if (!lab.isWhole(picture)) {
@@ -166,13 +183,13 @@ public final class TestCluster implements AfterEachCallback {
         await("replication to " + names, () -> primary.column(query).containsAll(names));
     }
 
-    void switchover(Node primary, Node candidate) throws Exception {
+    public void switchover(Node primary, Node candidate) throws Exception {
         lab.rest().switchover(lab.member(primary.name()), primary.name(), candidate.name());
         awaitPrimary(List.of(candidate));
     }
 
     /** Turns maintenance mode on or off, and waits until these members report the change. */
-    void setPaused(boolean paused, List<Node> running) throws Exception {
+    public void setPaused(boolean paused, List<Node> running) throws Exception {
         HttpResponse<String> response =
                 running.get(0).request("PATCH", "/config", "{\"pause\": " + paused + "}");
         assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
@@ -210,12 +227,16 @@ public final class TestCluster implements AfterEachCallback {
     }
 
     private Node awaitNode(String what, Callable<Optional<Node>> search) {
-        return polling(what).until(search, Optional::isPresent).orElseThrow();
+        return awaitNode(polling(what), search);
     }
 
-    private static ConditionFactory polling(String what) {
+    private static Node awaitNode(ConditionFactory polling, Callable<Optional<Node>> search) {
+        return polling.until(search, Optional::isPresent).orElseThrow();
+    }
+
+    private ConditionFactory polling(String what) {
         return Awaitility.await(what)
-                .atMost(TIMEOUT)
+                .atMost(timeout)
                 .pollDelay(Duration.ZERO)
                 .pollInterval(POLL)
                 .ignoreExceptionsInstanceOf(SQLException.class);
