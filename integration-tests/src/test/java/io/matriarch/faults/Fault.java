@@ -87,6 +87,23 @@ enum Fault {
             victim.reconnect();
         }
     },
+    /** Lasts long enough for another member to take over from a leader. */
+    CUT_OFF_PAST_THE_LEASE {
+        @Override
+        void strike(Lab lab, LabMember victim) {
+            victim.cutOff();
+        }
+
+        @Override
+        Duration lasts(Random random, Duration ttl) {
+            return ttl.plus(ttl.dividedBy(2));
+        }
+
+        @Override
+        void end(Lab lab, LabMember victim) {
+            victim.reconnect();
+        }
+    },
     /** The machine stands still and is started again when somebody else leads. */
     NODE_LOST {
         @Override

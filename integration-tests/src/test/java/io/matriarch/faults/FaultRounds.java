@@ -101,6 +101,16 @@ final class FaultRounds {
         return this;
     }
 
+    /** Adds a first round in which this fault strikes the leader. */
+    FaultRounds startingWith(Fault fault) {
+        Strike.Choice later = choice;
+        return striking(
+                (members, leader, round, random) ->
+                        round == 0
+                                ? new Strike(fault, leader)
+                                : later.next(members, leader, round - 1, random));
+    }
+
     /** How many acknowledged rows were lost. */
     long run(int rounds) throws Exception {
         long seed = Long.getLong("faults.seed", System.nanoTime() & 0xffffff);

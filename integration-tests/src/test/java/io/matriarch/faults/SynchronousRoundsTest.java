@@ -17,7 +17,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SynchronousRoundsTest {
     private static final int ROUNDS = Integer.getInteger("faults.rounds", 25);
 
-    private static long lost(int standbys, String mode, boolean strict) throws Exception {
+    private static long lost(int standbys, String mode, boolean strict, int randomRounds)
+            throws Exception {
         String settings =
                 "maximum_lag_on_failover: 1048576\n"
                         + "    synchronous_mode: "
@@ -32,7 +33,10 @@ class SynchronousRoundsTest {
                                         yaml.replace("maximum_lag_on_failover: 1048576", settings));
         String title =
                 "Synchronous rounds %s%s %d".formatted(mode, strict ? " strict" : "", standbys);
-        return new FaultRounds(plan, title).with(new Operator()).run(ROUNDS);
+        return new FaultRounds(plan, title)
+                .startingWith(Fault.CUT_OFF_PAST_THE_LEASE)
+                .with(new Operator())
+                .run(1 + randomRounds);
     }
 
     /** A third of the faults meets a set of standbys that is being changed. */
@@ -65,27 +69,27 @@ class SynchronousRoundsTest {
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
     void manyRounds(int standbys) throws Exception {
-        assertThat(lost(standbys, "on", false)).isZero();
+        assertThat(lost(standbys, "on", false, ROUNDS)).isZero();
     }
 
     @Tag("long")
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
     void manyRoundsInStrictMode(int standbys) throws Exception {
-        assertThat(lost(standbys, "on", true)).isZero();
+        assertThat(lost(standbys, "on", true, ROUNDS)).isZero();
     }
 
     @Tag("long")
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
     void manyRoundsInQuorumMode(int standbys) throws Exception {
-        assertThat(lost(standbys, "quorum", false)).isZero();
+        assertThat(lost(standbys, "quorum", false, ROUNDS)).isZero();
     }
 
     /** Else the rounds above prove nothing. */
     @Tag("long")
     @Test
-    void theSameFaultsLoseRowsWithoutTheMode() throws Exception {
-        assertThat(lost(2, "off", false)).isPositive();
+    void theFirstFaultLosesRowsWithoutTheMode() throws Exception {
+        assertThat(lost(2, "off", false, 0)).isPositive();
     }
 }
