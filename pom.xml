@@ -57,7 +57,7 @@
     <testcontainers.version>2.0.2</testcontainers.version>
     <!-- Checkstyle 13 needs Java 21. -->
     <checkstyle.version>12.3.1</checkstyle.version>
-    <!-- Tags of JUnit tests: quick = no tag; "slow" takes a minute; "real" needs servers; "long" belongs to a suite of ./test long. -->
+    <!-- Tags of JUnit tests: quick = no tag; "slow" takes a minute; "real" needs servers; "slow-rule" and "long" belong to a suite of ./test long. -->
     <tests.groups/>
     <tests.excluded>slow,real,long</tests.excluded>
     <!-- A test that hangs fails by its name long before the run is ended from outside. -->

@@ -1,20 +1,5 @@
 /**
- * One short test on real servers for each feature. {@code ./test} runs them all; the long suites
- * test the details.
- *
- * <pre>
- * failover on every DCS    FailoverTest
- * synchronous failover     SynchronousFailoverTest
- * rolling restart          OperationsTest.rollingRestartAppliesAParameter
- * hung primary             OperationsTest.hungPrimaryIsReplaced
- * explain in an incident   OperationsTest.explainNamesTheCauseAndAWorkingRemedy
- * rewind                   OperationsTest.divergedPrimaryIsRewound
- * maintenance mode         OperationsTest.maintenanceModeLeavesPostgresqlAlone
- * fencing                  OperationsTest.primaryWithoutItsDaemonIsFenced
- * poolers                  PoolerSwitchoverTest
- * major upgrade            UpgradeTest
- * standby cluster          endtoend.TwoSitesTest.writesMoveThereAndBackAndNoneIsLost
- * cluster with Patroni     endtoend.MixedClusterTest
- * </pre>
+ * One short test on real servers for each feature; {@code docs/testing.md} lists them. {@code
+ * ./test} runs them all, and the long suites test the details.
  */
 package io.matriarch.features;

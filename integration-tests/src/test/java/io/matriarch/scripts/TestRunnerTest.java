@@ -141,7 +141,8 @@ class TestRunnerTest {
 
     @Test
     void aSuiteIsStoppedAtItsTimeLimit() throws Exception {
-        Result result = tree.run("DURATION=600 MATRIARCH_TEST_SUITE_MINUTES=0.01 ./test long first");
+        Result result =
+                tree.run("DURATION=600 MATRIARCH_TEST_SUITE_MINUTES=0.01 ./test long first");
 
         assertThat(result.code()).isOne();
         assertThat(result.output()).contains("FAILED: suite first exceeded its limit");
