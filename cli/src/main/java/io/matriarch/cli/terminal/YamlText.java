@@ -41,15 +41,7 @@ public final class YamlText {
      */
     public static Object parse(String text) {
         YamlLimits.check(text);
-        DumperOptions unused = new DumperOptions();
-        LoaderOptions options = YamlLimits.options();
-        return new Yaml(
-                        new SafeConstructor(options),
-                        new Representer(unused),
-                        unused,
-                        options,
-                        io.matriarch.engine.config.value.YamlText.resolver())
-                .load(text);
+        return YamlLimits.loader(YamlLimits.options()).load(text);
     }
 
     /**

@@ -5,7 +5,10 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
+import org.yaml.snakeyaml.DumperOptions;
 import org.yaml.snakeyaml.LoaderOptions;
+import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.constructor.SafeConstructor;
 import org.yaml.snakeyaml.events.AliasEvent;
 import org.yaml.snakeyaml.events.CollectionEndEvent;
 import org.yaml.snakeyaml.events.CollectionStartEvent;
@@ -16,6 +19,7 @@ import org.yaml.snakeyaml.events.ScalarEvent;
 import org.yaml.snakeyaml.parser.Parser;
 import org.yaml.snakeyaml.parser.ParserImpl;
 import org.yaml.snakeyaml.reader.StreamReader;
+import org.yaml.snakeyaml.representer.Representer;
 import org.yaml.snakeyaml.scanner.ScannerImpl;
 
 /**
@@ -75,6 +79,17 @@ public final class YamlLimits {
         LoaderOptions options = new LoaderOptions();
         options.setMaxAliasesForCollections(InputLimits.MAX_VALUES);
         return options;
+    }
+
+    /** A loader that gives an unquoted scalar the same type as Patroni's parser does. */
+    public static Yaml loader(LoaderOptions options) {
+        DumperOptions unused = new DumperOptions();
+        return new Yaml(
+                new SafeConstructor(options),
+                new Representer(unused),
+                unused,
+                options,
+                new YamlText.PeerResolver());
     }
 
     private void count(Event event) {

@@ -8,10 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
-import org.yaml.snakeyaml.DumperOptions;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
-import org.yaml.snakeyaml.constructor.SafeConstructor;
 import org.yaml.snakeyaml.error.Mark;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
@@ -21,7 +19,6 @@ import org.yaml.snakeyaml.nodes.NodeTuple;
 import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
 import org.yaml.snakeyaml.nodes.Tag;
-import org.yaml.snakeyaml.representer.Representer;
 import org.yaml.snakeyaml.resolver.Resolver;
 
 /**
@@ -72,18 +69,11 @@ public record YamlText(Object value, Map<String, String> places, List<String> wa
         return text == null ? "unreadable" : text.lines().findFirst().orElse("unreadable");
     }
 
-    /** Decides which type an unquoted scalar has, as Patroni's parser does. */
-    public static Resolver resolver() {
-        return new PeerResolver();
-    }
-
     private static Yaml yaml() {
         LoaderOptions options = YamlLimits.options();
         options.setAllowDuplicateKeys(true);
         options.setWarnOnDuplicateKeys(false);
-        DumperOptions unused = new DumperOptions();
-        return new Yaml(
-                new SafeConstructor(options), new Representer(unused), unused, options, resolver());
+        return YamlLimits.loader(options);
     }
 
     /** Finds the place of each key, and keys that are there twice. */
@@ -128,7 +118,7 @@ public record YamlText(Object value, Map<String, String> places, List<String> wa
     }
 
     /** SnakeYAML's scalars, less its dates and its floats without a dot. */
-    private static final class PeerResolver extends Resolver {
+    static final class PeerResolver extends Resolver {
         private static final Pattern PEER_FLOAT =
                 Pattern.compile(
                         "[-+]?[0-9][0-9_]*\\.[0-9_]*(?:[eE][-+][0-9]+)?"
