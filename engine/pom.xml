@@ -10,6 +10,7 @@
   </parent>
   <artifactId>matriarch-engine</artifactId>
   <name>Matriarch engine</name>
+  <properties><tests.forks>2</tests.forks></properties>
   <dependencies>
     <dependency><groupId>io.matriarch</groupId><artifactId>matriarch-spi</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>

@@ -62,7 +62,11 @@ class LongSuitesTest {
 
     @Test
     void everyLongTestIsInExactlyOneSuite() {
-        List<String> longTests = classes.stream().flatMap(LongSuitesTest::longTests).toList();
+        List<String> longTests =
+                classes.stream()
+                        .filter(type -> type.getSimpleName().endsWith("Test"))
+                        .flatMap(LongSuitesTest::longTests)
+                        .toList();
         List<Entry> entries = entries();
 
         assertThat(longTests).contains("PackageTest", "FaultRoundsTest#manyRounds");

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.Test;
 
 /** Three members: one of them in trouble costs no lease, and what was acknowledged stays. */
 @Tag("real")
+@Tag("long")
 class RaftClusterTest {
     private static final int WRITERS = 16;
 
@@ -327,7 +328,6 @@ class RaftClusterTest {
     }
 
     @Test
-    @Tag("long")
     void manyEntriesAreFoldedIntoSnapshotsAndAMemberThatWasAwayGetsOne() throws Exception {
         cluster.kill(2);
         String text = "x".repeat(1000);

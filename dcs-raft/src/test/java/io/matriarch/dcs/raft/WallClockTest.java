@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Leases follow replicated time: the members' wall clock may jump as it likes. */
 @Tag("real")
+@Tag("long")
 class WallClockTest {
     private static final Duration JUMP = Duration.ofDays(2);
 

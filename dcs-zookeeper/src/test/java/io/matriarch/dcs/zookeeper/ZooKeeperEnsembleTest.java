@@ -40,6 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A leader on three servers of which one is lost, or cut off from the others. */
 @Tag("real")
+@Tag("long")
 class ZooKeeperEnsembleTest {
     private static final Duration SHORT_TTL = Duration.ofSeconds(3);
     private static final Duration LONG_TTL = Duration.ofSeconds(9);
