@@ -57,9 +57,14 @@ public record OtherSite(
                         hosts.isEmpty() && !ports.isEmpty() ? List.of("localhost") : hosts,
                         ports.isEmpty() ? List.of(USUAL_PORT) : ports,
                         text(section.get("primary_slot_name")),
-                        text(section.get("recovery_min_apply_delay")),
+                        delay(section.get("recovery_min_apply_delay")),
                         recovery,
                         texts(section.get("create_replica_methods"))));
+    }
+
+    /** 0 is not "not set" here: it overrides a delay from {@code postgresql.recovery_conf}. */
+    private static Optional<String> delay(Object value) {
+        return value instanceof Number ? Optional.of(value.toString()) : text(value);
     }
 
     private static Optional<String> text(Object value) {

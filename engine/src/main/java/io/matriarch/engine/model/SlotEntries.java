@@ -22,7 +22,10 @@ final class SlotEntries {
     /** The other sections of the dynamic configuration whose value is a mapping. */
     private static final Set<String> OTHER_SECTIONS = Set.of("postgresql", "standby_cluster");
 
-    /** The settings for which 0, false or true is a normal value. */
+    /**
+     * The settings, common parameters and slot options for which 0, false or true is a normal
+     * value.
+     */
     private static final Set<String> SCALAR_SETTINGS =
             Set.of(
                     """
@@ -33,6 +36,7 @@ final class SlotEntries {
                     synchronous_node_count failsafe_mode pause max_timelines_history member_slots_ttl
                     pg_ctl_timeout use_slots use_pg_rewind remove_data_directory_on_rewind_failure
                     remove_data_directory_on_diverged_timelines use_unix_socket use_unix_socket_repl
+                    hot_standby wal_log_hints track_commit_timestamp archive_mode failover two_phase
                     """
                             .split("\\s+"));
 
@@ -59,13 +63,10 @@ final class SlotEntries {
             return Optional.of(
                     "must be empty or a mapping, and looks like a wrongly indented setting");
         }
-        if (EmptyValue.is(value)) {
+        if (EmptyValue.is(value) || isShorthand(value)) {
             return mayHaveLostAttributes(slots)
                     ? Optional.of("is empty, and its attributes may be wrongly indented")
                     : Optional.empty();
-        }
-        if (isShorthand(value)) {
-            return Optional.empty();
         }
         if (!(value instanceof Map<?, ?> slot)) {
             return Optional.of("must be empty or a mapping such as {type: physical}");

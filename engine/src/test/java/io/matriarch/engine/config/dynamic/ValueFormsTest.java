@@ -60,6 +60,18 @@ class ValueFormsTest {
         assertThat(slots.problems()).singleElement().asString().contains("Patroni");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"wal_log_hints: on", "failover: true", "sub: true, plugin: pgoutput"})
+    void aWronglyIndentedTrueIsNoSlot(String entries) {
+        assertThat(SlotSettings.of(document("slots: {$}", entries)).permanent()).isEmpty();
+    }
+
+    @Test
+    void aStandbyClusterCanTurnOffTheDelay() {
+        String yaml = "standby_cluster: {host: far, recovery_min_apply_delay: $}";
+        assertThat(OtherSite.of(document(yaml, "0")).orElseThrow().applyDelay()).contains("0");
+    }
+
     static Stream<String> switchesAndNumbers() {
         Set<Kind> kinds = Set.of(Kind.BOOLEAN, Kind.INTEGER, Kind.TIME, Kind.SIZE);
         return Stream.of(Declarations.DYNAMIC, Declarations.DYNAMIC + ".postgresql")
