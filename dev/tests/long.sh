@@ -85,6 +85,9 @@ run_suite() {
     if [ "$(suite_value "$1" etcd)" = current ]; then
         etcd=$(dev/etcd) && PATH=$etcd:$PATH || problems+=("the current etcd is not available")
     fi
+    if [[ -n ${MATRIARCH_TEST_STRICT-} && ${conditions[*]} = *unprivileged* ]]; then
+        problems+=("network namespaces are not available")
+    fi
     started=$(date +%s)
     [ ${#problems[@]} -gt 0 ] || run_job "suite $1" "${MATRIARCH_TEST_SUITE_MINUTES:-30}" run_suite_tests "$@"
     summarize

@@ -44,7 +44,7 @@ class SynchronousRoundsTest {
         @Override
         public void act(Lab lab, int round) throws Exception {
             if (round % 3 == 0) {
-                String count = "synchronous_node_count=" + (1 + round / 3 % 2);
+                String count = "synchronous_node_count=" + (2 - round / 3 % 2);
                 List<String> command =
                         lab.toolOf(
                                 LabPlan.Product.MATRIARCH,

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * password.
  */
 @Tag("real")
+@Tag("version-dependent")
 class AdoptionTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
 

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A member is copied by the methods that people configure, in their order. */
 @Tag("real")
+@Tag("version-dependent")
 class ReplicaMethodsTest {
     private static final Duration LIMIT = Duration.ofSeconds(60);
 

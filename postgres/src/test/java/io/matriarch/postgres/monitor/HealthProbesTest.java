@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("real")
+@Tag("version-dependent")
 class HealthProbesTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
 

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The timeline that a standby reports for an election, after it has lost its WAL receiver. */
 @Tag("real")
+@Tag("version-dependent")
 class StandbyTimelineTest {
     @TempDir Path base;
 
