@@ -98,6 +98,8 @@ final class Applier {
         boolean guarded = view.filter(seen -> !seen.sync().isEmpty()).isPresent();
         if (settings.synchronousMode() == SynchronousMode.OFF && view.isPresent() && !guarded) {
             instance.awaitAsConfigured();
+        } else if (instance.role() == Role.REPLICA && !busy.getAsBoolean()) {
+            instance.awaitAsStandby(settings.synchronous());
         }
         // After a reload the member's own file may differ.
         boolean known = !asked.get() && settings.document().equals(configuredBy);

@@ -32,6 +32,7 @@ import io.matriarch.postgres.lifecycle.Killer;
 import io.matriarch.postgres.lifecycle.Launcher;
 import io.matriarch.postgres.lifecycle.Starter;
 import io.matriarch.postgres.lifecycle.Stopper;
+import io.matriarch.postgres.monitor.CommitWaitMonitor;
 import io.matriarch.postgres.monitor.HealthProbes;
 import io.matriarch.postgres.monitor.Heartbeat;
 import io.matriarch.postgres.monitor.Observations;
@@ -179,7 +180,7 @@ public final class LocalPostgres implements PostgresPort {
                         outside,
                         this::statusForAction,
                         lanes.readers());
-        this.heartbeat = new Heartbeat(instance);
+        this.heartbeat = heartbeat();
         this.observations = observations(outside);
         this.probes = new HealthProbes(instance, observations::answeredQueries);
         this.diagnostics =
@@ -233,6 +234,15 @@ public final class LocalPostgres implements PostgresPort {
         } catch (IOException e) {
             log.debug("the member ID is saved with the next term: {}", ErrorText.of(e));
         }
+    }
+
+    private Heartbeat heartbeat() {
+        return new Heartbeat(
+                instance,
+                new CommitWaitMonitor(
+                        instance,
+                        task -> lanes.readers().execute(task),
+                        () -> tell(AwaitedStandbys.SETTING)));
     }
 
     private void tell(String event) {

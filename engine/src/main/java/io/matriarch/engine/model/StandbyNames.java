@@ -67,6 +67,17 @@ public record StandbyNames(Kind kind, int count, SortedSet<String> names) {
         return quorum ? any(1, List.of(NOBODY)) : all(List.of(NOBODY));
     }
 
+    /**
+     * What a standby has instead of this value. In strict mode it has names long before its
+     * promotion, so that its checkpointer is sure to have read them.
+     */
+    public StandbyNames onStandby(Settings.Synchronous settings) {
+        if (settings.mode() == Settings.SynchronousMode.OFF || !settings.strict()) {
+            return isNobody() ? OFF : this;
+        }
+        return count == 0 ? nobody(settings.mode() == Settings.SynchronousMode.QUORUM) : this;
+    }
+
     public boolean isNobody() {
         return names.size() == 1 && names.contains(NOBODY);
     }

@@ -171,8 +171,9 @@ public interface PostgresPort {
 
     /**
      * From now on commits wait for these, whatever is configured, and across restarts. An event
-     * tells when the running server knows; its status shows what is in force. With synchronous mode
-     * off and no sync key {@link #apply} brings the configured value back.
+     * tells when the running server knows; its status shows what is in force. In strict mode,
+     * {@link #apply} gives a standby a placeholder until then. With synchronous mode off and no
+     * sync key {@link #apply} brings the configured value back.
      */
     void awaitStandbys(StandbyNames names);
 

@@ -77,6 +77,29 @@ public record PostgresStatus(
                 Optional.of(onDisk));
     }
 
+    /** The same, with {@code synchronous_standby_names} known to be enforced. */
+    public PostgresStatus withEnforcedStandbys() {
+        return new PostgresStatus(
+                inRecovery,
+                timeline,
+                position,
+                flushAwaited,
+                confirmed,
+                received,
+                replayed,
+                replayPaused,
+                replayedTimestamp,
+                streaming,
+                latestEnd,
+                archiveRecovery,
+                senders,
+                new SynchronousStandbys(synchronous.names(), true, synchronous.streaming()),
+                slots,
+                postmasterStartTime,
+                serverVersion,
+                wal);
+    }
+
     /** What counts in a race and in the member key. */
     public Lsn lastPosition() {
         return inRecovery ? received.max(replayed) : position;

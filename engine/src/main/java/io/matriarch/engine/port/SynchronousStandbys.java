@@ -8,15 +8,22 @@ import java.util.List;
  * Whose word a server's commits wait for, and who could give it.
  *
  * @param names the value in force
+ * @param enforced whether commits are known to wait for them, since before this status was read; on
+ *     a standby, whether they will wait as soon as it is promoted
  * @param streaming standbys that stream from this server
  */
-public record SynchronousStandbys(StandbyNames names, List<Standby> streaming) {
+public record SynchronousStandbys(StandbyNames names, boolean enforced, List<Standby> streaming) {
     /** Commits wait for nobody, and nobody streams. */
     public static final SynchronousStandbys NONE =
-            new SynchronousStandbys(StandbyNames.OFF, List.of());
+            new SynchronousStandbys(StandbyNames.OFF, false, List.of());
 
     public SynchronousStandbys {
         streaming = List.copyOf(streaming);
+    }
+
+    /** Whether a standby that the value names is streaming. */
+    public boolean hasNamedStandby() {
+        return streaming.stream().anyMatch(standby -> names.names().contains(standby.name()));
     }
 
     /**

@@ -11,6 +11,7 @@ import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.ScheduledRestart;
+import io.matriarch.engine.model.Settings.SynchronousMode;
 import io.matriarch.engine.model.SlotName;
 import io.matriarch.engine.model.Tags;
 import io.matriarch.engine.model.Term;
@@ -41,6 +42,10 @@ import java.util.function.Consumer;
  */
 final class Bookkeeper {
     private static final Duration HANDOVER = Duration.ofSeconds(1);
+
+    /** How long the checkpoint after a promotion waits for the first synchronous standby. */
+    private static final Duration CHECKPOINT_DELAY = Duration.ofSeconds(5);
+
     private static final Duration RETRY = Duration.ofSeconds(1);
 
     private static final Set<MemberState> WITH_POSITION =
@@ -77,6 +82,8 @@ final class Bookkeeper {
 
     private boolean checkpointDone = true;
     private int checkpointFor;
+    private int newestTimeline;
+    private long newestTimelineSeenAt;
 
     Bookkeeper(
             Scheduler scheduler,
@@ -120,12 +127,23 @@ final class Bookkeeper {
      * Others may not rewind from here before there was a checkpoint on this timeline, whoever began
      * it: this process may have been started after the promotion.
      */
-    private void checkpoint(int timeline) {
+    private void checkpoint(Situation s, int timeline) {
         if (timeline <= 1 || timeline == checkpointFor) {
             return;
         }
-        checkpointFor = timeline;
         checkpointDone = false;
+        if (timeline != newestTimeline) {
+            newestTimeline = timeline;
+            newestTimelineSeenAt = s.now();
+            if (awaitsSynchronousStandby(s)) {
+                scheduler.after(CHECKPOINT_DELAY, changed);
+            }
+        }
+        if (awaitsSynchronousStandby(s)
+                && s.now() - newestTimelineSeenAt < CHECKPOINT_DELAY.toNanos()) {
+            return;
+        }
+        checkpointFor = timeline;
         postgres.checkpoint(
                 worked -> {
                     checkpointDone = worked;
@@ -134,6 +152,13 @@ final class Bookkeeper {
                     }
                     changed.run();
                 });
+    }
+
+    /** PostgreSQL cannot start to make commits wait while it runs an immediate checkpoint. */
+    private static boolean awaitsSynchronousStandby(Situation s) {
+        return s.settings().synchronousMode() != SynchronousMode.OFF
+                && !s.settings().synchronous().strict()
+                && s.local().status().filter(status -> status.synchronous().enforced()).isEmpty();
     }
 
     Optional<String> publishingFailure() {
@@ -171,7 +196,7 @@ final class Bookkeeper {
             return;
         }
         if (entry.leading() && idle && s.local().takesWrites()) {
-            checkpoint(s.local().status().map(PostgresStatus::timeline).orElse(0));
+            checkpoint(s, s.local().status().map(PostgresStatus::timeline).orElse(0));
         }
         if (entry.ending()) {
             publisher.publishLast(record(entry), s.me().proxyUrl());

@@ -16,6 +16,12 @@ final class Commits {
     private long heardByAllAt;
     private long acknowledged;
 
+    /** Whether the checkpointer has turned the waiting on. It cannot while it is busy. */
+    private boolean waiting;
+
+    private long checkpointEndsAt;
+    private boolean checkpointerStalled;
+
     Commits(World world, RandomStream reloads) {
         this.world = world;
         this.reloads = reloads;
@@ -27,9 +33,30 @@ final class Commits {
     }
 
     void await(StandbyNames next) {
+        waiting = waits();
         before = names;
         names = next;
         heardByAllAt = world.nanos() + reloads.millis(0, 80);
+    }
+
+    /** Whether a probe would find that commits wait by {@link #names}. */
+    boolean enforced() {
+        return names.count() > 0 && waits() && world.nanos() >= heardByAllAt;
+    }
+
+    void beginCheckpoint(long nanos) {
+        waiting = waits();
+        checkpointEndsAt = world.nanos() + nanos;
+    }
+
+    void stallCheckpointer(boolean stalled) {
+        waiting = waits();
+        checkpointerStalled = stalled;
+    }
+
+    private boolean waits() {
+        boolean busy = checkpointerStalled || world.nanos() < checkpointEndsAt;
+        return names.count() > 0 && (waiting || !busy);
     }
 
     /** It came up as a standby: whom it waits for when it leads again is decided then. */
@@ -57,6 +84,9 @@ final class Commits {
 
     /** The position up to which a commit needs to wait no longer. */
     long confirmedNow(long position, List<Server> streaming) {
+        if (!waits()) {
+            return position;
+        }
         long now = confirmed(names, position, streaming);
         if (world.nanos() < heardByAllAt) {
             now = Math.max(now, confirmed(before, position, streaming));

@@ -89,6 +89,10 @@ final class FaultKinds {
                 slowness("slow-checkpoint", (tempo, on) -> tempo.slowCheckpoint = on),
                 slowness("lag-replication", (tempo, on) -> tempo.laggingReplication = on),
                 slowness("stall-replication", (tempo, on) -> tempo.mute = on),
+                onNode(
+                        "stall-checkpointer",
+                        node -> node.server().commits().stallCheckpointer(true),
+                        node -> node.server().commits().stallCheckpointer(false)),
                 stall("stall-promotion", false),
                 stall("stall-promotion-early", true),
                 of("pause-replay MEMBER", c -> c.server().holdReplay())

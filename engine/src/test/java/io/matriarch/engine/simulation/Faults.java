@@ -196,6 +196,7 @@ final class Faults {
         pause(false);
         for (Node node : cluster.nodes()) {
             heal(node.server().tempo());
+            node.server().commits().stallCheckpointer(false);
             repairDcsLink(node);
             node.thawMachine();
             node.thawDaemon();

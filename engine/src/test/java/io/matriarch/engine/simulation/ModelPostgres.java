@@ -249,7 +249,8 @@ final class ModelPostgres implements PostgresPort {
                         received,
                         false,
                         server.senders(),
-                        new SynchronousStandbys(server.commits().names(), standbys()),
+                        new SynchronousStandbys(
+                                server.commits().names(), server.commits().enforced(), standbys()),
                         server.slots(),
                         lane.wall().minusNanos(world.nanos() - server.startedAt()).toString(),
                         SERVER_VERSION,
@@ -418,8 +419,10 @@ final class ModelPostgres implements PostgresPort {
     public void checkpoint(Consumer<Boolean> done) {
         node.observer()
                 .effect(node, new Observer.Effect(Observer.Effect.Kind.CHECKPOINT, "CHECKPOINT"));
+        long nanos = node.noise("checkpoint").millis(50, 2_000);
+        server.commits().beginCheckpoint(nanos);
         lane.timer(
-                node.noise("checkpoint").millis(50, 2_000),
+                nanos,
                 () -> {
                     boolean works = server.phase() == Server.Phase.PRIMARY;
                     if (works) {
@@ -433,6 +436,11 @@ final class ModelPostgres implements PostgresPort {
     public void apply(Settings settings, Optional<ClusterView> view) {
         // Parameters have no effect in the model.
         server.remember(settings.document());
+        StandbyNames names = server.commits().names();
+        StandbyNames next = names.onStandby(settings.synchronous());
+        if (server.phase() == Server.Phase.STANDBY && !next.equals(names)) {
+            server.commits().await(next);
+        }
         view.ifPresent(seen -> server.advanceSlots(seen.status().slots()));
     }
 

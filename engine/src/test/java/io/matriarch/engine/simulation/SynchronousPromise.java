@@ -49,7 +49,7 @@ final class SynchronousPromise implements Observer {
         if (inEffectSince.isEmpty() && readAt.isPresent()) {
             boolean waits =
                     cluster.servingPrimary()
-                            .filter(node -> node.server().commits().names().count() > 0)
+                            .filter(node -> node.server().commits().enforced())
                             .isPresent();
             if (waits || now - readAt.get() > SETUP) {
                 inEffectSince = Optional.of(now);

@@ -30,6 +30,7 @@ public final class Heartbeat {
     private static final Duration WAL_SENDER_LIMIT = Duration.ofSeconds(1);
 
     private final Instance instance;
+    private final CommitWaitMonitor commitWaits;
     private volatile Optional<StatusQuery> query = Optional.empty();
     private Map<String, String> connectedWith = Map.of();
     private long connectedAt;
@@ -39,7 +40,8 @@ public final class Heartbeat {
     private volatile Optional<Activity> activity = Optional.empty();
     private volatile Optional<String> loginError = Optional.empty();
 
-    public Heartbeat(Instance instance) {
+    public Heartbeat(Instance instance, CommitWaitMonitor commitWaits) {
+        this.commitWaits = commitWaits;
         this.instance = instance;
     }
 
@@ -73,7 +75,11 @@ public final class Heartbeat {
 
     private StatusQuery.Answer askOnce() throws SQLException {
         StatusQuery open = open();
+        Optional<CommitWaitMonitor.Subject> confirmed = commitWaits.confirmed();
         StatusQuery.Answer answer = open.ask(members());
+        if (commitWaits.isEnforced(answer.status(), confirmed)) {
+            answer = answer.with(answer.status().withEnforcedStandbys());
+        }
         activity = Optional.of(answer.activity());
         boolean walSender = open.usesWalSender();
         if (walSender && !usedWalSender) {
@@ -153,11 +159,7 @@ public final class Heartbeat {
             timeline = replayTimeline();
             timelineAt = status.replayed();
         }
-        return new StatusQuery.Answer(
-                StatusQuery.withTimeline(status, timeline),
-                answer.connInfo(),
-                answer.slotName(),
-                answer.activity());
+        return answer.with(StatusQuery.withTimeline(status, timeline));
     }
 
     /**

@@ -47,7 +47,11 @@ final class StatusQuery {
      * @param connInfo primary_conninfo; empty text if none
      * @param slotName primary_slot_name; empty text if none
      */
-    record Answer(PostgresStatus status, String connInfo, String slotName, Activity activity) {}
+    record Answer(PostgresStatus status, String connInfo, String slotName, Activity activity) {
+        Answer with(PostgresStatus other) {
+            return new Answer(other, connInfo, slotName, activity);
+        }
+    }
 
     private static final String TEMPLATE =
             """
@@ -174,6 +178,7 @@ final class StatusQuery {
                         senders(row.getString(17), members),
                         new SynchronousStandbys(
                                 StandbyNames.parse(row.getString(21)),
+                                false,
                                 standbys(row.getString(22), members)),
                         slots(row.getString(18)),
                         row.getString(15),

@@ -6,6 +6,7 @@ import io.matriarch.engine.model.CopyProgress;
 import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.model.PendingChange;
 import io.matriarch.engine.model.Role;
+import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.model.StandbyNames;
 import io.matriarch.postgres.os.Commands;
 import io.matriarch.postgres.os.ProcFs;
@@ -53,6 +54,7 @@ public final class Instance {
     private volatile Optional<Instant> receiverExitedAt = Optional.empty();
     private volatile boolean writesHeld;
     private volatile Optional<StandbyNames> awaited = Optional.empty();
+    private long awaitSwitches;
     private volatile Optional<CopyMeter> copying = Optional.empty();
 
     private final AtomicReference<Optional<ServerProcess>> postmaster =
@@ -158,12 +160,39 @@ public final class Instance {
         return awaited;
     }
 
+    /** Whether the daemon makes commits wait for a standby. */
+    public boolean awaitsStandbys() {
+        return awaited.filter(names -> names.count() > 0).isPresent();
+    }
+
+    /** How often {@link #awaitsStandbys} has changed. */
+    public synchronized long awaitSwitches() {
+        return awaitSwitches;
+    }
+
     public void await(StandbyNames names) {
-        awaited = Optional.of(names);
+        setAwaited(Optional.of(names));
     }
 
     public void awaitAsConfigured() {
-        awaited = Optional.empty();
+        setAwaited(Optional.empty());
+    }
+
+    /** See {@link StandbyNames#onStandby}. */
+    public synchronized void awaitAsStandby(Settings.Synchronous settings) {
+        StandbyNames before = awaited.orElse(StandbyNames.OFF);
+        StandbyNames next = before.onStandby(settings);
+        if (!next.equals(before)) {
+            await(next);
+        }
+    }
+
+    private synchronized void setAwaited(Optional<StandbyNames> next) {
+        boolean before = awaitsStandbys();
+        awaited = next;
+        if (awaitsStandbys() != before) {
+            awaitSwitches++;
+        }
     }
 
     /** How far the copy is that is being made. */

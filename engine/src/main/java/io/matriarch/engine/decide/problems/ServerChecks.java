@@ -2,6 +2,7 @@ package io.matriarch.engine.decide.problems;
 
 import static io.matriarch.engine.model.ProblemCode.ARCHIVER_FAILING;
 import static io.matriarch.engine.model.ProblemCode.AUTHENTICATION_FAILED;
+import static io.matriarch.engine.model.ProblemCode.COMMITS_NOT_WAITING;
 import static io.matriarch.engine.model.ProblemCode.COMMITS_WAITING;
 import static io.matriarch.engine.model.ProblemCode.DISK_NEARLY_FULL;
 import static io.matriarch.engine.model.ProblemCode.GUARDIAN_NOT_PROTECTING;
@@ -57,6 +58,7 @@ final class ServerChecks {
                         hang(),
                         down(),
                         commitsWaiting(),
+                        commitsNotWaiting(),
                         fullDisk(),
                         retainedWal(),
                         pendingRestart(),
@@ -196,6 +198,29 @@ final class ServerChecks {
                                 ? "get the synchronous standby to receive and replay WAL again"
                                 : "connect that standby, or remove synchronous_standby_names and use"
                                         + " synchronous_mode"));
+    }
+
+    private Optional<Finding> commitsNotWaiting() {
+        if (!s.primary() || s.settings().synchronousMode() == SynchronousMode.OFF) {
+            return Optional.empty();
+        }
+        return s.local()
+                .status()
+                .map(PostgresStatus::synchronous)
+                .filter(standbys -> standbys.hasNamedStandby() && !standbys.enforced())
+                .map(
+                        standbys ->
+                                Finding.of(
+                                                COMMITS_NOT_WAITING,
+                                                "commits on "
+                                                        + name
+                                                        + " may not be waiting for a synchronous standby")
+                                        .withEvidence(
+                                                "synchronous_standby_names is '%s', but no commit was seen waiting; PostgreSQL does not turn the waiting on while its checkpointer is busy"
+                                                        .formatted(standbyNames()))
+                                        .withRemedy(
+                                                "wait for the checkpoint to end; if none is running, check the checkpointer process, the disk and the log of "
+                                                        + name));
     }
 
     private static String describe(WaitingCommits waiting) {

@@ -10,6 +10,7 @@ import io.matriarch.engine.model.Settings.SynchronousMode;
 import io.matriarch.engine.model.StandbyNames;
 import io.matriarch.engine.model.SyncState;
 import io.matriarch.engine.port.PostgresStatus;
+import io.matriarch.engine.port.SynchronousStandbys;
 import io.matriarch.engine.port.SynchronousStandbys.Standby;
 import java.time.Duration;
 import java.util.List;
@@ -27,6 +28,8 @@ final class SynchronousRules {
     private static final Duration SOON = Duration.ofMillis(30);
 
     private static final Duration LEAVING = Duration.ofMillis(250);
+
+    private static final Duration CHECKPOINTER_POLL = Duration.ofMillis(250);
 
     // spotless:off
     static final Rule MANAGE =
@@ -121,7 +124,7 @@ final class SynchronousRules {
                 .synchrony()
                 .mark()
                 .filter(mark -> mark.names().equals(wanted))
-                .flatMap(Synchrony.Mark::position)
+                .map(Synchrony.Mark::position)
                 .ifPresent(
                         mark -> {
                             for (Standby standby : status.synchronous().streaming()) {
@@ -265,20 +268,28 @@ final class SynchronousRules {
                             "writing this member to the /sync key before the promotion"));
         }
         StandbyNames first = firstNames(s.settings().synchronous(), next.voters());
-        StandbyNames inForce =
+        SynchronousStandbys local =
                 s.local()
                         .status()
-                        .map(status -> status.synchronous().names())
-                        .orElse(StandbyNames.OFF);
-        return inForce.equals(first)
+                        .map(PostgresStatus::synchronous)
+                        .orElse(SynchronousStandbys.NONE);
+        if (!local.names().equals(first)) {
+            return Optional.of(
+                    s.memory().synchrony().toldLately(first, s.now())
+                            ? awaitNewNames(s)
+                            : tell(
+                                    s,
+                                    first,
+                                    "resetting synchronous_standby_names before the promotion"));
+        }
+        // In strict mode, the very first commit must wait.
+        return first.count() == 0 || local.enforced()
                 ? Optional.empty()
                 : Optional.of(
-                        s.memory().synchrony().toldLately(first, s.now())
-                                ? awaitNewNames(s)
-                                : tell(
+                        Move.say(
                                         s,
-                                        first,
-                                        "resetting synchronous_standby_names before the promotion"));
+                                        "waiting for the checkpointer to apply synchronous_standby_names before the promotion")
+                                .lookAgainAfter(CHECKPOINTER_POLL));
     }
 
     /** Empty if the DCS and the term disagree: then neither may be restored on its own. */

@@ -20,7 +20,7 @@ import java.util.TreeMap;
  * @param before what the key said before this member wrote itself into it, until it takes writes
  * @param leavingSince a standby has asked not to be waited for, monotonic nanoseconds
  * @param asked what PostgreSQL was last told to wait for
- * @param mark since when a value is in force, and from where on it holds
+ * @param mark the value that is enforced, and from which WAL position
  * @param heard how far each standby has come, and when that last changed or was all there is
  */
 public record Synchrony(
@@ -54,11 +54,6 @@ public record Synchrony(
         }
     }
 
-    /**
-     * Sessions hear of a new value one after the other, and until then acknowledge by the old one.
-     */
-    private static final Duration HEARD_BY_ALL = Duration.ofMillis(100);
-
     /** A value that PostgreSQL was told to take and has not taken is told again after this. */
     private static final Duration TOLD_AGAIN = Duration.ofSeconds(2);
 
@@ -70,13 +65,11 @@ public record Synchrony(
     public record Asked(StandbyNames names, long at) {}
 
     /**
-     * A value that is in force.
+     * A value that PostgreSQL enforces.
      *
-     * @param since monotonic nanoseconds of the look that first showed it
-     * @param position whoever has this has all that was acknowledged by an earlier value; empty
-     *     until all sessions have heard
+     * @param position a standby that has this has every commit that did not wait by this value
      */
-    public record Mark(StandbyNames names, long since, Optional<Lsn> position) {}
+    public record Mark(StandbyNames names, Lsn position) {}
 
     public Synchrony {
         heard = Map.copyOf(heard);
@@ -85,24 +78,15 @@ public record Synchrony(
     /** A look at a primary. */
     public Synchrony look(PostgresStatus status, long at) {
         return new Synchrony(
-                key,
-                Optional.empty(),
-                leavingSince,
-                asked,
-                Optional.of(mark(status, at)),
-                hear(status, at));
+                key, Optional.empty(), leavingSince, asked, mark(status), hear(status, at));
     }
 
-    private Mark mark(PostgresStatus status, long at) {
-        StandbyNames inForce = status.synchronous().names();
-        Optional<Mark> last = mark.filter(m -> m.names().equals(inForce));
-        if (last.isEmpty()) {
-            return new Mark(inForce, at, Optional.empty());
-        }
-        boolean heardByAll = at - last.get().since() >= HEARD_BY_ALL.toNanos();
-        return last.get().position().isEmpty() && heardByAll
-                ? new Mark(inForce, last.get().since(), Optional.of(status.position()))
-                : last.get();
+    private Optional<Mark> mark(PostgresStatus status) {
+        StandbyNames names = status.synchronous().names();
+        return status.synchronous().enforced()
+                ? mark.filter(last -> last.names().equals(names))
+                        .or(() -> Optional.of(new Mark(names, status.position())))
+                : Optional.empty();
     }
 
     private Map<String, Reached> hear(PostgresStatus status, long at) {

@@ -13,6 +13,7 @@ import io.matriarch.engine.model.ProblemCode;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.SampleTerms;
 import io.matriarch.engine.model.ServerState;
+import io.matriarch.engine.model.StandbyNames;
 import io.matriarch.engine.port.DcsDiagnosis;
 import io.matriarch.engine.port.DcsDiagnosis.State;
 import io.matriarch.engine.port.PostgresAction;
@@ -267,6 +268,18 @@ class ProblemChecksTest {
                         "critical commits_waiting",
                         "no standby is streaming",
                         ": matriarchctl edit-config demo -s synchronous_mode_strict=false"),
+                new Row(
+                        onPrimary()
+                                .where(
+                                        s ->
+                                                s.configured("synchronous_mode", true)
+                                                        .awaiting(
+                                                                StandbyNames.all(List.of("b")),
+                                                                "b",
+                                                                1000)),
+                        "warning commits_not_waiting",
+                        "no commit was seen waiting",
+                        "wait for the checkpoint"),
                 new Row(
                         onPrimary().shutdownWaitsFor(Kind.SCRIPT, "before_stop"),
                         "warning shutdown_blocked",

@@ -445,11 +445,16 @@ public final class Situations {
                         s.latestEnd(),
                         s.archiveRecovery(),
                         s.senders(),
-                        new SynchronousStandbys(names, standbys),
+                        new SynchronousStandbys(names, false, standbys),
                         s.slots(),
                         s.postmasterStartTime(),
                         s.serverVersion(),
                         s.wal()));
+    }
+
+    /** Commits are known to wait for the standbys of {@link #awaiting}. */
+    public Situations enforced() {
+        return status(local.status().orElseThrow().withEnforcedStandbys());
     }
 
     public Situations startTimeout(Duration timeout) {

@@ -114,7 +114,7 @@ class SynchronousRulesTest {
     @Test
     void whomPostgreSqlWasToldToLeaveIsNotPublishedByWhatIsStillInForce() {
         StandbyNames old = StandbyNames.all(List.of("c"));
-        Synchrony.Mark mark = new Synchrony.Mark(old, 0, Optional.of(new Lsn(500)));
+        Synchrony.Mark mark = new Synchrony.Mark(old, new Lsn(500));
         LongFunction<List<Effect>> toldBefore =
                 millis -> {
                     Synchrony.Asked asked =
@@ -132,6 +132,7 @@ class SynchronousRulesTest {
                     return leader(true)
                             .published("a", 0)
                             .awaiting(old, "b", 900, "c", 1000)
+                            .enforced()
                             .remembering(Memory.START.withSynchrony(memory))
                             .decide()
                             .effects();
@@ -139,6 +140,19 @@ class SynchronousRulesTest {
 
         assertThat(toldBefore.apply(900)).isEmpty();
         assertThat(toldBefore.apply(5_000)).containsExactly(new Effect.AwaitStandbys(old));
+    }
+
+    @Test
+    void aStandbyIsListedOnlyWhenCommitsAreKnownToWaitForIt() {
+        Situations named =
+                leader(true)
+                        .published("a", 0)
+                        .awaiting(StandbyNames.all(List.of("b")), "b", 1_000_000_000);
+
+        assertThat(named.decide().effects()).isEmpty();
+        assertThat(named.enforced().decide().effects())
+                .singleElement()
+                .isInstanceOf(Effect.PublishSync.class);
     }
 
     @Test

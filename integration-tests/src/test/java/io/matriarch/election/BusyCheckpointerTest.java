@@ -1,0 +1,91 @@
+package io.matriarch.election;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.matriarch.lab.Signals;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Only the checkpointer can make commits start to wait, and it cannot while it is busy. */
+@Tag("real")
+@Tag("long")
+class BusyCheckpointerTest {
+    @RegisterExtension final TestCluster cluster = new TestCluster();
+
+    @Test
+    void noStandbyIsListedUntilCommitsWait() throws Throwable {
+        Node former = cluster.start(Plans.synchronous().withMembers(2));
+        Node promoted = cluster.awaitSynchronous(former, cluster.others(former));
+        long checkpointer = freezeCheckpointer(promoted);
+        try {
+            cluster.switchover(former, promoted);
+            cluster.await(
+                    "the setting",
+                    () -> promoted.value("show synchronous_standby_names").contains(former.name()));
+
+            cluster.during(Duration.ofSeconds(6), () -> assertThat(listedStandbys()).isEmpty());
+            cluster.await(
+                    "the problem",
+                    () ->
+                            promoted.request("GET", "/problems", "")
+                                    .body()
+                                    .contains("commits_not_waiting"));
+            promoted.commitRows("without a wait");
+        } finally {
+            Signals.thaw(checkpointer);
+        }
+
+        cluster.awaitSynchronous(promoted, List.of(former));
+        promoted.kill();
+        assertThat(cluster.awaitPrimary(List.of(former)).rows("without a wait"))
+                .isEqualTo(TestCluster.ROWS);
+    }
+
+    @Test
+    void inStrictModeTheFirstCommitAfterAPromotionWaits() throws Throwable {
+        Node former = cluster.start(Plans.strict(Plans.synchronous()).withMembers(2));
+        Node standby = cluster.awaitSynchronous(former, cluster.others(former));
+        long checkpointer = freezeCheckpointer(standby);
+        former.kill();
+
+        try (Workload workload = Workload.start(cluster)) {
+            try {
+                // The promotion waits if the checkpointer was frozen before it had the setting.
+                cluster.await(
+                        "the election",
+                        () ->
+                                standby.isPrimary()
+                                        || !standby.logLines("waiting for the checkpointer")
+                                                .isEmpty());
+                cluster.during(
+                        Duration.ofSeconds(5),
+                        () -> assertThat(workload.history().commits()).isEmpty());
+            } finally {
+                Signals.thaw(checkpointer);
+            }
+            cluster.awaitPrimary(List.of(standby));
+            former.start();
+            workload.awaitCommits(standby);
+        }
+    }
+
+    private static long freezeCheckpointer(Node node) throws Exception {
+        long pid =
+                Long.parseLong(
+                        node.value(
+                                "select pid from pg_stat_activity where backend_type = 'checkpointer'"));
+        Signals.freeze(pid);
+        return pid;
+    }
+
+    private String listedStandbys() throws Exception {
+        return new ObjectMapper()
+                .readTree(cluster.dcs().get("sync"))
+                .path("sync_standby")
+                .asText("");
+    }
+}

@@ -1,0 +1,125 @@
+package io.matriarch.postgres.monitor;
+
+import io.matriarch.engine.model.StandbyNames;
+import io.matriarch.engine.port.PostgresStatus;
+import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.sql.Addresses;
+import io.matriarch.postgres.sql.SqlErrors;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs a {@link CommitWaitProbe} in the background after each change of {@code
+ * synchronous_standby_names}, until one succeeds. Any thread may call this.
+ */
+public final class CommitWaitMonitor {
+    private static final Logger LOG = LoggerFactory.getLogger(CommitWaitMonitor.class);
+    private static final Duration RETRY = Duration.ofMillis(500);
+
+    /**
+     * What the result of a probe holds for.
+     *
+     * @param names empty on a standby, where all that matters is that there are names
+     */
+    record Subject(String postmasterStartTime, long switches, Optional<StandbyNames> names) {}
+
+    private final Instance instance;
+    private final Executor background;
+    private final Runnable onConfirmed;
+
+    private Optional<Subject> current = Optional.empty();
+    private boolean confirmed;
+    private boolean probing;
+    private long nextProbeAt = System.nanoTime();
+    private boolean warned;
+
+    public CommitWaitMonitor(Instance instance, Executor background, Runnable onConfirmed) {
+        this.instance = instance;
+        this.background = background;
+        this.onConfirmed = onConfirmed;
+    }
+
+    /** Call this before the status query, whose WAL position must be later than the probe. */
+    synchronized Optional<Subject> confirmed() {
+        return current.filter(subject -> confirmed);
+    }
+
+    /** Whether the names in this status are known to be enforced. Starts a probe if one is due. */
+    synchronized boolean isEnforced(PostgresStatus status, Optional<Subject> confirmedBefore) {
+        Optional<Subject> subject = subject(status);
+        if (!subject.equals(current)) {
+            current = subject;
+            confirmed = false;
+            warned = false;
+            nextProbeAt = System.nanoTime();
+        }
+        if (subject.isPresent() && !confirmed && isProbeDue(status)) {
+            background.execute(() -> probe(subject.get()));
+            probing = true;
+        }
+        return subject.isPresent() && subject.equals(confirmedBefore);
+    }
+
+    /** Empty if commits need not wait, or if the user manages the setting. */
+    private Optional<Subject> subject(PostgresStatus status) {
+        StandbyNames names = status.synchronous().names();
+        return names.count() > 0 && instance.awaitsStandbys()
+                ? Optional.of(
+                        new Subject(
+                                status.postmasterStartTime(),
+                                instance.awaitSwitches(),
+                                status.inRecovery() ? Optional.empty() : Optional.of(names)))
+                : Optional.empty();
+    }
+
+    /** Without a synchronous standby, there is none to list, and the commit would only block. */
+    private boolean isProbeDue(PostgresStatus status) {
+        return !probing
+                && System.nanoTime() - nextProbeAt >= 0
+                && (status.inRecovery() || status.synchronous().hasNamedStandby());
+    }
+
+    private void probe(Subject subject) {
+        boolean passed = false;
+        try {
+            CommitWaitProbe probe =
+                    new CommitWaitProbe(
+                            Addresses.local(instance.config(), instance.config().superuser()),
+                            background);
+            passed =
+                    subject.names().isPresent()
+                            ? probe.seesWaitingCommit(subject.names().get())
+                            : probe.passesRestartpoint();
+        } catch (SQLException e) {
+            warnOnce(e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            finish(subject, passed);
+        }
+    }
+
+    private synchronized void warnOnce(SQLException e) {
+        if (!warned) {
+            LOG.warn(
+                    "could not check that PostgreSQL enforces synchronous_standby_names: {}",
+                    SqlErrors.text(e));
+        }
+        warned = true;
+    }
+
+    private synchronized void finish(Subject subject, boolean passed) {
+        probing = false;
+        if (current.equals(Optional.of(subject))) {
+            confirmed = passed;
+            nextProbeAt = System.nanoTime() + RETRY.toNanos();
+            if (passed) {
+                onConfirmed.run();
+            }
+        }
+    }
+}
