@@ -3,6 +3,7 @@ package io.matriarch.election;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.matriarch.lab.LabPlan;
 import io.matriarch.lab.Signals;
 import java.time.Duration;
 import java.util.List;
@@ -71,6 +72,21 @@ class BusyCheckpointerTest {
             former.start();
             workload.awaitCommits(standby);
         }
+    }
+
+    @Test
+    void aStandbyThatTheUserHasAlreadyNamedIsListed() throws Exception {
+        Node primary = cluster.start(LabPlan.three().withMembers(2));
+        Node standby = cluster.others(primary).get(0);
+        primary.execute("alter system set synchronous_standby_names = " + standby.name());
+        primary.execute("select pg_reload_conf()");
+        cluster.await(
+                "the setting",
+                () -> primary.value("show synchronous_standby_names").equals(standby.name()));
+
+        primary.request("PATCH", "/config", "{\"synchronous_mode\": true}");
+
+        assertThat(cluster.awaitSynchronous(primary, List.of(standby))).isSameAs(standby);
     }
 
     private static long freezeCheckpointer(Node node) throws Exception {

@@ -96,9 +96,11 @@ final class Applier {
      */
     void apply(Settings settings, Optional<ClusterView> view) {
         boolean guarded = view.filter(seen -> !seen.sync().isEmpty()).isPresent();
+        boolean standby = instance.role() == Role.REPLICA || instance.role() == Role.STANDBY_LEADER;
+        instance.synchronousMode(settings.synchronousMode() != SynchronousMode.OFF);
         if (settings.synchronousMode() == SynchronousMode.OFF && view.isPresent() && !guarded) {
             instance.awaitAsConfigured();
-        } else if (instance.role() == Role.REPLICA && !busy.getAsBoolean()) {
+        } else if (standby && !busy.getAsBoolean()) {
             instance.awaitAsStandby(settings.synchronous());
         }
         // After a reload the member's own file may differ.

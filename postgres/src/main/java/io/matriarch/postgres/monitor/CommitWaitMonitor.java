@@ -25,7 +25,13 @@ public final class CommitWaitMonitor {
      *
      * @param names empty on a standby, where all that matters is that there are names
      */
-    record Subject(String postmasterStartTime, long switches, Optional<StandbyNames> names) {}
+    record Subject(String postmasterStartTime, long switches, Optional<StandbyNames> names) {
+        /** Whether the setting has not been empty between the two, and the server is the same. */
+        boolean continues(Subject earlier) {
+            return postmasterStartTime.equals(earlier.postmasterStartTime)
+                    && switches == earlier.switches;
+        }
+    }
 
     private final Instance instance;
     private final Executor background;
@@ -33,6 +39,10 @@ public final class CommitWaitMonitor {
 
     private Optional<Subject> current = Optional.empty();
     private boolean confirmed;
+
+    /** Whether the checkpointer is known to have turned the waiting on, for any names. */
+    private boolean waitingIsOn;
+
     private boolean probing;
     private long nextProbeAt = System.nanoTime();
     private boolean warned;
@@ -52,13 +62,16 @@ public final class CommitWaitMonitor {
     synchronized boolean isEnforced(PostgresStatus status, Optional<Subject> confirmedBefore) {
         Optional<Subject> subject = subject(status);
         if (!subject.equals(current)) {
+            waitingIsOn &=
+                    current.flatMap(old -> subject.filter(next -> next.continues(old))).isPresent();
             current = subject;
             confirmed = false;
             warned = false;
             nextProbeAt = System.nanoTime();
         }
         if (subject.isPresent() && !confirmed && isProbeDue(status)) {
-            background.execute(() -> probe(subject.get()));
+            boolean onlyNames = waitingIsOn;
+            background.execute(() -> probe(subject.get(), onlyNames));
             probing = true;
         }
         return subject.isPresent() && subject.equals(confirmedBefore);
@@ -83,17 +96,19 @@ public final class CommitWaitMonitor {
                 && (status.inRecovery() || status.synchronous().hasNamedStandby());
     }
 
-    private void probe(Subject subject) {
+    private void probe(Subject subject, boolean onlyNames) {
         boolean passed = false;
         try {
             CommitWaitProbe probe =
                     new CommitWaitProbe(
                             Addresses.local(instance.config(), instance.config().superuser()),
                             background);
-            passed =
-                    subject.names().isPresent()
-                            ? probe.seesWaitingCommit(subject.names().get())
-                            : probe.passesRestartpoint();
+            if (subject.names().isEmpty()) {
+                passed = probe.passesRestartpoint();
+            } else {
+                StandbyNames names = subject.names().get();
+                passed = onlyNames ? probe.shows(names) : probe.seesWaitingCommit(names);
+            }
         } catch (SQLException e) {
             warnOnce(e);
         } catch (InterruptedException e) {
@@ -118,6 +133,7 @@ public final class CommitWaitMonitor {
             confirmed = passed;
             nextProbeAt = System.nanoTime() + RETRY.toNanos();
             if (passed) {
+                waitingIsOn = true;
                 onConfirmed.run();
             }
         }

@@ -49,6 +49,14 @@ final class CommitWaitProbe {
         this.background = background;
     }
 
+    /** Once commits wait, other names do not depend on the checkpointer, so this is enough. */
+    boolean shows(StandbyNames names) throws SQLException {
+        try (Connection connection = Sql.monitor(address);
+                Statement statement = connection.createStatement()) {
+            return names(statement).equals(names);
+        }
+    }
+
     /** On a primary: whether a commit was seen waiting for these standbys. */
     boolean seesWaitingCommit(StandbyNames names) throws SQLException, InterruptedException {
         try (Connection writerSession = Sql.monitor(address);

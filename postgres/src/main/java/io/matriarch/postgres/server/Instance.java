@@ -55,6 +55,7 @@ public final class Instance {
     private volatile boolean writesHeld;
     private volatile Optional<StandbyNames> awaited = Optional.empty();
     private long awaitSwitches;
+    private volatile boolean synchronousMode;
     private volatile Optional<CopyMeter> copying = Optional.empty();
 
     private final AtomicReference<Optional<ServerProcess>> postmaster =
@@ -160,12 +161,19 @@ public final class Instance {
         return awaited;
     }
 
-    /** Whether the daemon makes commits wait for a standby. */
+    /**
+     * Whether the daemon relies on commits waiting for a standby. In synchronous mode it keeps the
+     * user's own value if that names the right standbys.
+     */
     public boolean awaitsStandbys() {
-        return awaited.filter(names -> names.count() > 0).isPresent();
+        return awaited.map(names -> names.count() > 0).orElse(synchronousMode);
     }
 
-    /** How often {@link #awaitsStandbys} has changed. */
+    public void synchronousMode(boolean on) {
+        synchronousMode = on;
+    }
+
+    /** How often a new value has changed {@link #awaitsStandbys}. */
     public synchronized long awaitSwitches() {
         return awaitSwitches;
     }
