@@ -82,6 +82,7 @@ final class DecisionLoop implements Parts.Loop {
     private Memory memory = Memory.START;
     private boolean fencing;
     private long fencingSince;
+    private boolean fencingSuspended;
     private boolean started;
     private boolean deciding;
     private long decidedAt;
@@ -221,8 +222,11 @@ final class DecisionLoop implements Parts.Loop {
         parts.requests.fireScheduledRestart(
                 parts.views.current().filter(view -> !view.isUnlocked()).isPresent());
         if (paused()) {
-            postgres.relieve();
+            suspendFencing();
             parts.leases.forgetExpired();
+        } else if (fencingSuspended) {
+            // The member key is about to tell the other members that this primary is fenced again.
+            parts.leases.rearm();
         }
         parts.slotRestarts.look(postgres.slotsAwaitingRestart(), this::situation);
         Situation situation = situation();
@@ -245,6 +249,11 @@ final class DecisionLoop implements Parts.Loop {
         parts.naps.awaitProof(fencing ? OptionalLong.empty() : memory.leader().unprovenSince());
         parts.portrait.renew(fencing, last);
         decidedAt = scheduler.nanos();
+    }
+
+    private void suspendFencing() {
+        fencingSuspended = true;
+        postgres.relieve();
     }
 
     /** Somebody else may lead by now. A store that is silent is not waited for: reads go on. */
@@ -441,10 +450,11 @@ final class DecisionLoop implements Parts.Loop {
         @Override
         public void armed(long stopAt, long writesEndAt) {
             if (paused()) {
-                postgres.relieve();
+                suspendFencing();
             } else if (parts.leases.belief().state() == LeaseBelief.State.INHERITED) {
                 postgres.guard(stopAt + SECOND_LINE.toNanos(), writesEndAt);
             } else {
+                fencingSuspended = false;
                 postgres.arm(stopAt + SECOND_LINE.toNanos(), writesEndAt);
             }
             parts.questions.prepare();

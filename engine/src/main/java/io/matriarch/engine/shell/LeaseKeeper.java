@@ -432,6 +432,13 @@ final class LeaseKeeper {
         schedule(retry());
     }
 
+    /** Passes the deadline of a valid lease on again, without waiting for the next renewal. */
+    void rearm() {
+        if (belief.proven(scheduler.nanos())) {
+            armDeadman();
+        }
+    }
+
     private void armDeadman() {
         around.armed(belief.stopAt(), belief.writesEndAt());
         deadman.cancel();

@@ -31,6 +31,25 @@ class MaintenanceScenarioTest {
         assertThat(stage.leader()).isSameAs(old);
     }
 
+    /** The delays put the resume at different times between two lease renewals. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 3, 6})
+    void aPrimaryIsFencedIfItsDaemonDiesJustAfterTheResume(int delay) {
+        stage.pause(true);
+        stage.pass(delay);
+        StoreService dcs = stage.cluster().store();
+        dcs.put(EntryKind.CONFIG, TIMING.json(false));
+        stage.await(
+                Duration.ofSeconds(15),
+                "a member key without the pause",
+                () -> !dcs.snapshot().members().get(old.name()).text().contains("\"pause\""));
+
+        old.killDaemon();
+
+        stage.awaitOtherLeader(old, Duration.ofSeconds(90));
+        stage.assertOnlyWriter(stage.leader());
+    }
+
     @Test
     void aMemberThatLostItsDiskInMaintenanceModeIsCopiedAfterIt() {
         stage.pause(true);
