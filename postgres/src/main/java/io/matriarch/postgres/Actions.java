@@ -145,10 +145,7 @@ final class Actions {
 
     private static boolean replacesData(PostgresAction action) {
         return action instanceof PostgresAction.Bootstrap
-                || action instanceof PostgresAction.Clone
-                || action instanceof PostgresAction.CloneFromBackup
-                || action instanceof PostgresAction.CloneOtherSite
-                || action instanceof PostgresAction.Reinitialize
+                || action.clonesData()
                 || action instanceof PostgresAction.Rewind;
     }
 
@@ -233,8 +230,8 @@ final class Actions {
             return divergence.check(it.leader());
         } else if (action instanceof PostgresAction.Rewind it) {
             return rewinder.rewind(it.leader(), cancellation);
-        } else if (action instanceof PostgresAction.CrashRecovery) {
-            return recoverer.recover(cancellation);
+        } else if (action instanceof PostgresAction.CrashRecovery it) {
+            return recoverer.recover(it.floor(), cancellation);
         }
         throw new IllegalArgumentException("unknown action " + action);
     }

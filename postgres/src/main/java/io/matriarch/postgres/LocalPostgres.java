@@ -293,6 +293,9 @@ public final class LocalPostgres implements PostgresPort {
 
     @Override
     public Running start(PostgresAction action, ActionListener listener) {
+        if (action.clonesData()) {
+            instance.termFile().renewId();
+        }
         Cancellation cancellation = new Cancellation();
         running.add(cancellation);
         lanes.action().execute(() -> run(action, listener, cancellation));

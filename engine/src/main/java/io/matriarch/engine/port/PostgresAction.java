@@ -1,5 +1,6 @@
 package io.matriarch.engine.port;
 
+import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.WalPosition;
 import java.time.Duration;
@@ -11,6 +12,14 @@ import java.util.Optional;
  */
 public sealed interface PostgresAction {
     String title();
+
+    /** Whether the action fills the data directory from a backup or from another server. */
+    default boolean clonesData() {
+        return this instanceof Clone
+                || this instanceof CloneFromBackup
+                || this instanceof CloneOtherSite
+                || this instanceof Reinitialize;
+    }
 
     /** initdb (or the custom method), first start, roles. Fails without a trace left running. */
     record Bootstrap() implements PostgresAction {
@@ -145,8 +154,16 @@ public sealed interface PostgresAction {
 
     /**
      * Single-user crash recovery, so that a rewind or a divergence check has a clean end of WAL.
+     *
+     * @param floor the recovery is refused if the WAL ends before this position, because the
+     *     records that it appends would hide that commits are missing
      */
-    record CrashRecovery() implements PostgresAction {
+    record CrashRecovery(Lsn floor) implements PostgresAction {
+        /** A recovery of whatever WAL there is. */
+        public CrashRecovery() {
+            this(Lsn.ZERO);
+        }
+
         @Override
         public String title() {
             return "doing crash recovery in a single user mode";

@@ -107,8 +107,9 @@ public interface PostgresPort {
     }
 
     /**
-     * Identifies this member's data directory, and stays the same across restarts, rewinds and
-     * reinitializations by this daemon. Two members that have the same name have different IDs.
+     * Identifies this member's data. It stays the same across restarts and rewinds, and changes as
+     * soon as an action that {@link PostgresAction#clonesData clones} has been started. Two members
+     * that have the same name have different IDs. Reads no disk.
      */
     String memberId();
 

@@ -33,6 +33,12 @@ public record SynchronousStandbys(StandbyNames names, boolean enforced, List<Sta
      * @param state sync_state: sync, quorum, potential or async
      * @param reached how far it has come in what synchronous_commit asks for: writing, flushing or
      *     replaying
+     * @param flushed how far it has flushed WAL to its disk
      */
-    public record Standby(String name, String state, Lsn reached) {}
+    public record Standby(String name, String state, Lsn reached, Lsn flushed) {
+        /** A standby of a primary whose commits wait for the flush. */
+        public Standby(String name, String state, Lsn flushed) {
+            this(name, state, flushed, flushed);
+        }
+    }
 }

@@ -82,8 +82,8 @@ final class ActionRun {
             rewind(rewind.leader().name());
         } else if (action instanceof PostgresAction.Reinitialize again) {
             reinitialize(again);
-        } else if (action instanceof PostgresAction.CrashRecovery) {
-            later(3_000, this::crashRecovery);
+        } else if (action instanceof PostgresAction.CrashRecovery recovery) {
+            later(3_000, () -> crashRecovery(recovery.floor()));
         }
     }
 
@@ -331,9 +331,13 @@ final class ActionRun {
                 () -> later(100, () -> launch(Optional.of(timeout), () -> finish(SUCCEEDED))));
     }
 
-    private void crashRecovery() {
+    private void crashRecovery(Lsn floor) {
         if (server.isAlive() || !server.hasData()) {
             fail("PostgreSQL is running");
+            return;
+        }
+        if (floor.bytes() > server.position()) {
+            fail("the WAL ends before the floor");
             return;
         }
         server.recoverSingleUser();

@@ -42,7 +42,7 @@ final class ModelPostgres implements PostgresPort {
     private Optional<ActionRun> running = Optional.empty();
     private Optional<Proof> proof = Optional.empty();
     private boolean engaged;
-    private final String memberId;
+    private String memberId;
     private Optional<Term> saved = Optional.empty();
     private long savedAt;
     private long notedAt;
@@ -363,6 +363,9 @@ final class ModelPostgres implements PostgresPort {
                                         : Observer.Effect.Kind.ACTION,
                                 action.title()));
         world.trace(node.name(), "action: " + action.title());
+        if (action.clonesData()) {
+            memberId = node.name() + "@" + world.nanos();
+        }
         ActionRun run = new ActionRun(world, node, lane, this, action, to);
         running = Optional.of(run);
         track();

@@ -93,7 +93,8 @@ final class StatusQuery {
                 ORDER BY ws.flush_lsn DESC NULLS LAST LIMIT 1),
               pg_catalog.current_setting('synchronous_standby_names'),
               (SELECT pg_catalog.json_agg(pg_catalog.json_build_object(
-                        'name', a.application_name, 'state', ws.sync_state, 'lsn',
+                        'name', a.application_name, 'state', ws.sync_state, 'flushed', ws.flush_lsn::text,
+                  'lsn',
                         CASE pg_catalog.current_setting('synchronous_commit')
                           WHEN 'remote_apply' THEN ws.replay_lsn
                           WHEN 'remote_write' THEN ws.write_lsn
@@ -238,7 +239,8 @@ final class StatusQuery {
                                 new Standby(
                                         ApplicationName.member((String) row.get("name"), members),
                                         (String) row.get("state"),
-                                        lsn(row.get("lsn"))))
+                                        lsn(row.get("lsn")),
+                                        lsn(row.get("flushed"))))
                 .toList();
     }
 

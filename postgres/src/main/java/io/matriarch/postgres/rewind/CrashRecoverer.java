@@ -1,5 +1,6 @@
 package io.matriarch.postgres.rewind;
 
+import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.port.ActionResult;
 import io.matriarch.postgres.conf.LastStart;
 import io.matriarch.postgres.lifecycle.Starter;
@@ -38,7 +39,10 @@ public final class CrashRecoverer {
         this.readyWal = readyWal;
     }
 
-    public ActionResult recover(Cancellation cancellation) {
+    /**
+     * @param floor nothing is done if the WAL ends before this position
+     */
+    public ActionResult recover(Lsn floor, Cancellation cancellation) {
         if (instance.postmaster().isPresent()) {
             return new ActionResult.Failed("cannot run crash recovery: PostgreSQL is running");
         }
@@ -54,6 +58,16 @@ public final class CrashRecoverer {
             return new ActionResult.Failed(
                     "cannot run crash recovery in single-user mode: backup_label exists, so this is"
                             + " a base backup that needs a normal start");
+        }
+        try {
+            Optional<Lsn> end = new CrashedWal(instance).endBefore(floor);
+            if (end.isPresent()) {
+                return new ActionResult.Failed(
+                        "skipped, because the local WAL ends at %s and the cluster has confirmed WAL up to %s"
+                                .formatted(end.get(), floor));
+            }
+        } catch (IOException | IllegalArgumentException e) {
+            return new ActionResult.Failed("could not find the end of the WAL: " + ErrorText.of(e));
         }
         log.info("pg_controldata:");
         instance.control().forEach((name, value) -> log.info("  {}: {}", name, value));

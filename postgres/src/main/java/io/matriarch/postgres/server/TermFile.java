@@ -22,6 +22,8 @@ import org.slf4j.LoggerFactory;
  * from another cluster. This process keeps its own ID and term in memory, and writes them again
  * afterwards.
  *
+ * <p>Data from a backup can lack commits that the member had confirmed, so it gets a new ID.
+ *
  * <p>The synchronized methods wait for the disk.
  */
 public final class TermFile {
@@ -30,7 +32,7 @@ public final class TermFile {
     private static final Pattern ID = Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
 
     private final Instance instance;
-    private final String memberId;
+    private volatile String memberId;
     private final Optional<Term> inherited;
     private Optional<Term> term;
     private boolean suspended;
@@ -44,7 +46,7 @@ public final class TermFile {
         List<String> lines = read();
         boolean hasId = lines.size() >= 2 && ID.matcher(lines.get(1)).matches();
         boolean own = hasId && lines.get(0).equals(owner());
-        this.memberId = own ? lines.get(1) : UUID.randomUUID().toString();
+        this.memberId = own && !instance.directory().restoredCopy() ? lines.get(1) : newId();
         Optional<Term> saved = lines.size() >= 3 ? TermCodec.parse(lines.get(2)) : Optional.empty();
         this.inherited = saved.filter(any -> own);
         this.term = inherited;
@@ -85,6 +87,15 @@ public final class TermFile {
 
     public String memberId() {
         return memberId;
+    }
+
+    /** Takes a new ID, which is written with the new data. Reads no disk. */
+    public void renewId() {
+        memberId = newId();
+    }
+
+    private static String newId() {
+        return UUID.randomUUID().toString();
     }
 
     /** The term that was in the file when this process started. */

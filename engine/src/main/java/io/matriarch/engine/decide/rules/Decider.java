@@ -106,18 +106,16 @@ public final class Decider {
                             it.withInitializing(
                                     result.succeeded() ? Initializing.READY : Initializing.FAILED));
         }
-        if (action instanceof PostgresAction.Clone
-                || action instanceof PostgresAction.CloneFromBackup
-                || action instanceof PostgresAction.Reinitialize) {
+        if (action instanceof PostgresAction.CloneOtherSite) {
+            return copiedOtherSite(seen, result);
+        }
+        if (action.clonesData()) {
             return result.succeeded()
                     ? started(memory).withRewind(RewindMemory.START)
                     : memory.withActions(
                             it ->
                                     it.withNotBefore(
                                             OptionalLong.of(seen.now() + AFTER_FAILURE.toNanos())));
-        }
-        if (action instanceof PostgresAction.CloneOtherSite) {
-            return copiedOtherSite(seen, result);
         }
         if (action instanceof PostgresAction.FetchWal) {
             OptionalLong retry = OptionalLong.of(seen.now() + RETRY.toNanos());
