@@ -37,7 +37,8 @@ enum Layout {
             "slots",
             "retain_slots",
             "matriarch_followed_site",
-            "matriarch_released_term"),
+            "matriarch_released_term",
+            "matriarch_floor"),
     FAILOVER(EntryKind.FAILOVER, "leader", "member", "scheduled_at"),
     SYNC(EntryKind.SYNC, "leader", "quorum", "sync_standby");
 

@@ -50,6 +50,9 @@ public final class ClusterCodec {
     /** Likewise; it marks a clean handover. */
     static final String RELEASED_TERM = "matriarch_released_term";
 
+    /** Likewise; see {@link io.matriarch.engine.model.Floor}. */
+    static final String FLOOR = "matriarch_floor";
+
     private static final Parsed<Map.Entry<String, String>, Member> MEMBERS =
             new Parsed<>(61, named -> MemberCodec.read(named.getKey(), named.getValue()));
     private static final Parsed<String, ClusterStatus> STATUSES =
@@ -178,6 +181,11 @@ public final class ClusterCodec {
             fields.put(RELEASED_TERM, status.releasedTerm());
             flat.put(RELEASED_TERM, Long.toString(status.releasedTerm()));
         }
+        if (status.floor().isPresent()) {
+            Map<String, Object> floor = TermCodec.values(status.floor().get());
+            fields.put(FLOOR, floor);
+            flat.put(FLOOR, Json.compact(floor));
+        }
         return new Value(Json.compact(fields), flat);
     }
 
@@ -236,7 +244,14 @@ public final class ClusterCodec {
                 false,
                 isPatroni(answer),
                 election(answer),
-                problems(answer));
+                problems(answer),
+                sender(answer));
+    }
+
+    private static PeerStatus.Sender sender(Fields answer) {
+        Fields about = answer.object("patroni").orElse(Fields.NONE);
+        return new PeerStatus.Sender(
+                about.text("name"), about.text("scope"), answer.text("database_system_identifier"));
     }
 
     private static boolean isPatroni(Fields answer) {
@@ -288,7 +303,8 @@ public final class ClusterCodec {
                         && election(answer).filter(ElectionReport::diverged).isEmpty(),
                 isPatroni(answer),
                 election(answer),
-                problems(answer));
+                problems(answer),
+                sender(answer));
     }
 
     private static Map<String, String> flat(Map<String, Object> fields) {

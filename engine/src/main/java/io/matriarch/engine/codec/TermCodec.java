@@ -2,10 +2,13 @@ package io.matriarch.engine.codec;
 
 import io.matriarch.engine.model.Branch;
 import io.matriarch.engine.model.ElectionReport;
+import io.matriarch.engine.model.Floor;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.SyncState;
 import io.matriarch.engine.model.Term;
 import io.matriarch.engine.model.WalPosition;
+import io.matriarch.spi.Version;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -43,6 +46,8 @@ public final class TermCodec {
         values.put("may_write", report.mayWrite());
         values.put("abstains", report.abstains());
         values.put("diverged", report.diverged());
+        values.put("recovering", report.recovering());
+        report.path().ifPresent(path -> values.put("path", path));
         return values;
     }
 
@@ -64,6 +69,22 @@ public final class TermCodec {
         Map<String, Object> members = new LinkedHashMap<>();
         term.members().forEach((name, identity) -> members.put(name, values(identity)));
         values.put("members", members);
+        term.path().ifPresent(path -> values.put("path", path));
+        if (!term.lease().isZero()) {
+            values.put("lease_ms", term.lease().toMillis());
+        }
+        term.floor().ifPresent(floor -> values.put("floor", floor.bytes()));
+        return values;
+    }
+
+    static Map<String, Object> values(Floor floor) {
+        Map<String, Object> values = new LinkedHashMap<>();
+        values.put("system_id", floor.systemId());
+        values.put("term", floor.term());
+        values.put("branch", values(floor.position().branch()));
+        values.put("lsn", floor.position().end().bytes());
+        floor.end().ifPresent(end -> values.put("final_lsn", end.position().bytes()));
+        floor.end().ifPresent(end -> values.put("final_sync_version", end.syncVersion().token()));
         return values;
     }
 
@@ -109,7 +130,9 @@ public final class TermCodec {
                                         fields.truthy("has_data"),
                                         fields.truthy("may_write"),
                                         fields.truthy("abstains"),
-                                        fields.truthy("diverged")));
+                                        fields.truthy("diverged"),
+                                        fields.truthy("recovering"),
+                                        fields.text("path")));
     }
 
     static Optional<Term> term(Fields fields) {
@@ -137,7 +160,32 @@ public final class TermCodec {
                                 fields.object("history_key").flatMap(TermCodec::branch)),
                         fields.object("sync").map(TermCodec::sync).orElse(SyncState.NONE),
                         new TreeSet<>(names(fields, "failsafe")),
-                        members(fields.object("members").orElse(Fields.NONE))));
+                        members(fields.object("members").orElse(Fields.NONE)),
+                        fields.text("path"),
+                        Duration.ofMillis(fields.integer("lease_ms")),
+                        lsn(fields, "floor")));
+    }
+
+    static Optional<Floor> floor(Fields fields) {
+        Optional<String> systemId = fields.text("system_id");
+        Optional<Long> term = fields.number("term");
+        Optional<Branch> branch = fields.object("branch").flatMap(TermCodec::branch);
+        Optional<Lsn> lsn = lsn(fields, "lsn");
+        if (systemId.isEmpty() || term.isEmpty() || branch.isEmpty() || lsn.isEmpty()) {
+            return Optional.empty();
+        }
+        Optional<Version> syncVersion = fields.text("final_sync_version").map(Version::new);
+        Optional<Floor.End> end =
+                fields.position("final_lsn")
+                        .flatMap(at -> syncVersion.map(version -> new Floor.End(at, version)));
+        return Optional.of(
+                new Floor(
+                        systemId.get(), term.get(), new WalPosition(branch.get(), lsn.get()), end));
+    }
+
+    /** A floor is zero until the leader has observed its standbys. */
+    private static Optional<Lsn> lsn(Fields fields, String key) {
+        return fields.number(key).filter(bytes -> bytes >= 0).map(Lsn::new);
     }
 
     private static Optional<Branch> branch(Fields fields) {

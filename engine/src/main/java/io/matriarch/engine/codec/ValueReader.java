@@ -2,6 +2,7 @@ package io.matriarch.engine.codec;
 
 import io.matriarch.engine.model.ClusterStatus;
 import io.matriarch.engine.model.FailoverRequest;
+import io.matriarch.engine.model.Floor;
 import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.SyncState;
@@ -83,8 +84,15 @@ final class ValueReader {
                                         names(unwrapped(fields.values().get("retain_slots"))),
                                         fields.text(ClusterCodec.FOLLOWED_SITE)
                                                 .filter(url -> url.startsWith("postgres://")),
-                                        fields.number(ClusterCodec.RELEASED_TERM).orElse(0L)))
+                                        fields.number(ClusterCodec.RELEASED_TERM).orElse(0L),
+                                        floor(fields)))
                 .orElse(ClusterStatus.NONE);
+    }
+
+    private static Optional<Floor> floor(Fields status) {
+        return status.object(ClusterCodec.FLOOR)
+                .or(() -> status.text(ClusterCodec.FLOOR).flatMap(Fields::parse))
+                .flatMap(TermCodec::floor);
     }
 
     private static Lsn position(long bytes) {

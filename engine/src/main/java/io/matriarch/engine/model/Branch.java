@@ -70,12 +70,12 @@ public record Branch(int timeline, List<Switchpoint> switchpoints) {
         }
         if (!switchpoints.isEmpty() && other.timeline < switchpoints.get(0).timeline) {
             // Older than the switchpoints that were kept: assume that it is an ancestor.
-            return Optional.of(min(wal.end(), switchpoints.get(0).end));
+            return Optional.of(wal.end().min(switchpoints.get(0).end));
         }
         for (int i = 0; i < switchpoints.size(); i++) {
             if (switchpoints.get(i).timeline == other.timeline) {
                 return hasSameParent(i, other)
-                        ? Optional.of(min(wal.end(), switchpoints.get(i).end))
+                        ? Optional.of(wal.end().min(switchpoints.get(i).end))
                         : Optional.empty();
             }
         }
@@ -91,9 +91,5 @@ public record Branch(int timeline, List<Switchpoint> switchpoints) {
                 || switchpoints
                         .get(index - 1)
                         .equals(other.switchpoints.get(other.switchpoints.size() - 1));
-    }
-
-    private static Lsn min(Lsn a, Lsn b) {
-        return a.after(b) ? b : a;
     }
 }

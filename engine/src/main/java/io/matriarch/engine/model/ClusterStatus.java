@@ -15,13 +15,15 @@ import java.util.TreeMap;
  *     writes its status
  * @param releasedTerm the term whose leader stopped writing and released the lease; zero while the
  *     status is that of a running leader
+ * @param floor published in synchronous mode
  */
 public record ClusterStatus(
         Lsn optime,
         Map<String, Lsn> slots,
         List<String> retainSlots,
         Optional<String> followedSite,
-        long releasedTerm) {
+        long releasedTerm,
+        Optional<Floor> floor) {
     public static final ClusterStatus NONE = new ClusterStatus(Lsn.ZERO, Map.of(), List.of());
 
     public ClusterStatus {
@@ -31,26 +33,31 @@ public record ClusterStatus(
 
     /** Of a cluster that follows no other site. */
     public ClusterStatus(Lsn optime, Map<String, Lsn> slots, List<String> retainSlots) {
-        this(optime, slots, retainSlots, Optional.empty(), 0);
+        this(optime, slots, retainSlots, Optional.empty(), 0, Optional.empty());
     }
 
     public ClusterStatus withRetainSlots(List<String> names) {
-        return new ClusterStatus(optime, slots, names, followedSite, releasedTerm);
+        return new ClusterStatus(optime, slots, names, followedSite, releasedTerm, floor);
     }
 
     /** The same with these, where they are newer. */
     public ClusterStatus withSlots(Map<String, Lsn> newer) {
         Map<String, Lsn> all = new TreeMap<>(slots);
         newer.forEach((name, position) -> all.merge(name, position, Lsn::max));
-        return new ClusterStatus(optime, all, retainSlots, followedSite, releasedTerm);
+        return new ClusterStatus(optime, all, retainSlots, followedSite, releasedTerm, floor);
     }
 
     public ClusterStatus withOptime(Lsn position) {
-        return new ClusterStatus(position, slots, retainSlots, followedSite, releasedTerm);
+        return new ClusterStatus(position, slots, retainSlots, followedSite, releasedTerm, floor);
     }
 
     /** The status that a leader leaves behind in a clean handover. */
     public ClusterStatus releasedIn(long term) {
-        return new ClusterStatus(optime, slots, retainSlots, followedSite, term);
+        return new ClusterStatus(optime, slots, retainSlots, followedSite, term, floor);
+    }
+
+    /** The same status with another floor. */
+    public ClusterStatus withFloor(Optional<Floor> next) {
+        return new ClusterStatus(optime, slots, retainSlots, followedSite, releasedTerm, next);
     }
 }

@@ -5,13 +5,15 @@ import java.util.Optional;
 /**
  * What a Matriarch member reports for a leader election, in addition to Patroni's fields.
  *
- * @param id identifies its data directory
+ * @param id identifies its data
  * @param term the newest term that it knows
  * @param wal empty if its PostgreSQL does not run, or the end of its WAL is not known yet
  * @param hasData its data directory is not empty
  * @param mayWrite it holds the lease, or its PostgreSQL accepts writes or is about to
  * @param abstains it stays out of the election for a reason that only it can see
  * @param diverged its WAL is not on the current branch, so it needs a rewind
+ * @param recovering its PostgreSQL is on the way to a known WAL position, and nothing has failed
+ * @param path the namespace and scope of its cluster; empty for older releases
  */
 public record ElectionReport(
         String id,
@@ -20,10 +22,33 @@ public record ElectionReport(
         boolean hasData,
         boolean mayWrite,
         boolean abstains,
-        boolean diverged) {
+        boolean diverged,
+        boolean recovering,
+        Optional<String> path) {
+
+    /** The report of an older release. */
+    public ElectionReport(
+            String id,
+            Optional<Term> term,
+            Optional<WalPosition> wal,
+            boolean hasData,
+            boolean mayWrite,
+            boolean abstains,
+            boolean diverged) {
+        this(id, term, wal, hasData, mayWrite, abstains, diverged, false, Optional.empty());
+    }
 
     /** The same with a newer observation of the local PostgreSQL. */
     public ElectionReport with(Optional<WalPosition> observed, boolean writes) {
-        return new ElectionReport(id, term, observed, hasData, writes, abstains, diverged);
+        return new ElectionReport(
+                id,
+                term,
+                observed,
+                hasData,
+                writes,
+                abstains,
+                diverged,
+                recovering && observed.isEmpty(),
+                path);
     }
 }

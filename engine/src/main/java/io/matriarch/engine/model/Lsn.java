@@ -30,6 +30,10 @@ public record Lsn(long bytes) implements Comparable<Lsn> {
         return after(other) ? this : other;
     }
 
+    public Lsn min(Lsn other) {
+        return after(other) ? other : this;
+    }
+
     /** Bytes by which this position is ahead of the other; negative if behind. */
     public long minus(Lsn other) {
         return bytes - other.bytes;

@@ -16,6 +16,7 @@ import java.util.Optional;
  * @param patroni its daemon is not one of Matriarch
  * @param election empty for Patroni and for older releases
  * @param problems those that it has found; no decision depends on them
+ * @param sender who it says that it is
  */
 public record PeerStatus(
         boolean running,
@@ -27,10 +28,54 @@ public record PeerStatus(
         boolean watchdogFailed,
         boolean patroni,
         Optional<ElectionReport> election,
-        List<Problem> problems) {
+        List<Problem> problems,
+        Sender sender) {
+
+    /** The identity in a response. A field is empty if the response lacks it. */
+    public record Sender(Optional<String> name, Optional<String> scope, Optional<String> systemId) {
+        /** Of a response without any of these fields. */
+        public static final Sender UNKNOWN =
+                new Sender(Optional.empty(), Optional.empty(), Optional.empty());
+    }
+
+    /** What keeps a member from leading, whatever WAL it has. */
+    public enum Impediment {
+        STOPPED,
+        NOFAILOVER,
+        /** It cannot enforce a setting that protects data, such as a required watchdog. */
+        UNPROTECTED,
+        /** It stays out of an election while another member can lead. */
+        ABSTAINS
+    }
 
     public PeerStatus {
         problems = List.copyOf(problems);
+    }
+
+    /** A response that does not name its sender. */
+    public PeerStatus(
+            boolean running,
+            boolean runningAsPrimary,
+            Lsn lsn,
+            Lsn replayed,
+            int timeline,
+            Tags tags,
+            boolean watchdogFailed,
+            boolean patroni,
+            Optional<ElectionReport> election,
+            List<Problem> problems) {
+        this(
+                running,
+                runningAsPrimary,
+                lsn,
+                replayed,
+                timeline,
+                tags,
+                watchdogFailed,
+                patroni,
+                election,
+                problems,
+                Sender.UNKNOWN);
     }
 
     /** Of a member of Matriarch whose server has replayed all that it received. */
@@ -70,5 +115,19 @@ public record PeerStatus(
     /** Its data directory is known not to be empty. */
     public boolean hasData() {
         return running || election.filter(ElectionReport::hasData).isPresent();
+    }
+
+    /** Empty if only its WAL decides whether it can lead. */
+    public Optional<Impediment> impediment() {
+        if (!running) {
+            return Optional.of(Impediment.STOPPED);
+        }
+        if (tags.nofailover()) {
+            return Optional.of(Impediment.NOFAILOVER);
+        }
+        if (election.filter(ElectionReport::abstains).isPresent()) {
+            return Optional.of(Impediment.ABSTAINS);
+        }
+        return watchdogFailed ? Optional.of(Impediment.UNPROTECTED) : Optional.empty();
     }
 }

@@ -24,4 +24,9 @@ public record SyncState(Optional<String> leader, List<String> voters, int quorum
     public boolean isVoter(String name) {
         return voters.stream().anyMatch(voter -> voter.equalsIgnoreCase(name));
     }
+
+    /** Whether the member is the leader or one of the standbys. */
+    public boolean names(String member) {
+        return isVoter(member) || leader.filter(member::equalsIgnoreCase).isPresent();
+    }
 }

@@ -1,5 +1,6 @@
 package io.matriarch.engine.model;
 
+import java.time.Duration;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -19,6 +20,9 @@ import java.util.TreeSet;
  * @param sync the value that the leader last wrote to the {@code /sync} key
  * @param failsafe the names in the {@code /failsafe} key
  * @param members the members that the leader has seen recently, by name
+ * @param path the namespace and scope of the cluster; empty in the term of an older release
+ * @param lease how long the leader's lease lasts; zero if unknown
+ * @param floor the position of the leader's {@link Floor} on the term's branch, a little while ago
  */
 public record Term(
         String systemId,
@@ -28,7 +32,10 @@ public record Term(
         Timelines timelines,
         SyncState sync,
         SortedSet<String> failsafe,
-        SortedMap<String, Identity> members) {
+        SortedMap<String, Identity> members,
+        Optional<String> path,
+        Duration lease,
+        Optional<Lsn> floor) {
 
     /**
      * The timelines of a term.
@@ -58,6 +65,30 @@ public record Term(
         members = Collections.unmodifiableSortedMap(new TreeMap<>(members));
     }
 
+    /** A term without a path, a lease length or a floor. */
+    public Term(
+            String systemId,
+            long number,
+            long revision,
+            String leader,
+            Timelines timelines,
+            SyncState sync,
+            SortedSet<String> failsafe,
+            SortedMap<String, Identity> members) {
+        this(
+                systemId,
+                number,
+                revision,
+                leader,
+                timelines,
+                sync,
+                failsafe,
+                members,
+                Optional.empty(),
+                Duration.ZERO,
+                Optional.empty());
+    }
+
     /**
      * Compares by highest timeline, then by number and revision. None of them ever decreases. The
      * timeline comes first because the DCS keeps it, so it increases even if a leader knew no
@@ -79,22 +110,50 @@ public record Term(
 
     /** The same revision with other timelines. */
     public Term with(Timelines next) {
-        return new Term(systemId, number, revision, leader, next, sync, failsafe, members);
+        return new Term(
+                systemId, number, revision, leader, next, sync, failsafe, members, path, lease,
+                floor);
     }
 
     /** The next revision, after the leader has written the {@code /sync} key. */
     public Term afterWriting(SyncState next) {
-        return new Term(systemId, number, revision + 1, leader, timelines, next, failsafe, members);
+        return new Term(
+                systemId,
+                number,
+                revision + 1,
+                leader,
+                timelines,
+                next,
+                failsafe,
+                members,
+                path,
+                lease,
+                floor);
     }
 
     /** The same facts under another number and revision. */
     public Term numbered(long newNumber, long newRevision) {
         return new Term(
-                systemId, newNumber, newRevision, leader, timelines, sync, failsafe, members);
+                systemId,
+                newNumber,
+                newRevision,
+                leader,
+                timelines,
+                sync,
+                failsafe,
+                members,
+                path,
+                lease,
+                floor);
     }
 
     /** The ID of the member with this name, if it has one. */
     public Optional<String> idOf(String name) {
         return Optional.ofNullable(members.get(name)).flatMap(Identity::id);
+    }
+
+    /** Whether the term knows other data under this name. Patroni has no ID to compare. */
+    public boolean isReplaced(String name, Optional<String> id) {
+        return id.isPresent() && idOf(name).isPresent() && !idOf(name).equals(id);
     }
 }

@@ -140,9 +140,14 @@ public final class SwitchoverChecks {
 
     /** Check 14, for one member: whether its answer lets it take over. */
     public static boolean isGoodCandidate(Optional<PeerStatus> answer) {
-        return answer.filter(PeerStatus::running)
-                .filter(status -> !status.tags().nofailover() && !status.watchdogFailed())
-                .isPresent();
+        return answer.isPresent()
+                && answer.get()
+                        .impediment()
+                        .filter(
+                                it ->
+                                        it != PeerStatus.Impediment.ABSTAINS
+                                                || answer.get().watchdogFailed())
+                        .isEmpty();
     }
 
     /** Check 14 failed for all. */

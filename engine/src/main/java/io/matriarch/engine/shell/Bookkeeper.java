@@ -1,6 +1,7 @@
 package io.matriarch.engine.shell;
 
 import io.matriarch.engine.codec.ClusterCodec;
+import io.matriarch.engine.decide.rules.Floors;
 import io.matriarch.engine.decide.state.RunningAction;
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.model.ClusterStatus;
@@ -25,7 +26,6 @@ import io.matriarch.engine.port.Scheduler;
 import io.matriarch.engine.port.StorePort;
 import io.matriarch.engine.port.Upstream;
 import io.matriarch.spi.LeaderUpdate;
-import io.matriarch.spi.Value;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -281,25 +281,28 @@ final class Bookkeeper {
         return status.archiveRecovery() ? Optional.of("in archive recovery") : Optional.empty();
     }
 
-    /** The leader's position and slots, to be written with a renewal. */
-    LeaderUpdate leaderUpdate(Optional<LocalState> local) {
-        boolean standby = configuration.settings().otherSite().isPresent();
-        Optional<PostgresStatus> status =
-                local.flatMap(LocalState::status).filter(s -> standby || !s.inRecovery());
-        return status.map(
-                        s -> {
-                            siteSent = true;
-                            Value value =
-                                    ClusterCodec.status(
-                                            new ClusterStatus(
-                                                    s.lastPosition(),
-                                                    slots(s),
-                                                    retained.names(),
-                                                    followedSite(),
-                                                    0));
-                            return new LeaderUpdate(Optional.of(value), failsafe.update());
-                        })
-                .orElse(LeaderUpdate.NONE);
+    /**
+     * The leader's position, slots and floor, to be written with a renewal. A primary that has not
+     * begun a term may be on an abandoned timeline, so its position is left out.
+     */
+    LeaderUpdate leaderUpdate(Situation s) {
+        if (!s.primary() && !(s.followsOtherSite() && s.local().status().isPresent())) {
+            return LeaderUpdate.NONE;
+        }
+        if (!s.followsOtherSite() && !s.hasOwnTerm()) {
+            return new LeaderUpdate(Optional.empty(), failsafe.update());
+        }
+        siteSent = true;
+        PostgresStatus local = s.local().status().orElseThrow();
+        ClusterStatus status =
+                new ClusterStatus(
+                        local.lastPosition(),
+                        slots(local),
+                        retained.names(),
+                        followedSite(),
+                        0,
+                        Floors.published(s));
+        return new LeaderUpdate(Optional.of(ClusterCodec.status(status)), failsafe.update());
     }
 
     private Optional<String> followedSite() {

@@ -123,6 +123,7 @@ final class DecisionLoop implements Parts.Loop {
                 memory.withTerms(
                         it ->
                                 it.withMemberId(postgres.memberId())
+                                        .withPath(Optional.of(parts.store.scope().path()))
                                         .withNewest(postgres.inheritedTerm()));
         postgres.inheritedAgreement()
                 .ifPresent(word -> memory = memory.withAgreement(Optional.of(word)));
@@ -228,6 +229,7 @@ final class DecisionLoop implements Parts.Loop {
             // The member key is about to tell the other members that this primary is fenced again.
             parts.leases.rearm();
         }
+        parts.leases.followTtl();
         parts.slotRestarts.look(postgres.slotsAwaitingRestart(), this::situation);
         Situation situation = situation();
         Decision decision = parts.poolers.decide(situation);
@@ -321,6 +323,7 @@ final class DecisionLoop implements Parts.Loop {
     private void carryOut(Decision decision, Situation situation) {
         memory = decision.memory();
         parts.effects.carryOut(decision, situation);
+        memory = memory.withTerms(it -> it.withMemberId(postgres.memberId()));
         log(decision);
         last = decision;
         parts.explainer.note(situation, decision);
@@ -427,7 +430,9 @@ final class DecisionLoop implements Parts.Loop {
 
         @Override
         public LeaderUpdate update() {
-            return parts.books.leaderUpdate(parts.locals.current());
+            return parts.locals.current().isEmpty()
+                    ? LeaderUpdate.NONE
+                    : parts.books.leaderUpdate(situation());
         }
 
         @Override

@@ -3,17 +3,16 @@ package io.matriarch.engine.shell;
 import io.matriarch.engine.codec.ClusterCodec;
 import io.matriarch.engine.decide.rules.Decision;
 import io.matriarch.engine.decide.rules.Effect;
+import io.matriarch.engine.decide.rules.Handovers;
 import io.matriarch.engine.decide.state.Memory;
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.decide.state.Synchrony;
-import io.matriarch.engine.model.ClusterStatus;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.FailoverRequest;
 import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.StandbyNames;
 import io.matriarch.engine.model.SyncState;
-import io.matriarch.engine.model.Term;
 import io.matriarch.engine.port.StopMode;
 import io.matriarch.engine.port.StoreAnswer;
 import io.matriarch.engine.port.StorePort;
@@ -348,7 +347,7 @@ final class Executor {
 
     private void release(Optional<Lsn> position, Situation s, Runnable onSuccess) {
         leases.release(
-                lastStatus(position, s).map(ClusterCodec::status),
+                Handovers.lastStatus(s, position).map(ClusterCodec::status),
                 answer -> {
                     if (answer.answer().isEmpty()) {
                         LOG.warn(
@@ -362,17 +361,5 @@ final class Executor {
                     }
                     views.invalidate();
                 });
-    }
-
-    /** Tells the other members that they need not wait for this one to stop writing. */
-    private static Optional<ClusterStatus> lastStatus(Optional<Lsn> position, Situation s) {
-        Optional<Term> ended =
-                s.term().filter(term -> s.isThisMember(term.leader()) && !s.mayTakeWrites());
-        if (position.isEmpty() && ended.isEmpty()) {
-            return Optional.empty();
-        }
-        ClusterStatus last = s.lastView().map(ClusterView::status).orElse(ClusterStatus.NONE);
-        ClusterStatus status = position.map(last::withOptime).orElse(last);
-        return Optional.of(ended.map(term -> status.releasedIn(term.number())).orElse(status));
     }
 }

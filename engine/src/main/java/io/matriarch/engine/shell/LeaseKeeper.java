@@ -120,6 +120,13 @@ final class LeaseKeeper {
         armDeadman();
     }
 
+    /** A member without a lease has no renewal that would tell it of a changed ttl. */
+    void followTtl() {
+        if (belief.state() == LeaseBelief.State.NONE) {
+            belief = LeaseBelief.none(store.traits().effectiveTtl());
+        }
+    }
+
     /** The refusal was acted on, or nothing of the old lease matters any more. */
     void forget() {
         generation++;

@@ -81,13 +81,18 @@ final class Parts {
             Scheduler scheduler,
             StorePort port,
             PostgresPort postgres,
-            PeerPort peerPort,
+            PeerPort anyPeers,
             Journal journal,
             Map<String, Object> remembered,
             Loop loop) {
         store = new Silence(scheduler, port);
         configuration =
                 new Configuration(options, store, ttl -> leases().relyAtMost(ttl), remembered);
+        PeerPort peerPort =
+                new ClusterPeers(
+                        anyPeers,
+                        port.scope(),
+                        name -> configuration.options().configuredMembers().containsKey(name));
         views =
                 new Views(
                         scheduler,

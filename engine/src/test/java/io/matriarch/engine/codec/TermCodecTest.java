@@ -9,14 +9,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.matriarch.engine.model.Branch;
 import io.matriarch.engine.model.ClusterStatus;
 import io.matriarch.engine.model.ElectionReport;
+import io.matriarch.engine.model.Floor;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.PeerStatus;
+import io.matriarch.engine.model.SampleTerms;
 import io.matriarch.engine.model.Term;
 import io.matriarch.spi.Entry;
 import io.matriarch.spi.EntryKind;
 import io.matriarch.spi.Snapshot;
+import io.matriarch.spi.Value;
 import io.matriarch.spi.Version;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -162,6 +166,24 @@ class TermCodecTest {
                                         new Snapshot(
                                                 Map.of(EntryKind.STATUS, key), new TreeMap<>(), 0))
                                 .status())
+                .isEqualTo(status);
+    }
+
+    @Test
+    void theFloorAndTheLeaseLengthSurviveEveryEncoding() {
+        Term term =
+                SampleTerms.with(
+                        SampleTerms.term(3, "a"), Duration.ofSeconds(5), Optional.of(Lsn.ZERO));
+        Floor floor =
+                SampleTerms.floor(3, 900)
+                        .with(Optional.of(new Floor.End(new Lsn(1000), new Version("17"))));
+        ClusterStatus status = ClusterStatus.NONE.withFloor(Optional.of(floor));
+        Value value = ClusterCodec.status(status);
+
+        assertThat(TermCodec.parse(TermCodec.text(term))).contains(term);
+        assertThat(ValueReader.status(value.text())).isEqualTo(status);
+        assertThat(ValueReader.status(Json.compact(value.fields())))
+                .as("as annotations")
                 .isEqualTo(status);
     }
 }

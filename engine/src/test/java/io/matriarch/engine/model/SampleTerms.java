@@ -1,5 +1,6 @@
 package io.matriarch.engine.model;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -65,5 +66,26 @@ public final class SampleTerms {
                 term.sync(),
                 term.failsafe(),
                 term.members());
+    }
+
+    /** The same term with the length of its leader's lease, and a floor. */
+    public static Term with(Term term, Duration lease, Optional<Lsn> floor) {
+        return new Term(
+                term.systemId(),
+                term.number(),
+                term.revision(),
+                term.leader(),
+                term.timelines(),
+                term.sync(),
+                term.failsafe(),
+                term.members(),
+                Optional.of("/service/demo"),
+                lease,
+                floor);
+    }
+
+    /** A floor on the first timeline. */
+    public static Floor floor(long term, long position) {
+        return new Floor(SYSTEM_ID, term, wal(Branch.FIRST, position), Optional.empty());
     }
 }

@@ -3,6 +3,7 @@ package io.matriarch.postgres.lifecycle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.port.ActionProgress;
@@ -87,6 +88,7 @@ class LifeCycleTest {
     private static void divergedPrimaryRejoins(Node a, Node b) throws Exception {
         a.mustRun(new PostgresAction.StartPrimary(LIMIT));
         a.sql("INSERT INTO t SELECT generate_series(10, 20)");
+        Lsn flushed = a.observe().status().orElseThrow().position();
         a.mustRun(stop(StopMode.KILL));
         assertThat(a.observe().control().orElseThrow().clusterState()).isEqualTo("in production");
         Path label = Files.createFile(a.data().resolve("backup_label"));
@@ -98,7 +100,14 @@ class LifeCycleTest {
         assertThat(a.run(new PostgresAction.CheckDivergence(b.member(Role.PRIMARY))))
                 .as("of a crashed primary")
                 .isEqualTo(new ActionResult.Divergence(true));
-        a.mustRun(new PostgresAction.CrashRecovery());
+        assertThat(
+                        a.run(
+                                        new PostgresAction.CrashRecovery(
+                                                new Lsn(flushed.bytes() + 1_000_000)))
+                                .describe())
+                .contains("the local WAL ends at");
+        assertThat(a.observe().control().orElseThrow().clusterState()).isEqualTo("in production");
+        a.mustRun(new PostgresAction.CrashRecovery(flushed));
         assertThat(a.observe().control().orElseThrow().clusterState()).isEqualTo("shut down");
         assertThat(a.run(new PostgresAction.CheckDivergence(b.member(Role.PRIMARY))))
                 .isEqualTo(new ActionResult.Divergence(true));

@@ -15,6 +15,7 @@ import io.matriarch.postgres.Node;
 import io.matriarch.postgres.Standbys;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -32,36 +33,43 @@ class TermFileTest {
 
     @Test
     @Tag("long")
-    void idAndTermSurviveCloneRewindAndReinitialization() throws Exception {
+    void theTermSurvivesNewDataAndTheIdOnlyARewind() throws Exception {
         try (Node a = new Node(base, "a");
                 Node b = new Node(base, "b")) {
             a.mustRun(new PostgresAction.Bootstrap());
             save(a, term(1, "a", "b"));
             b.useSlots = false;
             b.reopen();
-            String id = b.postgres.memberId();
+            String empty = b.postgres.memberId();
             Term term = term(2, "a", "b");
             save(b, term);
             b.mustRun(new PostgresAction.Clone(a.member(Role.PRIMARY), true, a.upstream()));
+            String id = b.postgres.memberId();
+            assertThat(id).isNotEqualTo(empty);
             assertRemembered(b, id, term);
 
             b.mustRun(new PostgresAction.Promote(0));
             b.sql("CHECKPOINT");
             a.sql("CREATE TABLE t (n int)");
             b.mustRun(new PostgresAction.Rewind(a.member(Role.PRIMARY)));
+            b.mustRun(
+                    new PostgresAction.StartStandby(
+                            Optional.of(a.upstream()), Duration.ofSeconds(60), "start"));
             assertRemembered(b, id, term);
 
             CompletableFuture<?> reinit =
                     b.begin(
                             new PostgresAction.Reinitialize(
                                     a.member(Role.PRIMARY), true, a.upstream(), "reinitialize"));
+            String renewed = b.postgres.memberId();
+            assertThat(renewed).as("before any data is replaced").isNotEqualTo(id);
             while (!reinit.isDone()) {
                 term = term.numbered(2, term.revision() + 1);
                 save(b, term);
                 Thread.sleep(2);
             }
             Standbys.awaitReceived(a, b);
-            assertRemembered(b, id, term);
+            assertRemembered(b, renewed, term);
         }
     }
 

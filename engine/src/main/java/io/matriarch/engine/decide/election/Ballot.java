@@ -27,7 +27,7 @@ public record Ballot(
     /**
      * The settings that matter in an election.
      *
-     * @param synchronous {@code synchronous_mode} is on or quorum
+     * @param synchronous {@code synchronous_mode} is on or quorum, or was before the DCS lost it
      * @param standbyCluster the primary cluster has the WAL that the members lack
      * @param checkTimeline {@code check_timeline}
      * @param maximumLag {@code maximum_lag_on_failover}

@@ -6,6 +6,7 @@ import io.matriarch.engine.model.WalPosition;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The branch on which the cluster continues. Positions are compared only on this branch. */
 public record CurrentBranch(Branch branch) {
@@ -13,7 +14,7 @@ public record CurrentBranch(Branch branch) {
     /**
      * The recorded branch, unless a member has a newer timeline that its leader had no time to
      * record. Such a timeline could also come from a manual promotion, so it counts only if it
-     * contains what every member has of the recorded branch.
+     * contains the floor and what every member has of the recorded branch.
      */
     public static CurrentBranch of(RecordedState recorded, List<Contender> members) {
         List<WalPosition> exact =
@@ -22,13 +23,12 @@ public record CurrentBranch(Branch branch) {
                         .flatMap(member -> member.wal().stream())
                         .toList();
         Optional<Branch> onRecord = recorded.branch();
+        List<WalPosition> kept = Stream.concat(exact.stream(), recorded.floors().stream()).toList();
         return new CurrentBranch(
                 exact.stream()
                         .map(WalPosition::branch)
                         .filter(branch -> branch.timeline() > recorded.highestTimeline())
-                        .filter(
-                                branch ->
-                                        onRecord.isEmpty() || keeps(branch, onRecord.get(), exact))
+                        .filter(branch -> onRecord.isEmpty() || keeps(branch, onRecord.get(), kept))
                         .max(Comparator.comparingInt(Branch::timeline))
                         .or(() -> onRecord)
                         .orElse(Branch.FIRST));

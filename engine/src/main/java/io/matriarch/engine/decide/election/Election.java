@@ -3,9 +3,13 @@ package io.matriarch.engine.decide.election;
 import io.matriarch.engine.decide.election.Verdict.Preference;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.SyncState;
+import io.matriarch.engine.model.Term;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Decides whether this member may acquire the free lease and be promoted. The stages are those of
@@ -28,32 +32,54 @@ public final class Election {
         return new Election(ballot).decide();
     }
 
+    /**
+     * Why this member cannot lead, even after a catch-up and whatever it waits for. This is the one
+     * definition of who can lead: a leader that wants to hand over calls it for each candidate.
+     */
+    public static Optional<Obstacle> obstacle(Ballot ballot) {
+        return new Election(ballot).obstacle();
+    }
+
+    /** The same for a member that will have the leader's final position, and so passes stage 5. */
+    public static Optional<Obstacle> obstacleWithFinalPosition(Ballot ballot) {
+        return new Election(ballot).obstacleBeforeRanking();
+    }
+
+    private Optional<Obstacle> obstacleBeforeRanking() {
+        return otherPrimary().or(() -> ineligibility(me));
+    }
+
+    private Optional<Obstacle> obstacle() {
+        Optional<Obstacle> early = obstacleBeforeRanking();
+        return early.isPresent() || isChosenByOperator()
+                ? early
+                : missingMembers().or(() -> dataLoss(reachable()));
+    }
+
+    private boolean isChosenByOperator() {
+        return ballot.isForced(me) || ballot.isRequested(me) && ballot.policy().standbyCluster();
+    }
+
     private Verdict decide() {
-        Optional<Obstacle> obstacle = otherPrimary().or(() -> ineligibility(me));
+        Optional<Obstacle> obstacle = obstacle();
         if (obstacle.isPresent()) {
             return new Verdict.Blocked(obstacle.get());
         }
-        if (ballot.isForced(me) || ballot.isRequested(me) && ballot.policy().standbyCluster()) {
+        if (isChosenByOperator()) {
             return new Verdict.Lead(Optional.empty());
         }
-
-        Optional<Contender> source = catchUpSource();
-        Lsn reachable = share(source.orElse(me));
-        Optional<Obstacle> lossNow = dataLoss(share(me), reachable);
-
-        // No wait is of use to a member that would fail stage 5 even after its catch-up.
-        Optional<Obstacle> lossAfterCatchUp = dataLoss(reachable, reachable);
-        if (lossAfterCatchUp.isPresent()) {
-            return new Verdict.Blocked(lossAfterCatchUp.get());
-        }
+        Optional<Obstacle> lossNow = dataLoss(share(me));
         Optional<Verdict> deferral = deferral(lossNow);
         if (deferral.isPresent()) {
             return deferral.get();
         }
-        boolean timeLeft = source.filter(s -> !ballot.catchUpOver().contains(s.name())).isPresent();
-        return timeLeft || lossNow.isPresent()
-                ? new Verdict.CatchUp(source.orElseThrow())
-                : new Verdict.Lead(source);
+        Optional<Contender> best = catchUpSources().findFirst();
+        return catchUpSources()
+                .filter(source -> !ballot.catchUpOver().contains(source.name()))
+                .findFirst()
+                .or(() -> best.filter(any -> lossNow.isPresent()))
+                .<Verdict>map(Verdict.CatchUp::new)
+                .orElseGet(() -> new Verdict.Lead(best));
     }
 
     // ---- 1. No other primary
@@ -132,13 +158,18 @@ public final class Election {
 
     // ---- 4. Catch-up
 
-    /** The responding member that has the most of the current branch, if this member has less. */
-    private Optional<Contender> catchUpSource() {
+    /** The responding members that have more of the current branch, the best one first. */
+    private Stream<Contender> catchUpSources() {
         return ballot.others().stream()
                 .filter(other -> !ballot.policy().standbyCluster())
                 .filter(other -> other.responds() && current.standingOf(other).onBranch())
                 .filter(other -> share(other).after(share(me)))
-                .max(Comparator.comparing(current::standingOf));
+                .sorted(Comparator.comparing(current::standingOf).reversed());
+    }
+
+    /** The most that any responding member has of the current branch. */
+    private Lsn reachable() {
+        return share(catchUpSources().findFirst().orElse(me));
     }
 
     private Lsn share(Contender member) {
@@ -148,20 +179,62 @@ public final class Election {
     // ---- 5. Data loss
 
     /**
+     * An empty DCS cannot show that no later leader or synchronous set exists, so the members have
+     * to. After a set without standbys, only its leader can have gone on.
+     */
+    private Optional<Obstacle> missingMembers() {
+        if (!ballot.policy().synchronous() || !ballot.recorded().hasLostSyncSet()) {
+            return Optional.empty();
+        }
+        Term term = ballot.recorded().term().orElseThrow();
+        Set<String> missing =
+                new TreeSet<>(
+                        term.sync().voters().isEmpty()
+                                ? List.of(term.leader(), term.sync().leader().orElseThrow())
+                                : term.members().keySet());
+        ballot.all().stream()
+                .filter(Contender::responds)
+                .map(Contender::name)
+                .forEach(missing::remove);
+        return missing.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Obstacle.MissingMembers(List.copyOf(missing)));
+    }
+
+    /**
      * Whether a promotion would lose more than the replication mode allows.
      *
      * @param position how much of the current branch this member has at its promotion
-     * @param reachable the most that any responding member has
      */
-    private Optional<Obstacle> dataLoss(Lsn position, Lsn reachable) {
-        if (!ballot.syncSets().isEmpty()) {
-            return ballot.syncSets().stream()
-                    .flatMap(set -> missingQuorum(set, position).stream())
-                    .findFirst();
+    private Optional<Obstacle> dataLoss(Lsn position) {
+        if (ballot.syncSets().isEmpty()) {
+            return lag(position);
         }
+        RecordedState recorded = ballot.recorded();
+        if (recorded.finalPositionOn(current.branch())
+                .filter(end -> !end.after(position))
+                .isPresent()) {
+            return Optional.empty();
+        }
+        return ballot.syncSets().stream()
+                .flatMap(set -> missingQuorum(set, position).stream())
+                .findFirst()
+                .or(() -> belowFloor(position));
+    }
+
+    /** Under a leader that published no floor, the lag is the only check of the position. */
+    private Optional<Obstacle> belowFloor(Lsn position) {
+        Optional<Lsn> floor = ballot.recorded().floorOn(current.branch());
+        return floor.isEmpty()
+                ? lag(position)
+                : floor.filter(needed -> needed.after(position))
+                        .map(needed -> new Obstacle.BelowFloor(needed, position));
+    }
+
+    private Optional<Obstacle> lag(Lsn position) {
         // The candidates of a switchover were checked before the leader stepped down.
         Lsn published = ballot.request().isEmpty() ? ballot.policy().leaderPosition() : Lsn.ZERO;
-        Lsn end = reachable.max(published);
+        Lsn end = reachable().max(published);
         return !ballot.policy().standbyCluster()
                         && end.minus(position) > ballot.policy().maximumLag()
                 ? Optional.of(new Obstacle.Lag(end, position))
@@ -177,9 +250,10 @@ public final class Election {
         List<Contender> covered =
                 ballot.all().stream().filter(member -> isCoveredBy(position, member)).toList();
         long standbys = covered.stream().filter(member -> isStandbyOf(set, member)).count();
+        boolean replaced = set.names(me.name()) && ballot.recorded().isReplacement(me);
         return standbys > set.quorum() || covered.stream().anyMatch(m -> isLeaderOf(set, m))
                 ? Optional.empty()
-                : Optional.of(new Obstacle.NoQuorum(set, standbys));
+                : Optional.of(new Obstacle.NoQuorum(set, standbys, replaced));
     }
 
     /** Whether WAL up to this position certainly contains all that the member has of the branch. */

@@ -2,6 +2,7 @@ package io.matriarch.engine.decide.election;
 
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.SyncState;
+import java.util.List;
 
 /** Why a member must not be promoted, however long it waits. */
 public sealed interface Obstacle {
@@ -24,6 +25,15 @@ public sealed interface Obstacle {
      * It may lack an acknowledged commit.
      *
      * @param confirmed how many standbys of the set, itself included, have no more WAL than it has
+     * @param replaced the set names this member, but its data was replaced since
      */
-    record NoQuorum(SyncState set, long confirmed) implements Obstacle {}
+    record NoQuorum(SyncState set, long confirmed, boolean replaced) implements Obstacle {}
+
+    /**
+     * It has less WAL than the last leader's floor, so its data is older than its name suggests.
+     */
+    record BelowFloor(Lsn floor, Lsn position) implements Obstacle {}
+
+    /** The DCS is empty, and one of these members could know a later leader or synchronous set. */
+    record MissingMembers(List<String> members) implements Obstacle {}
 }

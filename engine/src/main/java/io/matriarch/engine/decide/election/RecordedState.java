@@ -1,8 +1,11 @@
 package io.matriarch.engine.decide.election;
 
 import io.matriarch.engine.model.Branch;
+import io.matriarch.engine.model.Floor;
+import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.SyncState;
 import io.matriarch.engine.model.Term;
+import io.matriarch.engine.model.WalPosition;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -18,9 +21,46 @@ import java.util.stream.Stream;
  * @param history the branch in the {@code /history} key
  * @param syncKey the {@code /sync} key
  * @param failsafeKey the names in the {@code /failsafe} key
+ * @param floorKey the floor in the {@code /status} key
+ * @param hasStatus the {@code /status} key has a leader's position
  */
 public record RecordedState(
-        Optional<Term> term, Optional<Branch> history, SyncState syncKey, Set<String> failsafeKey) {
+        Optional<Term> term,
+        Optional<Branch> history,
+        SyncState syncKey,
+        Set<String> failsafeKey,
+        Optional<Floor> floorKey,
+        boolean hasStatus) {
+
+    /** The state of a DCS that has a status without a floor. */
+    public RecordedState(
+            Optional<Term> term,
+            Optional<Branch> history,
+            SyncState syncKey,
+            Set<String> failsafeKey) {
+        this(term, history, syncKey, failsafeKey, Optional.empty(), true);
+    }
+
+    /** The state after the leader of the term has written this synchronous set. */
+    public RecordedState afterWriting(SyncState set) {
+        return new RecordedState(
+                term.map(known -> known.afterWriting(set)),
+                history,
+                set,
+                failsafeKey,
+                floorKey.map(floor -> floor.with(Optional.empty())),
+                hasStatus);
+    }
+
+    /** There has been a leader, but the DCS has none of the keys that a leader writes. */
+    public boolean isDcsEmpty() {
+        return term.isPresent() && !hasStatus && history.isEmpty() && syncKey.isEmpty();
+    }
+
+    /** The DCS is empty, and the newest known term was in synchronous mode. */
+    public boolean hasLostSyncSet() {
+        return isDcsEmpty() && !term.get().sync().isEmpty();
+    }
 
     /** The DCS has lost a {@code /history} key that a leader has read there. */
     public boolean isDcsBehind() {
@@ -86,6 +126,54 @@ public record RecordedState(
         return sets.isEmpty() ? SyncState.NONE : sets.get(0);
     }
 
+    /** The floors in effect. The first floor of a term replaces those of all earlier terms. */
+    List<WalPosition> floors() {
+        Optional<Floor> inDcs = floorOfLastTerm();
+        Optional<WalPosition> inTerm =
+                term.filter(known -> !isTermOlder())
+                        .filter(
+                                known ->
+                                        inDcs.filter(floor -> floor.term() > known.number())
+                                                .isEmpty())
+                        .flatMap(
+                                known ->
+                                        known.floor()
+                                                .map(
+                                                        lsn ->
+                                                                new WalPosition(
+                                                                        known.timelines().current(),
+                                                                        lsn)));
+        return Stream.concat(inDcs.map(Floor::position).stream(), inTerm.stream()).toList();
+    }
+
+    private Optional<Floor> floorOfLastTerm() {
+        return floorKey.filter(floor -> floor.term() >= term.map(Term::number).orElse(0L));
+    }
+
+    /**
+     * The share of this branch that a member needs; empty if the last leader published no floor. A
+     * promotion caps the floor at its switchpoint.
+     */
+    public Optional<Lsn> floorOn(Branch branch) {
+        return floors().stream()
+                .map(
+                        floor ->
+                                branch.shareOf(floor)
+                                        .orElse(
+                                                floor.branch().timeline() > branch.timeline()
+                                                        ? floor.end()
+                                                        : Lsn.ZERO))
+                .max(Lsn::compareTo);
+    }
+
+    /** The final position of the last leader, unless a later term or timeline is known. */
+    Optional<Lsn> finalPositionOn(Branch branch) {
+        return floorOfLastTerm()
+                .filter(floor -> floor.position().branch().equals(branch.tip()))
+                .flatMap(Floor::end)
+                .map(Floor.End::position);
+    }
+
     /** Whether every leader that may still run in failsafe mode would ask this member. */
     public boolean isInFailsafeSet(String member) {
         return inEffect(failsafeKey, Term::failsafe)
@@ -98,10 +186,9 @@ public record RecordedState(
         return Stream.concat(fromDcs, fromTerm).distinct();
     }
 
-    /** The member has the name of a recorded member, but another data directory. */
+    /** The member has the name of a recorded member, but other data. */
     boolean isReplacement(Contender member) {
-        Optional<String> recorded =
-                term.filter(known -> !isTermOlder()).flatMap(known -> known.idOf(member.name()));
-        return recorded.isPresent() && member.id().isPresent() && !recorded.equals(member.id());
+        return term.filter(known -> !isTermOlder() && known.isReplaced(member.name(), member.id()))
+                .isPresent();
     }
 }

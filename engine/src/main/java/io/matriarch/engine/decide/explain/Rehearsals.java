@@ -51,7 +51,7 @@ public final class Rehearsals {
 
     private Rehearsal byLeader(String leader) {
         Situation leaders = new Viewpoint(here, cluster).ofLeader();
-        Candidates candidates = new Candidates(leaders);
+        Candidates candidates = Candidates.forHandover(leaders);
         List<Prospect> prospects = new ArrayList<>();
         for (Prospect runner : runners) {
             Optional<Reason> obstacle = candidates.whyNot(cluster.members().get(runner.name()));

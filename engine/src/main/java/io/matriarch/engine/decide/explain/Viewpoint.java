@@ -10,6 +10,7 @@ import io.matriarch.engine.decide.state.PeerAnswer;
 import io.matriarch.engine.decide.state.ServerAnswer;
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.ElectionReport;
 import io.matriarch.engine.model.Health;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Member;
@@ -230,8 +231,7 @@ final class Viewpoint {
                 cluster.isUnlocked()
                         ? known.leaseWatch()
                         : LeaseWatch.freeSince(
-                                OptionalLong.of(
-                                        here.now() - here.lease().effectiveTtl().toNanos()));
+                                OptionalLong.of(here.now() - here.leaderLease().toNanos()));
         ElectionMemory election =
                 new ElectionMemory(
                         isHere(name) && known.wasPrimary(),
@@ -244,10 +244,19 @@ final class Viewpoint {
     }
 
     private Memory memoryOf(String other) {
-        String id = here.term().flatMap(term -> term.idOf(other)).orElse("");
+        String id =
+                answer(other)
+                        .flatMap(PeerStatus::election)
+                        .map(ElectionReport::id)
+                        .or(() -> here.term().flatMap(term -> term.idOf(other)))
+                        .orElse("");
         return Memory.START
                 .withActions(it -> it.withLedOrFollowed(true))
-                .withTerms(it -> it.withMemberId(id).withNewest(here.term()));
+                .withTerms(
+                        it ->
+                                it.withMemberId(id)
+                                        .withPath(here.memory().terms().path())
+                                        .withNewest(here.term()));
     }
 
     private LocalState standby(String name) {

@@ -4,6 +4,7 @@ import io.matriarch.engine.decide.election.Ballot;
 import io.matriarch.engine.decide.election.Contender;
 import io.matriarch.engine.decide.election.Contender.Source;
 import io.matriarch.engine.decide.election.CurrentBranch;
+import io.matriarch.engine.decide.election.RecordedState;
 import io.matriarch.engine.decide.election.Standing;
 import io.matriarch.engine.decide.state.Answers;
 import io.matriarch.engine.decide.state.PeerAnswer;
@@ -14,6 +15,7 @@ import io.matriarch.engine.model.FailoverRequest;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.PeerStatus;
 import io.matriarch.engine.model.Role;
+import io.matriarch.engine.model.Term;
 import io.matriarch.engine.model.WalPosition;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -51,14 +53,27 @@ public final class Ballots {
     /**
      * An address that only the term knows may belong to another cluster by now, and the term itself
      * may be a copy from another cluster. A primary there is left to {@link FormerLeaders}, whose
-     * wait has a limit.
+     * wait has a limit. Its standbys belong to a cluster that is running without this DCS.
      */
     private static boolean isTrusted(Situation s, String name, PeerStatus status) {
+        Set<String> inDcs = knownFromDcs(s);
         Optional<String> id = status.election().map(ElectionReport::id);
-        return knownFromDcs(s).contains(name)
-                || !status.runningAsPrimary()
-                        && id.isPresent()
-                        && id.equals(s.term().flatMap(term -> term.idOf(name)));
+        return inDcs.contains(name)
+                || id.isPresent()
+                        && id.equals(s.term().flatMap(term -> term.idOf(name)))
+                        && s.peers().keySet().stream()
+                                .filter(other -> !inDcs.contains(other))
+                                .flatMap(other -> fresh(s, other).stream())
+                                .noneMatch(PeerStatus::runningAsPrimary);
+    }
+
+    private static Optional<PeerStatus> fresh(Situation s, String name) {
+        return new Answers(s, Answers.FRESH).fresh(Member.named(name)).flatMap(PeerAnswer::status);
+    }
+
+    /** The member's recent response, if it counts in an election. */
+    static Optional<PeerStatus> response(Situation s, String name) {
+        return fresh(s, name).filter(status -> isTrusted(s, name, status));
     }
 
     static Ballot of(Situation s, Optional<FailoverRequest> request) {
@@ -67,15 +82,47 @@ public final class Ballots {
                 me(s),
                 electorate(s).stream().flatMap(m -> other(s, m, request).stream()).toList(),
                 s.recorded(),
-                new Ballot.Policy(
-                        SynchronousRules.isOn(s),
-                        s.followsOtherSite(),
-                        s.checksTimelines(),
-                        s.settings().maximumLagOnFailover(),
-                        s.cluster().status().optime()),
+                policy(s),
                 request,
                 vacancy.deferralOver(s),
                 vacancy.catchUpOver(s));
+    }
+
+    /**
+     * The ballot that another member would have once this one has stopped leading. This member
+     * counts in it only as a standby that is running now.
+     *
+     * @param status the candidate's recent response
+     */
+    static Ballot ofCandidate(Situation s, String name, PeerStatus status) {
+        Optional<FailoverRequest> request = s.cluster().failover().filter(r -> r.forces(name));
+        List<Contender> others = new ArrayList<>(of(s, request).others());
+        others.removeIf(other -> other.name().equals(name));
+        if (s.running() && !s.mayTakeWrites()) {
+            others.add(me(s));
+        }
+        RecordedState recorded =
+                SynchronousRules.takesBack(s)
+                        .filter(before -> s.leading())
+                        .map(s.recorded()::afterWriting)
+                        .orElseGet(s::recorded);
+        return new Ballot(
+                responding(s, name, status, true),
+                others,
+                recorded,
+                policy(s),
+                request,
+                Set.of(),
+                Set.of());
+    }
+
+    private static Ballot.Policy policy(Situation s) {
+        return new Ballot.Policy(
+                SynchronousRules.isOn(s) || s.recorded().hasLostSyncSet() && !s.followsOtherSite(),
+                s.followsOtherSite(),
+                s.checksTimelines(),
+                s.settings().maximumLagOnFailover(),
+                s.cluster().status().optime());
     }
 
     /** This member's WAL, measured against the current branch. */
@@ -112,10 +159,7 @@ public final class Ballots {
         boolean allowed =
                 !Failsafe.isUnnamed(s, member.name())
                         || request.filter(r -> r.forces(member.name())).isPresent();
-        return new Answers(s, Answers.FRESH)
-                .fresh(member)
-                .flatMap(PeerAnswer::status)
-                .filter(status -> isTrusted(s, member.name(), status))
+        return response(s, member.name())
                 .map(status -> responding(s, member.name(), status, allowed))
                 .or(() -> byMemberKey(s, member.name(), allowed));
     }
@@ -123,12 +167,7 @@ public final class Ballots {
     private static Contender responding(
             Situation s, String name, PeerStatus status, boolean allowed) {
         Optional<ElectionReport> report = status.election();
-        boolean willing =
-                allowed
-                        && status.running()
-                        && !status.tags().nofailover()
-                        && !status.watchdogFailed()
-                        && report.filter(ElectionReport::abstains).isEmpty();
+        boolean willing = allowed && status.impediment().isEmpty();
         int priority = status.tags().failoverPriority();
         // As in Patroni, the priority of the member that has just stopped leading delays nobody.
         boolean formerLeader = s.oldView().filter(view -> view.isLeader(name)).isPresent();
@@ -136,16 +175,23 @@ public final class Ballots {
                 name,
                 report.map(ElectionReport::id),
                 report.isPresent() ? Source.EXACT : Source.PATRONI_FIELDS,
-                status.wal().filter(any -> !isOtherCluster(s, report)),
+                status.wal().filter(any -> !isOtherCluster(s, status)),
                 status.replayed(),
                 status.runningAsPrimary(),
                 willing,
                 formerLeader ? Math.min(priority, s.me().tags().failoverPriority()) : priority);
     }
 
-    private static boolean isOtherCluster(Situation s, Optional<ElectionReport> report) {
-        return report.flatMap(ElectionReport::term)
-                .filter(term -> !s.local().systemId().equals(Optional.of(term.systemId())))
+    private static boolean isOtherCluster(Situation s, PeerStatus status) {
+        return status.sender()
+                .systemId()
+                .or(() -> status.election().flatMap(ElectionReport::term).map(Term::systemId))
+                .filter(
+                        id ->
+                                !s.local()
+                                        .systemId()
+                                        .or(s.cluster()::systemId)
+                                        .equals(Optional.of(id)))
                 .isPresent();
     }
 

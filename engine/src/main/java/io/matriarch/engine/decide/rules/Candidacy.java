@@ -9,6 +9,7 @@ import io.matriarch.engine.decide.state.Memory;
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.decide.state.Vacancy;
 import io.matriarch.engine.model.FailoverRequest;
+import io.matriarch.engine.model.PeerStatus;
 import io.matriarch.engine.model.Reason;
 import io.matriarch.engine.port.PostgresAction;
 import java.time.Duration;
@@ -44,6 +45,7 @@ final class Candidacy {
                 .map(candidacy::standBack)
                 .or(candidacy::ask)
                 .or(() -> candidacy.lockDelay().map(candidacy::standBack))
+                .or(() -> candidacy.recoveringLeader().map(candidacy::standBack))
                 .orElseGet(candidacy::act);
     }
 
@@ -120,6 +122,36 @@ final class Candidacy {
                                 leader.evidence().stream()
                                         .map(why -> ElectionReasons.lockDelay(s, leader, why)))
                 .findFirst();
+    }
+
+    /** With asynchronous replication, only the last leader is sure to have all commits. */
+    private Optional<Reason> recoveringLeader() {
+        Duration limit = s.settings().primaryStartTimeout();
+        if (request.isPresent()
+                || s.followsOtherSite()
+                || SynchronousRules.isGuarded(s)
+                || !s.wasLeaseFreedWithin(limit)) {
+            return Optional.empty();
+        }
+        return s.recorded()
+                .lastLeader()
+                .filter(name -> !name.equals(s.me().name()) && !s.hasReleased(name))
+                .filter(
+                        name ->
+                                Ballots.response(s, name)
+                                        .flatMap(PeerStatus::election)
+                                        .filter(
+                                                report ->
+                                                        report.recovering()
+                                                                && !s.term()
+                                                                        .orElseThrow()
+                                                                        .isReplaced(
+                                                                                name,
+                                                                                Optional.of(
+                                                                                        report
+                                                                                                .id())))
+                                        .isPresent())
+                .map(name -> Reasons.mine(s).recoveringLeader(name, limit));
     }
 
     private Optional<Reason> objection() {

@@ -1,10 +1,12 @@
 package io.matriarch.engine.decide.rules;
 
+import io.matriarch.engine.decide.election.Ballot;
+import io.matriarch.engine.decide.election.Election;
+import io.matriarch.engine.decide.election.Obstacle;
 import io.matriarch.engine.decide.election.Standing;
 import io.matriarch.engine.decide.state.Answers;
 import io.matriarch.engine.decide.state.PeerAnswer;
 import io.matriarch.engine.decide.state.Situation;
-import io.matriarch.engine.model.ElectionReport;
 import io.matriarch.engine.model.FailoverRequest;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Member;
@@ -16,17 +18,33 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** Who could take over from this member, and why others could not. */
+/**
+ * Who could take over from this member, and why others could not. {@link Election} decides that;
+ * this class collects the responses, and adds what a planned handover needs besides.
+ */
 public final class Candidates {
     /** The last WAL of a server that shut down cleanly arrives within this time. */
     private static final Duration ON_ITS_WAY = Duration.ofSeconds(2);
 
     private final Situation s;
+    private final boolean withFinalPosition;
 
+    /** For a leader that fails, and for a standby. */
     public Candidates(Situation situation) {
+        this(situation, false);
+    }
+
+    private Candidates(Situation situation, boolean withFinalPosition) {
         this.s = situation;
+        this.withFinalPosition = withFinalPosition;
+    }
+
+    /** For a leader that shuts down cleanly, and waits until its successor has all WAL. */
+    public static Candidates forHandover(Situation s) {
+        return new Candidates(s, Handovers.publishesFinalPosition(s));
     }
 
     /**
@@ -57,7 +75,9 @@ public final class Candidates {
                         .flatMap(this::status)
                         .filter(PeerStatus::patroni)
                         .isPresent();
-        return takesIt ? asRequested(needed) : among(eligible(), needed, askAgain(needed));
+        return takesIt
+                ? asRequested(needed)
+                : among(reachable(), member -> obstacle(member, needed), askAgain(needed));
     }
 
     /**
@@ -67,7 +87,7 @@ public final class Candidates {
     boolean everySuccessorWouldLoseMyWal() {
         List<Standing> able =
                 eligible().stream()
-                        .filter(member -> obstacle(member, Optional.empty()).isEmpty())
+                        .filter(member -> unreadiness(member, Optional.empty()).isEmpty())
                         .flatMap(member -> status(member).stream())
                         .map(status -> Ballots.standing(s, status))
                         .toList();
@@ -90,10 +110,11 @@ public final class Candidates {
     Check asRequested(Optional<Lsn> needed, Duration askAgain) {
         Set<Member> candidates = eligible();
         requested().ifPresent(name -> candidates.removeIf(member -> !member.name().equals(name)));
-        return among(candidates, needed, askAgain);
+        return among(candidates, member -> unreadiness(member, needed), askAgain);
     }
 
-    private Check among(Set<Member> candidates, Optional<Lsn> needed, Duration askAgain) {
+    private Check among(
+            Set<Member> candidates, Function<Member, Optional<Reason>> check, Duration askAgain) {
         Answers answers = new Answers(s, askAgain);
         if (candidates.isEmpty()) {
             return Check.No.because("candidates list is empty");
@@ -103,20 +124,32 @@ public final class Candidates {
             if (answers.fresh(candidate).filter(a -> !a.pending()).isEmpty()) {
                 continue;
             }
-            Optional<Reason> obstacle = obstacle(candidate, needed);
+            Optional<Reason> obstacle = check.apply(candidate);
             if (obstacle.isEmpty()) {
                 return new Check.Yes();
             }
             why.add(obstacle.get());
         }
-        Set<String> missing = answers.missing(candidates);
-        if (!missing.isEmpty() || answers.pending(candidates)) {
+        Set<Member> asked = new LinkedHashSet<>(candidates);
+        if (why.stream().anyMatch(reason -> reason.kind() == Reason.Kind.SYNCHRONOUS)) {
+            // Members that cannot lead still count towards a quorum.
+            asked.addAll(Ballots.electorate(s));
+        }
+        Set<String> missing = answers.missing(asked);
+        if (!missing.isEmpty() || answers.pending(asked)) {
             return new Check.Ask(missing);
         }
         return new Check.No(why);
     }
 
+    /** The members that the leader would hand over to on request. */
     private Set<Member> eligible() {
+        Set<Member> members = reachable();
+        members.removeIf(member -> unlisted(member).isPresent());
+        return members;
+    }
+
+    private Set<Member> reachable() {
         Set<Member> members = new LinkedHashSet<>(s.cluster().members().values());
         members.removeIf(
                 member -> member.name().equals(s.me().name()) || exclusion(member).isPresent());
@@ -194,82 +227,96 @@ public final class Candidates {
         if (member.tags().nofailover()) {
             return Optional.of(why.nofailover());
         }
-        if (!s.isForced(member.name()) && !SyncKey.allowsSuccessor(s, member.name())) {
-            List<String> voters = s.cluster().sync().voters();
-            return Optional.of(
-                    why.asynchronous(
-                            "Member " + member.name() + " is not a synchronous standby",
-                            "the /sync key lists " + Reasons.list(voters),
-                            voters.size()));
-        }
         return member.apiUrl().isEmpty()
                 ? Optional.of(why.unreachable(member.state()))
                 : Optional.empty();
     }
 
-    /** Why that member cannot take over from me now, by its fresh answer; empty if it can. */
-    public Optional<Reason> whyNot(Member member) {
-        return exclusion(member).or(() -> obstacle(member, Optional.empty()));
+    private Optional<Reason> unlisted(Member member) {
+        if (s.isForced(member.name()) || SyncKey.allowsSuccessor(s, member.name())) {
+            return Optional.empty();
+        }
+        return Optional.of(ElectionReasons.asynchronous(s, member.name(), s.cluster().sync()));
     }
 
+    /** Why the leader would not hand over to that member on request; empty if it would. */
+    public Optional<Reason> whyNot(Member member) {
+        return exclusion(member)
+                .or(() -> unlisted(member))
+                .or(() -> unreadiness(member, Optional.empty()));
+    }
+
+    /** As in Patroni, a working primary is not stopped for a candidate that lags. */
+    private Optional<Reason> unreadiness(Member candidate, Optional<Lsn> needed) {
+        Lsn optime = s.cluster().status().optime();
+        return obstacle(candidate, needed)
+                .or(
+                        () ->
+                                status(candidate)
+                                        .map(PeerStatus::lsn)
+                                        .filter(
+                                                lsn ->
+                                                        needed.isEmpty()
+                                                                && optime.minus(lsn)
+                                                                        > s.settings()
+                                                                                .maximumLagOnFailover())
+                                        .map(
+                                                lsn ->
+                                                        ElectionReasons.of(
+                                                                s,
+                                                                candidate.name(),
+                                                                new Obstacle.Lag(optime, lsn))));
+    }
+
+    /**
+     * Why the candidate would not win the election once this member has stopped leading.
+     *
+     * @param needed WAL that it must already have
+     */
     private Optional<Reason> obstacle(Member candidate, Optional<Lsn> needed) {
         Optional<Reason> limitation = limitation(candidate);
         if (limitation.isPresent()) {
             return limitation;
         }
-        Reasons why = new Reasons(s, candidate.name());
-        if (!s.isForced(candidate.name()) && Failsafe.isUnnamed(s, candidate.name())) {
+        String name = candidate.name();
+        Reasons why = new Reasons(s, name);
+        if (!s.isForced(name) && Failsafe.isUnnamed(s, name)) {
             return Optional.of(why.unnamed());
         }
         PeerStatus status = status(candidate).orElseThrow();
-        String lags = "Member " + candidate.name() + " exceeds maximum replication lag";
-        Standing standing = Ballots.standing(s, status);
-        if (!standing.onBranch() && !s.isForced(candidate.name()) && !s.followsOtherSite()) {
-            return Optional.of(
-                    status.wal().isEmpty()
-                            ? why.unknownPosition()
-                            : why.abandoned(standing.timeline(), s.cluster().timeline()));
-        }
-        Lsn common = standing.share();
-        if (needed.filter(all -> all.after(common)).isPresent()) {
-            return Optional.of(why.incomplete(lags, needed.get(), common));
-        }
-        Lsn optime = s.cluster().status().optime();
-        if (needed.isEmpty() && optime.minus(status.lsn()) > s.settings().maximumLagOnFailover()) {
-            return Optional.of(why.lag(lags, optime, status.lsn()));
-        }
-        int timeline = s.cluster().timeline();
-        return s.checksTimelines() && status.timeline() < timeline
-                ? Optional.of(
-                        why.timeline(
-                                "Timeline "
-                                        + status.timeline()
-                                        + " of member "
-                                        + candidate.name()
-                                        + " is behind the cluster timeline "
-                                        + timeline,
-                                status.timeline(),
-                                timeline))
-                : Optional.empty();
+        Ballot ballot = Ballots.ofCandidate(s, name, status);
+        // Patroni and older releases know no final position, and lead only if they are listed.
+        boolean knowsTerms = status.election().isPresent();
+        Optional<Obstacle> obstacle =
+                withFinalPosition && knowsTerms
+                        ? Election.obstacleWithFinalPosition(ballot)
+                        : Election.obstacle(ballot);
+        Lsn share = Ballots.standing(s, status).share();
+        return unlisted(candidate)
+                .filter(any -> !knowsTerms)
+                .or(() -> obstacle.map(it -> ElectionReasons.of(s, name, it)))
+                .or(
+                        () ->
+                                needed.filter(all -> all.after(share))
+                                        .map(all -> why.incomplete(all, share)));
     }
 
     /** Why this member cannot become leader, by its fresh answer. */
     public Optional<Reason> limitation(Member member) {
         Reasons why = new Reasons(s, member.name());
         Optional<PeerStatus> status = status(member);
-        if (status.isEmpty()) {
-            return Optional.of(why.unreachable(member.state()));
-        }
-        if (!status.get().running()) {
-            return Optional.of(why.stopped());
-        }
-        if (status.get().tags().nofailover()) {
-            return Optional.of(why.nofailover());
-        }
-        if (status.get().election().filter(ElectionReport::abstains).isPresent()) {
-            return Optional.of(why.abstains());
-        }
-        return status.get().watchdogFailed() ? Optional.of(why.watchdog()) : Optional.empty();
+        return status.isEmpty()
+                ? Optional.of(why.unreachable(member.state()))
+                : status.get()
+                        .impediment()
+                        .map(
+                                impediment ->
+                                        switch (impediment) {
+                                            case STOPPED -> why.stopped();
+                                            case NOFAILOVER -> why.nofailover();
+                                            case UNPROTECTED -> why.watchdog();
+                                            case ABSTAINS -> why.abstains();
+                                        });
     }
 
     private Optional<PeerStatus> status(Member member) {

@@ -17,13 +17,13 @@ final class ElectionReasons {
     /** Why this member is not promoted now; empty if it is. */
     static Optional<Reason> of(Situation s, Verdict verdict) {
         if (verdict instanceof Verdict.Blocked blocked) {
-            return Optional.of(of(s, blocked.obstacle()));
+            return Optional.of(of(s, s.me().name(), blocked.obstacle()));
         }
         if (verdict instanceof Verdict.Defer defer) {
             return Optional.of(
                     defer.obstacle()
                             .filter(Obstacle.Lag.class::isInstance)
-                            .map(lag -> of(s, lag))
+                            .map(lag -> of(s, s.me().name(), lag))
                             .orElseGet(() -> of(s, defer)));
         }
         return verdict instanceof Verdict.CatchUp catchUp
@@ -50,7 +50,7 @@ final class ElectionReasons {
                 words,
                 words,
                 "wait for its guardian to stop it, which takes at most %d s"
-                        .formatted(s.lease().effectiveTtl().toSeconds()));
+                        .formatted(s.leaderLease().toSeconds()));
     }
 
     private static Reason of(Situation s, Verdict.Defer defer) {
@@ -58,7 +58,7 @@ final class ElectionReasons {
         return switch (defer.preference()) {
             case REQUESTED -> requested(other.name());
             case STEPPING_DOWN -> Reason.of("another member can take over");
-            case SYNCHRONOUS -> asynchronous(s, s.recorded().syncSets().get(0));
+            case SYNCHRONOUS -> asynchronous(s, s.me().name(), s.recorded().syncSets().get(0));
             case POSITION -> behind(s, other);
             case PRIORITY ->
                     Reasons.mine(s)
@@ -88,8 +88,10 @@ final class ElectionReasons {
                         Ballots.ownStanding(s).share());
     }
 
-    private static Reason of(Situation s, Obstacle obstacle) {
-        Reasons why = Reasons.mine(s);
+    /** Why a member cannot lead. Patroni has other messages for itself than for a candidate. */
+    static Reason of(Situation s, String member, Obstacle obstacle) {
+        Reasons why = new Reasons(s, member);
+        boolean self = member.equals(s.me().name());
         if (obstacle instanceof Obstacle.OtherPrimary other) {
             return why.alive("Primary (" + other.member() + ") is still alive", other.member());
         }
@@ -97,32 +99,43 @@ final class ElectionReasons {
             return why.abandoned(branch.timeline(), branch.current());
         }
         if (obstacle instanceof Obstacle.OlderTimeline older) {
-            return why.timeline(
-                    "My timeline %d is behind last known cluster timeline %d"
-                            .formatted(older.timeline(), older.current()),
-                    older.timeline(),
-                    older.current());
+            String words =
+                    self
+                            ? "My timeline %d is behind last known cluster timeline %d"
+                                    .formatted(older.timeline(), older.current())
+                            : "Timeline %d of member %s is behind the cluster timeline %d"
+                                    .formatted(older.timeline(), member, older.current());
+            return why.timeline(words, older.timeline(), older.current());
         }
         if (obstacle instanceof Obstacle.Lag lag) {
-            return why.lag(
-                    "My wal position exceeds maximum replication lag", lag.end(), lag.position());
+            String subject = self ? "My wal position" : "Member " + member;
+            return why.lag(subject + " exceeds maximum replication lag", lag.end(), lag.position());
+        }
+        if (obstacle instanceof Obstacle.BelowFloor below) {
+            return why.belowFloor(below.floor(), below.position());
+        }
+        if (obstacle instanceof Obstacle.MissingMembers missing) {
+            return why.emptyDcs(missing.members());
         }
         return obstacle instanceof Obstacle.NoQuorum quorum
-                ? noQuorum(s, quorum)
+                ? noQuorum(s, member, quorum)
                 : why.unknownPosition();
     }
 
-    private static Reason noQuorum(Situation s, Obstacle.NoQuorum obstacle) {
+    private static Reason noQuorum(Situation s, String member, Obstacle.NoQuorum obstacle) {
         SyncState set = obstacle.set();
-        boolean listed = set.isVoter(s.me().name());
+        boolean listed = set.isVoter(member);
+        if (obstacle.replaced()) {
+            return new Reasons(s, member).replaced();
+        }
         if (!listed && set.quorum() == 0) {
-            return asynchronous(s, set);
+            return asynchronous(s, member, set);
         }
         // The messages count the other standbys.
         int self = listed && obstacle.confirmed() > 0 ? 1 : 0;
         long given = obstacle.confirmed() - self;
         int needed = set.quorum() + 1 - self;
-        return Reasons.mine(s)
+        return new Reasons(s, member)
                 .votes(
                         "no quorum: %d of the other synchronous standbys must confirm that they have no more WAL than this member, but %d did; %s"
                                 .formatted(needed, given, listing(s, set)),
@@ -131,12 +144,12 @@ final class ElectionReasons {
                         listing(s, set));
     }
 
-    private static Reason asynchronous(Situation s, SyncState set) {
-        return Reasons.mine(s)
-                .asynchronous(
-                        "this member is not a synchronous standby; " + listing(s, set),
-                        listing(s, set),
-                        set.voters().size());
+    static Reason asynchronous(Situation s, String member, SyncState set) {
+        String words =
+                member.equals(s.me().name())
+                        ? "this member is not a synchronous standby; " + listing(s, set)
+                        : "Member " + member + " is not a synchronous standby";
+        return new Reasons(s, member).asynchronous(words, listing(s, set), set.voters().size());
     }
 
     /** Says where a set comes from, because the operator sees only the one in the DCS. */

@@ -1,13 +1,20 @@
 package io.matriarch.engine.decide.rules;
 
 import io.matriarch.engine.decide.election.RecordedState;
+import io.matriarch.engine.decide.state.Order;
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.model.Branch;
 import io.matriarch.engine.model.ElectionReport;
+import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.port.LocalState;
+import java.time.Duration;
+import java.util.OptionalLong;
 
 /** What this member tells other members and health checks about its part in an election. */
 public final class ElectionReports {
+    /** A server that has started answers the daemon within this time. */
+    private static final Duration FIRST_QUERY = Duration.ofSeconds(5);
+
     private ElectionReports() {}
 
     /** The report in this situation. */
@@ -19,7 +26,29 @@ public final class ElectionReports {
                 s.local().dataDirectory() != LocalState.DataDirectory.EMPTY,
                 s.leading() || s.mayTakeWrites() && !isKilled(s),
                 ElectionRules.failedPromotion(s).isPresent() || HealthRules.abstains(s),
-                LockedRules.diverged(s) || isOnAbandonedBranch(s));
+                LockedRules.diverged(s) || isOnAbandonedBranch(s),
+                isRecovering(s),
+                s.memory().terms().path());
+    }
+
+    /** Whether this member can be expected to report its WAL position without an operator. */
+    private static boolean isRecovering(Situation s) {
+        boolean refusesDaemon =
+                s.local().state() == MemberState.RUNNING
+                        && !s.running()
+                        && !s.isWithin(OptionalLong.of(s.local().stateSince()), FIRST_QUERY);
+        boolean failed =
+                s.memory().actions().startFailed()
+                        || s.health().isHung()
+                        || s.fencing()
+                        || s.memory().leader().handover().isPresent()
+                        || refusesDaemon;
+        return s.myWal().isEmpty()
+                && s.local().systemId().isPresent()
+                && s.view().isPresent()
+                && !s.paused()
+                && !s.ordered(Order.Shutdown.class)
+                && !failed;
     }
 
     /**

@@ -15,6 +15,7 @@ import io.matriarch.engine.decide.state.Vacancy;
 import io.matriarch.engine.model.Branch;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.FailoverRequest;
+import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.ServerState;
@@ -39,6 +40,8 @@ final class ElectionRules {
 
     // spotless:off
     static final List<Rule> TABLE = List.of(
+        maybe(699, "In synchronous mode, the primary has less WAL than the floor, so its data was set back: stop PostgreSQL immediately",
+            Situation::primary, s -> Floors.missedByPrimary(s).map(floor -> fenceOutdatedPrimary(s, floor))),
         rule(700, "Another member has been the leader since this primary last renewed its lease: stop PostgreSQL immediately",
             s -> s.leading() && s.primary() && !s.paused() && (s.unlocked() || !s.hasOwnTerm()) && isSuperseded(s),
             ElectionRules::fenceStalePrimary),
@@ -96,6 +99,16 @@ final class ElectionRules {
     private static Move fenceStalePrimary(Situation s) {
         return Move.say(s, "demoting self because i am not the healthiest node")
                 .then(new Effect.Fence(StopMode.IMMEDIATE, SafetyRules.IMMEDIATE_BUDGET));
+    }
+
+    /** Its term ends, so it needs an election to accept writes again. */
+    private static Move fenceOutdatedPrimary(Situation s, Lsn floor) {
+        return Move.say(
+                        s,
+                        "stopping PostgreSQL because its WAL ends at %s, but commits were acknowledged up to %s; its data is from a backup or a snapshot"
+                                .formatted(s.myPosition(), floor))
+                .then(new Effect.Fence(StopMode.IMMEDIATE, SafetyRules.IMMEDIATE_BUDGET))
+                .remembering(s.memory().withoutLeadership());
     }
 
     private static Move restoreKey(Situation s) {

@@ -3,11 +3,15 @@ package io.matriarch.engine.decide.rules;
 import io.matriarch.engine.decide.state.LeaderMemory;
 import io.matriarch.engine.decide.state.Order;
 import io.matriarch.engine.decide.state.Situation;
+import io.matriarch.engine.model.ClusterStatus;
+import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.Floor;
 import io.matriarch.engine.model.Lsn;
+import io.matriarch.engine.model.Term;
 import java.util.Optional;
 
-/** The position that a member publishes when it gives the lease up. */
-final class Handovers {
+/** What a member checks and publishes when it gives the lease up. */
+public final class Handovers {
     private Handovers() {}
 
     /**
@@ -27,8 +31,58 @@ final class Handovers {
     /** A daemon that ends takes any successor, whomever a request may name. */
     static Check successorHas(Situation s, Lsn all) {
         return s.ordered(Order.Shutdown.class)
-                ? new Candidates(s).anybody(Optional.of(all))
-                : new Candidates(s).asRequested(Optional.of(all));
+                ? Candidates.forHandover(s).anybody(Optional.of(all))
+                : Candidates.forHandover(s).asRequested(Optional.of(all));
+    }
+
+    /**
+     * Whether a clean shutdown and the release would end this leader's term for good. After the
+     * release, it accepts writes only after a new promotion. In maintenance mode, the operator may
+     * start it as a primary again.
+     */
+    static boolean publishesFinalPosition(Situation s) {
+        return s.view().isPresent()
+                && SynchronousRules.isGuarded(s)
+                && !s.settings().pause()
+                && !s.followsOtherSite()
+                && s.cluster().sync().leader().equals(Optional.of(s.me().name()))
+                && (s.primary()
+                        || s.leadingStill() && s.hasOwnTerm() && !s.local().standbyConfigured());
+    }
+
+    /**
+     * The status that a release leaves behind. It tells the other members that they need not wait
+     * for this one to stop writing.
+     *
+     * @param position known after a clean shutdown
+     */
+    public static Optional<ClusterStatus> lastStatus(Situation s, Optional<Lsn> position) {
+        Optional<Term> ended =
+                s.term().filter(term -> s.isThisMember(term.leader()) && !s.mayTakeWrites());
+        if (position.isEmpty() && ended.isEmpty()) {
+            return Optional.empty();
+        }
+        ClusterStatus last = s.lastView().map(ClusterView::status).orElse(ClusterStatus.NONE);
+        ClusterStatus status = position.map(last::withOptime).orElse(last);
+        if (ended.isEmpty()) {
+            return Optional.of(status);
+        }
+        Optional<Floor> floor =
+                Floors.published(s).map(it -> it.with(position.flatMap(at -> end(s, it, at))));
+        return Optional.of(
+                status.releasedIn(ended.get().number()).withFloor(floor.or(status::floor)));
+    }
+
+    private static Optional<Floor.End> end(Situation s, Floor floor, Lsn position) {
+        // The floor still applies if the data directory was set back after the shutdown.
+        return publishesFinalPosition(s)
+                ? s.cluster()
+                        .syncVersion()
+                        .map(
+                                version ->
+                                        new Floor.End(
+                                                position.max(floor.position().end()), version))
+                : Optional.empty();
     }
 
     /** Known only after a clean shutdown: from the action, or from pg_control. */

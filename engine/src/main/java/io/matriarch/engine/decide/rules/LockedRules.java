@@ -23,6 +23,7 @@ final class LockedRules {
     private static final Duration CHECK_AGAIN = Duration.ofSeconds(10);
 
     private static final Duration SOON = Duration.ofSeconds(1);
+    private static final Duration TERM_POLL = Duration.ofMillis(250);
 
     // spotless:off
     static final List<Rule> TABLE = List.of(
@@ -66,7 +67,7 @@ final class LockedRules {
         rule(838, "The standby's upstream could not be changed: wait before the next attempt",
             LockedRules::strays, s -> settled(s, Retries.story(s)).lookAgainAfter(SOON)),
         rule(839, "The standby follows the leader: no action",
-            s -> true, LockedRules::secondary));
+            s -> true, s -> SynchronousRules.awaitsTerm(s) ? secondary(s).lookAgainAfter(TERM_POLL) : secondary(s)));
     // spotless:on
 
     private static boolean holdsAfterFailedPromotion(Situation s) {

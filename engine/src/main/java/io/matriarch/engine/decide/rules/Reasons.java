@@ -97,10 +97,10 @@ public final class Reasons {
     }
 
     /** It lacks some of what must not be lost at all. */
-    Reason incomplete(String words, Lsn end, Lsn position) {
+    Reason incomplete(Lsn end, Lsn position) {
         return new Reason(
                 Kind.LAG,
-                words,
+                "Member " + member + " exceeds maximum replication lag",
                 member
                         + " has not received the last "
                         + end.minus(position)
@@ -161,6 +161,18 @@ public final class Reasons {
     }
 
     Reason asynchronous(String words, String listing, int standbys) {
+        // Only a leader can list more standbys.
+        boolean led = s.lastView().filter(view -> !view.isUnlocked()).isPresent();
+        int count = s.settings().synchronous().nodeCount();
+        String remedy =
+                !led
+                        ? "start the last leader or a listed standby"
+                        : standbys < count
+                                ? "wait until the leader lists it"
+                                : "use more synchronous standbys: "
+                                        + command(
+                                                "edit-config",
+                                                " -s synchronous_node_count=" + (standbys + 1));
         return new Reason(
                 Kind.SYNCHRONOUS,
                 words,
@@ -168,10 +180,51 @@ public final class Reasons {
                         + " is not a synchronous standby ("
                         + listing
                         + "), so it may lack acknowledged commits",
-                "use more synchronous standbys: "
-                        + command("edit-config", " -s synchronous_node_count=" + (standbys + 1))
-                        + ", or accept the data loss: "
-                        + failover());
+                remedy + ", or accept the data loss: " + failover());
+    }
+
+    Reason replaced() {
+        return lacksCommits(
+                "the data of %s was replaced after the leader had listed it in the /sync key, so it may lack acknowledged commits"
+                        .formatted(member));
+    }
+
+    Reason belowFloor(Lsn floor, Lsn position) {
+        return lacksCommits(
+                "the WAL of %s ends at %s, but commits were acknowledged up to %s, so its data is from a backup or a snapshot"
+                        .formatted(member, position, floor));
+    }
+
+    private Reason lacksCommits(String sentence) {
+        return new Reason(
+                Kind.SYNCHRONOUS,
+                sentence,
+                sentence,
+                "start a member that has all commits, or accept the data loss: " + failover());
+    }
+
+    Reason emptyDcs(List<String> missing) {
+        String sentence =
+                "the DCS has lost the cluster's keys, and only a response from %s can rule out a later leader"
+                        .formatted(list(missing));
+        return new Reason(
+                Kind.SYNCHRONOUS,
+                sentence,
+                sentence,
+                "start the daemon of %s, or accept a possible data loss: %s"
+                        .formatted(list(missing), failover()));
+    }
+
+    Reason recoveringLeader(String leader, Duration limit) {
+        String sentence =
+                "the last leader %s is recovering, and may have commits that %s lacks"
+                        .formatted(leader, member);
+        return new Reason(
+                Kind.LAG,
+                sentence,
+                sentence,
+                "wait for at most primary_start_timeout (%d s), or accept the data loss: %s"
+                        .formatted(limit.toSeconds(), failover()));
     }
 
     Reason votes(String words, long given, int needed, String listing) {

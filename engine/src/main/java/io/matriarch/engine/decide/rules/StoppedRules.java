@@ -114,7 +114,9 @@ final class StoppedRules {
 
     private static Move recoverAlone(Situation s) {
         return Move.say(s, "doing crash recovery in a single user mode")
-                .then(new Effect.Start(new PostgresAction.CrashRecovery()));
+                .then(
+                        new Effect.Start(
+                                new PostgresAction.CrashRecovery(Floors.beforeCrashRecovery(s))));
     }
 
     private static boolean leaderIsBeingPromoted(Situation s) {

@@ -121,7 +121,7 @@ public final class SwitchoverRule {
     }
 
     private Move demote() {
-        Check verdict = new Candidates(s).asRequested(Optional.empty());
+        Check verdict = Candidates.forHandover(s).asRequested(Optional.empty());
         if (verdict instanceof Check.Ask ask) {
             Move asking = Move.say(s, action + ": checking the candidates").lookAgainAfter(ASKING);
             return ask.members().isEmpty() ? asking : asking.then(new Effect.Probe(ask.members()));

@@ -10,15 +10,16 @@ final class SyncKey {
     private SyncKey() {}
 
     /**
-     * Whether the leader may hand over to this member. A leader that has not been promoted yet can
-     * still restore the previous key, so that key counts too.
+     * Whether the leader may hand over to this member on request, or to a member that runs Patroni.
+     * A leader that has not been promoted yet can still restore the previous key, so that key
+     * counts too.
      */
     static boolean allowsSuccessor(Situation s, String member) {
         return !SynchronousRules.isGuarded(s)
                 || s.settings().synchronousMode() == SynchronousMode.QUORUM
-                || lists(s.cluster().sync(), member)
+                || s.cluster().sync().names(member)
                 || s.leading()
-                        && SynchronousRules.takesBack(s).filter(k -> lists(k, member)).isPresent();
+                        && SynchronousRules.takesBack(s).filter(k -> k.names(member)).isPresent();
     }
 
     /**
@@ -35,11 +36,7 @@ final class SyncKey {
     }
 
     static boolean listsThisMember(Situation s) {
-        return SynchronousRules.isGuarded(s) && lists(s.cluster().sync(), s.me().name());
-    }
-
-    private static boolean lists(SyncState key, String member) {
-        return key.isVoter(member) || isLeader(key, member);
+        return SynchronousRules.isGuarded(s) && s.cluster().sync().names(s.me().name());
     }
 
     private static boolean isLeader(SyncState key, String member) {

@@ -60,6 +60,15 @@ sealed interface SyncStep {
         return new SyncState(Optional.of(me), List.of(), 0);
     }
 
+    /** The same promise about fewer standbys. */
+    static SyncState without(SyncState published, Collection<String> names) {
+        Set<String> staying = set(published.voters());
+        names.forEach(staying::remove);
+        return published.quorum() < staying.size()
+                ? state(published, staying, published.quorum())
+                : state(published, Set.of(), 0);
+    }
+
     private static SyncState relaxed(
             SyncState published, StandbyNames inForce, StandbyNames wanted) {
         Collection<String> voters = published.voters();

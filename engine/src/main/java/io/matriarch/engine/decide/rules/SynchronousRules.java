@@ -71,6 +71,17 @@ final class SynchronousRules {
         if (!published.equals(s.term().orElseThrow().sync())) {
             return Optional.of(overtake(s, published, "it is not what this leader wrote last"));
         }
+        List<String> replaced =
+                published.voters().stream()
+                        .filter(
+                                name ->
+                                        s.term()
+                                                .orElseThrow()
+                                                .isReplaced(name, s.member(name).id()))
+                        .toList();
+        if (!replaced.isEmpty()) {
+            return Optional.of(unlist(s, published, replaced));
+        }
         PostgresStatus status = s.local().status().orElseThrow();
         StandbyNames inForce = status.synchronous().names();
         SyncCandidates candidates = new SyncCandidates(s);
@@ -93,6 +104,17 @@ final class SynchronousRules {
         return step instanceof SyncStep.Await await && s.memory().terms().isAnnounced()
                 ? await(s, await.names(), candidates.unfit())
                 : Optional.empty();
+    }
+
+    /** A standby with new data is listed again like any other, once it has caught up. */
+    private static Move unlist(Situation s, SyncState published, List<String> replaced) {
+        Synchrony unconfirmed = s.memory().synchrony().withoutMark(s.now());
+        return publish(
+                        s.withMemory(s.memory().withSynchrony(unconfirmed)),
+                        SyncStep.without(published, replaced),
+                        "removing %s from the /sync key because its data was replaced"
+                                .formatted(Reasons.list(replaced)))
+                .lookAgainAfter(SOON);
     }
 
     /** What the key says of a mode that is off would keep members from leading. */
@@ -218,7 +240,14 @@ final class SynchronousRules {
                 .synchrony()
                 .before()
                 .filter(before -> !before.equals(s.cluster().sync()))
-                .filter(before -> isOn(s) && s.cluster().sync().equals(successorOf(s, before)));
+                .filter(before -> isOn(s) && isOwnKey(s, before));
+    }
+
+    /** Whether the key is one that this member wrote in place of the given one. */
+    private static boolean isOwnKey(Situation s, SyncState before) {
+        SyncState key = s.cluster().sync();
+        return key.equals(successorOf(s, before))
+                || key.voters().isEmpty() && key.leader().equals(Optional.of(s.me().name()));
     }
 
     /**
@@ -259,15 +288,20 @@ final class SynchronousRules {
         }
         Optional<SyncState> replaced = takesBack(s).or(() -> setInEffect(s));
         SyncState next = successorOf(s, replaced.orElse(SyncState.NONE));
+        Situation replacing =
+                s.withMemory(s.memory().withSynchrony(s.memory().synchrony().replacing(replaced)));
+        if (s.cluster().sync().equals(next) && s.memory().terms().own().owesSyncWrite()) {
+            // A new version of the key makes the final position of the last term void.
+            return Optional.of(overtake(replacing, next, "a new term begins"));
+        }
         if (!s.cluster().sync().equals(next) || !s.term().orElseThrow().sync().equals(next)) {
-            Synchrony replacing = s.memory().synchrony().replacing(replaced);
             return Optional.of(
                     publish(
-                            s.withMemory(s.memory().withSynchrony(replacing)),
+                            replacing,
                             next,
                             "writing this member to the /sync key before the promotion"));
         }
-        StandbyNames first = firstNames(s.settings().synchronous(), next.voters());
+        StandbyNames first = firstNames(s.settings().synchronous(), next);
         SynchronousStandbys local =
                 s.local()
                         .status()
@@ -302,26 +336,42 @@ final class SynchronousRules {
 
     /**
      * The key of a new leader. In strict mode its commits wait for the former leader, which has all
-     * earlier commits too. So that member may lead again if this one fails.
+     * earlier commits too. So that member may lead again if this one fails. A leader that is
+     * elected again keeps its standbys for the same reason.
      */
     private static SyncState successorOf(Situation s, SyncState replaced) {
-        List<String> former =
-                replaced
-                        .leader()
-                        .filter(
-                                name ->
-                                        s.settings().synchronous().strict()
-                                                && !name.equalsIgnoreCase(s.me().name()))
-                        .stream()
-                        .toList();
-        return new SyncState(Optional.of(s.me().name()), former, 0);
+        Optional<String> me = Optional.of(s.me().name());
+        if (!s.settings().synchronous().strict() || replaced.isEmpty()) {
+            return SyncStep.onlyMe(s.me().name());
+        }
+        String former = replaced.leader().orElseThrow();
+        return former.equalsIgnoreCase(s.me().name())
+                ? SyncStep.without(
+                        new SyncState(me, replaced.voters(), replaced.quorum()), List.of())
+                : new SyncState(me, List.of(former), 0);
     }
 
-    private static StandbyNames firstNames(Synchronous settings, List<String> standbys) {
+    private static StandbyNames firstNames(Synchronous settings, SyncState set) {
         boolean quorum = settings.mode() == SynchronousMode.QUORUM;
+        List<String> standbys = set.voters();
         if (standbys.isEmpty()) {
             return settings.strict() ? StandbyNames.nobody(quorum) : StandbyNames.OFF;
         }
-        return quorum ? StandbyNames.any(1, standbys) : StandbyNames.all(standbys);
+        return quorum
+                ? StandbyNames.any(standbys.size() - set.quorum(), standbys)
+                : StandbyNames.all(standbys);
+    }
+
+    /**
+     * The leader publishes its term just after the key, and no watch reports that. A standby that
+     * the key lists needs the term to take over after a restore of the DCS.
+     */
+    static boolean awaitsTerm(Situation s) {
+        SyncState key = s.cluster().sync();
+        return isGuarded(s)
+                && key.isVoter(s.me().name())
+                && s.cluster().leader().equals(key.leader())
+                && !s.followsOtherSite()
+                && s.term().filter(term -> !term.sync().equals(key)).isPresent();
     }
 }

@@ -8,6 +8,7 @@ import io.matriarch.engine.decide.state.TermMemory;
 import io.matriarch.engine.model.Branch;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.ElectionReport;
+import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.PeerStatus;
 import io.matriarch.engine.model.SyncState;
@@ -31,6 +32,9 @@ import java.util.stream.Stream;
 final class Terms {
     /** A member stays in the term for this long after its member key has disappeared. */
     private static final Duration MEMBER_RETENTION = Duration.ofMinutes(30);
+
+    /** Each new floor in the term costs a write to the DCS and an fsync on every member. */
+    private static final Duration FLOOR_INTERVAL = Duration.ofMinutes(1);
 
     private final Situation s;
     private final TermMemory memory;
@@ -67,7 +71,10 @@ final class Terms {
                         .systemId()
                         .or(() -> s.view().flatMap(ClusterView::systemId))
                         .or(() -> memory.newest().map(Term::systemId));
-        Predicate<Term> ofThisCluster = term -> systemId.equals(Optional.of(term.systemId()));
+        Predicate<Term> ofThisCluster =
+                term ->
+                        systemId.equals(Optional.of(term.systemId()))
+                                && (term.path().isEmpty() || term.path().equals(memory.path()));
         Optional<Term> own = memory.newest().filter(ofThisCluster);
         Optional<Term> newer =
                 seenTerms()
@@ -85,9 +92,10 @@ final class Terms {
         return memory.withNewest(newer).withEpoch(OptionalLong.empty());
     }
 
+    /** The DCS can lose its state between two reads that lead to only one decision. */
     private Stream<Term> seenTerms() {
         return Stream.concat(
-                s.view().stream()
+                Stream.concat(s.view().stream(), s.oldView().stream())
                         .flatMap(view -> view.members().values().stream())
                         .flatMap(member -> member.term().stream()),
                 reports().flatMap(report -> report.term().stream()));
@@ -126,8 +134,13 @@ final class Terms {
                         new Term.Timelines(branch, highest, historyInDcs()),
                         sync,
                         failsafeNames(),
-                        members(Map.of(), SyncState.NONE));
-        return memory.withNewest(Optional.of(term)).withEpoch(OptionalLong.of(s.epoch()));
+                        members(Map.of(), sync),
+                        memory.path(),
+                        s.lease().effectiveTtl(),
+                        Floors.first(s, branch));
+        return memory.withNewest(Optional.of(term))
+                .withOwn(new TermMemory.Own(term.floor(), OptionalLong.empty(), true))
+                .withEpoch(OptionalLong.of(s.epoch()));
     }
 
     private long nextNumber() {
@@ -141,15 +154,31 @@ final class Terms {
 
     private TermMemory revise() {
         Map<String, Long> absent = absentSince();
-        Optional<Term> next;
+        TermMemory next = memory.withAbsentSince(absent);
         if (s.hasOwnTerm() && s.named()) {
-            next = memory.newest().map(term -> revised(term, asLeader(term, absent)));
-        } else if (isLedWithoutTerms()) {
-            next = Optional.of(onBehalfOfLeader(absent));
-        } else {
-            next = memory.newest().map(term -> revised(term, withOwnPromotion(term)));
+            Term before = memory.newest().orElseThrow();
+            Optional<Lsn> floor = Floors.next(s);
+            Term after =
+                    asLeader(before, absent, isFloorDue(before, floor) ? floor : before.floor());
+            OptionalLong copiedAt =
+                    after.floor().equals(before.floor())
+                            ? memory.own().floorCopiedAt()
+                            : OptionalLong.of(s.now());
+            return next.withNewest(Optional.of(revised(before, after)))
+                    .withOwn(new TermMemory.Own(floor, copiedAt, memory.own().owesSyncWrite()));
         }
-        return memory.withNewest(next).withAbsentSince(absent);
+        return next.withNewest(
+                isLedWithoutTerms()
+                        ? Optional.of(onBehalfOfLeader(absent))
+                        : memory.newest().map(term -> revised(term, withOwnPromotion(term))));
+    }
+
+    /** Only a floor that has risen can wait. */
+    private boolean isFloorDue(Term term, Optional<Lsn> floor) {
+        boolean risen =
+                term.floor().isPresent()
+                        && floor.filter(it -> it.after(term.floor().get())).isPresent();
+        return !risen || !s.isWithin(memory.own().floorCopiedAt(), FLOOR_INTERVAL);
     }
 
     private static Term revised(Term before, Term after) {
@@ -158,7 +187,7 @@ final class Terms {
                 : after.numbered(before.number(), before.revision() + 1);
     }
 
-    private Term asLeader(Term term, Map<String, Long> absent) {
+    private Term asLeader(Term term, Map<String, Long> absent, Optional<Lsn> floor) {
         boolean synchronous = SynchronousRules.isOn(s) && !s.followsOtherSite();
         SyncState sync =
                 !synchronous && s.cluster().sync().isEmpty() ? SyncState.NONE : term.sync();
@@ -175,7 +204,10 @@ final class Terms {
                 timelines,
                 sync,
                 failsafeNames(),
-                members(absent, sync));
+                members(absent, sync),
+                memory.path(),
+                s.lease().effectiveTtl(),
+                floor);
     }
 
     /**
@@ -186,6 +218,7 @@ final class Terms {
                 .map(WalPosition::branch)
                 .filter(branch -> !term.timelines().current().includes(branch))
                 .filter(branch -> s.isThisMember(term.leader()))
+                .filter(branch -> !term.isReplaced(term.leader(), Optional.of(memory.memberId())))
                 .map(branch -> term.with(term.timelines().on(branch, term.timelines().inDcs())))
                 .orElse(term);
     }
@@ -218,7 +251,10 @@ final class Terms {
                         before.on(branchOfLeader(before.current()), historyInDcs()),
                         s.cluster().sync(),
                         failsafeNames(),
-                        members(absent, s.cluster().sync()));
+                        members(absent, s.cluster().sync()),
+                        memory.path(),
+                        Duration.ZERO,
+                        Optional.empty());
         return same.map(known -> revised(known, term)).orElse(term);
     }
 
@@ -266,11 +302,8 @@ final class Terms {
                     }
                 });
         for (Member member : s.cluster().members().values()) {
-            // A new data directory must not inherit the vote of the old one before it streams.
-            boolean keepsOld =
-                    members.containsKey(member.name())
-                            && sync.isVoter(member.name())
-                            && !member.replicationState().equals(Optional.of("streaming"));
+            Term.Identity known = members.get(member.name());
+            boolean keepsOld = known != null && !mayReplace(known, member, sync);
             if (!keepsOld && member.apiUrl().isPresent() && member.connUrl().isPresent()) {
                 members.put(
                         member.name(),
@@ -285,6 +318,29 @@ final class Terms {
                             Optional.of(memory.memberId()), s.me().apiUrl(), s.me().connUrl()));
         }
         return members;
+    }
+
+    /**
+     * New data must not inherit the vote of the old data. A leader of this release takes the member
+     * out of the synchronous set first. Any other leader does not, so the member must catch up.
+     */
+    private boolean mayReplace(Term.Identity known, Member member, SyncState sync) {
+        boolean listed =
+                Stream.concat(
+                                Stream.of(sync, s.cluster().sync()),
+                                s.memory().synchrony().before().stream())
+                        .anyMatch(set -> set.names(member.name()));
+        if (!listed || known.id().equals(member.id()) || s.cluster().isLeader(member.name())) {
+            return true;
+        }
+        boolean streaming = member.replicationState().equals(Optional.of("streaming"));
+        if (known.id().isEmpty() || member.id().isEmpty()) {
+            return streaming;
+        }
+        Lsn optime = s.cluster().status().optime();
+        return !s.leading()
+                && streaming
+                && member.position().filter(at -> !optime.after(at)).isPresent();
     }
 
     /** Time counts only while there is a leader, because only then must every member be running. */

@@ -83,7 +83,7 @@ public record LeaseWatch(
     }
 
     private static boolean isWithinLease(Situation s, long since) {
-        return s.now() - since < s.lease().effectiveTtl().toNanos();
+        return s.now() - since < s.leaderLease().toNanos();
     }
 
     /**
@@ -91,7 +91,7 @@ public record LeaseWatch(
      * a slow write of {@code /status} from making a normal expiry look early.
      */
     private boolean wasRenewedRecently(Situation s) {
-        Duration writable = s.lease().effectiveTtl().minus(s.lease().stopBudget());
+        Duration writable = s.leaderLease().minus(LeaseBelief.none(s.leaderLease()).stopBudget());
         return renewedAfter.isPresent() && s.now() - renewedAfter.getAsLong() < writable.toNanos();
     }
 

@@ -3,6 +3,7 @@ package io.matriarch.engine.decide.state;
 import io.matriarch.engine.decide.election.RecordedState;
 import io.matriarch.engine.model.Branch;
 import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.Floor;
 import io.matriarch.engine.model.Health;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Member;
@@ -276,7 +277,33 @@ public record Situation(
                 term(),
                 read.flatMap(ClusterView::history).map(Branch::ofHistoryKey),
                 read.map(ClusterView::sync).orElse(SyncState.NONE),
-                failsafeMembers().keySet());
+                failsafeMembers().keySet(),
+                read.flatMap(this::floor),
+                read.filter(it -> it.status().optime().isZero()).isEmpty());
+    }
+
+    /** The floor in the DCS, and its final position unless the {@code /sync} key has changed. */
+    private Optional<Floor> floor(ClusterView read) {
+        return read.status()
+                .floor()
+                .filter(floor -> local.systemId().equals(Optional.of(floor.systemId())))
+                .map(
+                        floor ->
+                                floor.with(
+                                        floor.end()
+                                                .filter(
+                                                        end ->
+                                                                read.syncVersion()
+                                                                        .equals(
+                                                                                Optional.of(
+                                                                                        end
+                                                                                                .syncVersion())))));
+    }
+
+    /** How long the last leader's lease lasted at most. Its setting may have changed since. */
+    public Duration leaderLease() {
+        Duration own = lease.effectiveTtl();
+        return term().map(Term::lease).filter(held -> held.compareTo(own) > 0).orElse(own);
     }
 
     /** The view was read after this member had got its present lease. */

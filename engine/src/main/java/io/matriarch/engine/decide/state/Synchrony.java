@@ -21,6 +21,7 @@ import java.util.TreeMap;
  * @param leavingSince a standby has asked not to be waited for, monotonic nanoseconds
  * @param asked what PostgreSQL was last told to wait for
  * @param mark the value that is enforced, and from which WAL position
+ * @param markAfter an observation that began before this time sets no mark
  * @param heard how far each standby has come, and when that last changed or was all there is
  */
 public record Synchrony(
@@ -29,6 +30,7 @@ public record Synchrony(
         OptionalLong leavingSince,
         Optional<Asked> asked,
         Optional<Mark> mark,
+        OptionalLong markAfter,
         Map<String, Reached> heard) {
     static final Synchrony START =
             new Synchrony(
@@ -37,6 +39,7 @@ public record Synchrony(
                     OptionalLong.empty(),
                     Optional.empty(),
                     Optional.empty(),
+                    OptionalLong.empty(),
                     Map.of());
 
     /**
@@ -78,12 +81,18 @@ public record Synchrony(
     /** A look at a primary. */
     public Synchrony look(PostgresStatus status, long at) {
         return new Synchrony(
-                key, Optional.empty(), leavingSince, asked, mark(status), hear(status, at));
+                key,
+                Optional.empty(),
+                leavingSince,
+                asked,
+                mark(status, at),
+                markAfter,
+                hear(status, at));
     }
 
-    private Optional<Mark> mark(PostgresStatus status) {
+    private Optional<Mark> mark(PostgresStatus status, long at) {
         StandbyNames names = status.synchronous().names();
-        return status.synchronous().enforced()
+        return status.synchronous().enforced() && at - markAfter.orElse(at) >= 0
                 ? mark.filter(last -> last.names().equals(names))
                         .or(() -> Optional.of(new Mark(names, status.position())))
                 : Optional.empty();
@@ -128,25 +137,31 @@ public record Synchrony(
     /** Another value may be in force between two looks, so standbys have to confirm anew. */
     public Synchrony telling(StandbyNames names, long now) {
         Optional<Asked> told = Optional.of(new Asked(names, now));
-        return new Synchrony(key, before, leavingSince, told, Optional.empty(), heard);
+        return new Synchrony(key, before, leavingSince, told, Optional.empty(), markAfter, heard);
+    }
+
+    /** A standby has lost what it had confirmed, so the standbys have to confirm again. */
+    public Synchrony withoutMark(long now) {
+        return new Synchrony(
+                key, before, leavingSince, asked, Optional.empty(), OptionalLong.of(now), heard);
     }
 
     public Synchrony leaving(OptionalLong since) {
-        return new Synchrony(key, before, since, asked, mark, heard);
+        return new Synchrony(key, before, since, asked, mark, markAfter, heard);
     }
 
     /** This member writes itself into the key, and may have to take that back. */
     public Synchrony replacing(Optional<SyncState> old) {
-        return new Synchrony(key, old, leavingSince, asked, mark, heard);
+        return new Synchrony(key, old, leavingSince, asked, mark, markAfter, heard);
     }
 
     /** The server may have acknowledged something: what the key said before does not hold. */
     public Synchrony opened() {
-        return new Synchrony(key, Optional.empty(), leavingSince, asked, mark, heard);
+        return new Synchrony(key, Optional.empty(), leavingSince, asked, mark, markAfter, heard);
     }
 
     private Synchrony with(Key next) {
-        return new Synchrony(next, before, leavingSince, asked, mark, heard);
+        return new Synchrony(next, before, leavingSince, asked, mark, markAfter, heard);
     }
 
     /** This member asks for the lease, because by this key it is fit to lead. */

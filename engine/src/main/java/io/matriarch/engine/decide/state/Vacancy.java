@@ -14,7 +14,8 @@ import java.util.stream.Collectors;
  * The time without a leader, and the waits within it. All times are monotonic nanoseconds.
  *
  * @param freeSince since when every read of the DCS has shown no leader
- * @param incompleteSince since when a daemon that has never seen a leader has missed members
+ * @param incompleteSince since when members have been missing, if this daemon has never seen a
+ *     leader or the DCS is empty
  * @param dcsMissedAt when the DCS last failed to respond
  * @param deferredSince since when this member has waited for each preferred member
  * @param fetchingSince since when it has fetched WAL from each member
@@ -54,7 +55,8 @@ public record Vacancy(
         boolean free = s.view().filter(ClusterView::isUnlocked).isPresent();
         boolean incomplete =
                 free
-                        && s.oldView().flatMap(ClusterView::leader).isEmpty()
+                        && (s.oldView().flatMap(ClusterView::leader).isEmpty()
+                                || s.recorded().isDcsEmpty())
                         && missesMembers(s, wasPrimary);
         // A winner keeps its waits until it is promoted, because it may run the election again.
         boolean waitsGoOn = (free || s.named()) && !s.primary();

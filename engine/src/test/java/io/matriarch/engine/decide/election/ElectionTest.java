@@ -15,10 +15,13 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 import io.matriarch.engine.decide.election.Verdict.Preference;
 import io.matriarch.engine.model.Branch;
 import io.matriarch.engine.model.FailoverRequest;
+import io.matriarch.engine.model.Floor;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.SampleTerms;
 import io.matriarch.engine.model.SyncState;
 import io.matriarch.engine.model.Term;
+import io.matriarch.spi.Version;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -153,6 +156,10 @@ class ElectionTest {
                 arguments(
                         "not in a standby cluster", of(A, NOFAILOVER_AHEAD).standbyCluster(), LEAD),
                 arguments(
+                        "from the next member after a timeout",
+                        of(A, withPriority(standby("b", 1300), 0), furthest).catchUpOver(),
+                        new Verdict.CatchUp(furthest)),
+                arguments(
                         "it times out",
                         of(A, NOFAILOVER_AHEAD).catchUpOver(),
                         new Verdict.Lead(Optional.of(NOFAILOVER_AHEAD))));
@@ -181,7 +188,10 @@ class ElectionTest {
         SyncState onlyB = sync("c", 0, "b");
         SyncState either = sync("c", 1, "a", "b");
         return Stream.of(
-                arguments("the synchronous standby", of(A).key(onlyA).leaderPosition(9000), LEAD),
+                arguments(
+                        "the synchronous standby",
+                        of(A).key(onlyA).floor(1000).leaderPosition(9000),
+                        LEAD),
                 arguments("the former leader", of(A).key(sync("a", 0, "b")), LEAD),
                 arguments("an asynchronous standby", of(A).key(onlyB), noQuorum(onlyB, 0)),
                 arguments("a manual failover", of(A).key(onlyB).request(null, "a"), LEAD),
@@ -217,8 +227,111 @@ class ElectionTest {
                         noQuorum(onlyB, 0)));
     }
 
+    static Stream<Arguments> floor() {
+        SyncState onlyA = sync("c", 0, "a");
+        Verdict below = new Verdict.Blocked(new Obstacle.BelowFloor(new Lsn(1001), new Lsn(1000)));
+        Contender promoted = standby("b", branch(2, 1, 900), 950);
+        return Stream.of(
+                arguments(
+                        "the listed standby is below the floor",
+                        of(A).key(onlyA).floor(1001),
+                        below),
+                arguments(
+                        "so is the former leader", of(A).key(sync("a", 0, "b")).floor(1001), below),
+                arguments(
+                        "only the term has the floor", of(A).termSet(onlyA).termFloor(1001), below),
+                arguments(
+                        "a later term has lowered it",
+                        of(A).key(onlyA).floor(1001).termSet(onlyA).termFloor(900).termNumber(2),
+                        LEAD),
+                arguments(
+                        "catch-up reaches it",
+                        of(A, NOFAILOVER_AHEAD).key(onlyA).floor(1001).catchUpOver(),
+                        new Verdict.CatchUp(NOFAILOVER_AHEAD)),
+                arguments(
+                        "a manual failover ignores it",
+                        of(A).key(onlyA).floor(1001).request(null, "a"),
+                        LEAD),
+                arguments(
+                        "a switchover does not",
+                        of(A).key(onlyA).floor(1001).request("c", "a"),
+                        below),
+                arguments(
+                        "a promotion caps it", of(A).key(onlyA).floor(5000).history(SECOND), LEAD),
+                arguments(
+                        "an unrecorded timeline that begins below it is abandoned",
+                        of(promoted).termSet(sync("c", 0, "b")).floor(901),
+                        new Verdict.Blocked(new Obstacle.AbandonedBranch(2, 1))),
+                arguments("it is ignored in asynchronous mode", of(A).floor(1001), LEAD),
+                arguments(
+                        "without one, the lag counts",
+                        of(A).key(onlyA).leaderPosition(1501),
+                        new Verdict.Blocked(new Obstacle.Lag(new Lsn(1501), new Lsn(1000)))),
+                arguments(
+                        "new data at the floor has no vote",
+                        of(withOtherData(A)).termSet(onlyA).floor(1000),
+                        new Verdict.Blocked(new Obstacle.NoQuorum(onlyA, 0, true))));
+    }
+
+    static Stream<Arguments> finalPosition() {
+        SyncState onlyB = sync("c", 0, "b");
+        SyncState either = sync("c", 1, "a", "b");
+        return Stream.of(
+                arguments("it replaces the quorum", of(A).key(either).finalPosition(1000), LEAD),
+                arguments(
+                        "it lets an unlisted standby lead",
+                        of(A).key(onlyB).finalPosition(1000),
+                        LEAD),
+                arguments(
+                        "a quorum needs none", of(A, BEHIND).key(either).finalPosition(1001), LEAD),
+                arguments(
+                        "one byte is missing",
+                        of(A).key(either).finalPosition(1001),
+                        noQuorum(either, 1)),
+                arguments(
+                        "a later term is known",
+                        of(A).key(either).finalPosition(1000).termSet(either).termNumber(2),
+                        noQuorum(either, 1)),
+                arguments(
+                        "a later timeline is known",
+                        of(A).key(either).finalPosition(1000).history(SECOND),
+                        noQuorum(either, 1)));
+    }
+
+    static Stream<Arguments> emptyDcs() {
+        SyncState onlyA = sync("c", 0, "a");
+        return Stream.of(
+                arguments(
+                        "a member may know a later leader",
+                        of(A, EQUAL).termSet(onlyA).emptyDcs(),
+                        missing("c")),
+                arguments(
+                        "a member key is no response",
+                        of(A, unreachable("b", 900), stopped("c")).termSet(onlyA).emptyDcs(),
+                        missing("b")),
+                arguments(
+                        "all daemons respond",
+                        of(A, stopped("b"), stopped("c")).termSet(onlyA).emptyDcs(),
+                        LEAD),
+                arguments(
+                        "the set had no standby",
+                        of(A, stopped("c")).termSet(sync("a", 0)).emptyDcs(),
+                        LEAD),
+                arguments(
+                        "a manual failover",
+                        of(A).termSet(onlyA).emptyDcs().request(null, "a"),
+                        LEAD));
+    }
+
+    private static Verdict missing(String member) {
+        return new Verdict.Blocked(new Obstacle.MissingMembers(List.of(member)));
+    }
+
     @ParameterizedTest(name = "{0}")
     @MethodSource({
+        "floor",
+        "finalPosition",
+        "emptyDcs",
         "otherPrimary",
         "eligibility",
         "ranking",
@@ -235,7 +348,7 @@ class ElectionTest {
     }
 
     private static Verdict noQuorum(SyncState set, int confirmed) {
-        return new Verdict.Blocked(new Obstacle.NoQuorum(set, confirmed));
+        return new Verdict.Blocked(new Obstacle.NoQuorum(set, confirmed, false));
     }
 
     private static BallotBuilder of(Contender me, Contender... others) {
@@ -254,6 +367,8 @@ class ElectionTest {
         private boolean standbyCluster;
         private boolean checkTimeline;
         private long leaderPosition;
+        private Optional<Floor> floor = Optional.empty();
+        private boolean hasStatus = true;
 
         BallotBuilder(Contender me, List<Contender> others) {
             this.me = me;
@@ -262,6 +377,41 @@ class ElectionTest {
 
         BallotBuilder termSet(SyncState set) {
             term = Optional.of(SampleTerms.term(1, "c", Branch.FIRST, set));
+            return this;
+        }
+
+        BallotBuilder termNumber(long number) {
+            term = term.map(it -> it.numbered(number, 0));
+            return this;
+        }
+
+        BallotBuilder termFloor(long position) {
+            term =
+                    term.map(
+                            it ->
+                                    SampleTerms.with(
+                                            it, Duration.ZERO, Optional.of(new Lsn(position))));
+            return this;
+        }
+
+        BallotBuilder floor(long position) {
+            floor = Optional.of(SampleTerms.floor(1, position));
+            return this;
+        }
+
+        BallotBuilder finalPosition(long position) {
+            floor =
+                    Optional.of(
+                            SampleTerms.floor(1, 1)
+                                    .with(
+                                            Optional.of(
+                                                    new Floor.End(
+                                                            new Lsn(position), new Version("s")))));
+            return this;
+        }
+
+        BallotBuilder emptyDcs() {
+            hasStatus = false;
             return this;
         }
 
@@ -313,7 +463,7 @@ class ElectionTest {
             return new Ballot(
                     me,
                     others,
-                    new RecordedState(term, history, key, Set.of()),
+                    new RecordedState(term, history, key, Set.of(), floor, hasStatus),
                     new Ballot.Policy(
                             synchronous,
                             standbyCluster,

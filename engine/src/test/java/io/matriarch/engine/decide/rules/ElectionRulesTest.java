@@ -416,6 +416,7 @@ class ElectionRulesTest {
     void aPrimaryAtAnAddressThatOnlyTheTermKnowsDoesNotBlockTheElection() {
         Decision decision =
                 member().knowing(term(3, "b"))
+                        .optime(1000)
                         .withoutKey("c")
                         .formerlyLedBy("b")
                         .silentPeer("b")

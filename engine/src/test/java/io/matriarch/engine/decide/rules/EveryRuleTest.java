@@ -260,6 +260,7 @@ class EveryRuleTest {
                         WishesTest.restarts(),
                         WishesTest.races(),
                         HealthRulesTest.rows(),
+                        FloorRulesTest.rows(),
                         data(),
                         orders(),
                         stoppedOrSilent(),

@@ -167,7 +167,7 @@ class LossRulesTest {
                 row(
                         207,
                         "nobody else has what this member may have acknowledged",
-                        takingOver(Optional.empty()),
+                        takingOver(Optional.empty()).silentPeer("c"),
                         Void.class),
                 row(
                         207,

@@ -16,6 +16,7 @@ import io.matriarch.engine.model.ClusterStatus;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.ElectionReport;
 import io.matriarch.engine.model.FailoverRequest;
+import io.matriarch.engine.model.Floor;
 import io.matriarch.engine.model.Health;
 import io.matriarch.engine.model.HealthProbe;
 import io.matriarch.engine.model.HistoryLine;
@@ -100,6 +101,7 @@ public final class Situations {
     private String id = "id-a";
     private boolean termBegun = true;
     private long releasedTerm;
+    private Optional<Floor> floor = Optional.empty();
     private long leaderKeyVersion;
 
     private Situations() {
@@ -867,6 +869,39 @@ public final class Situations {
         return this;
     }
 
+    /** The floor in the status key. */
+    public Situations floor(Floor published) {
+        floor = Optional.of(published);
+        return optime(published.position().end().bytes());
+    }
+
+    /** A member of this release responds. Its PostgreSQL runs if the report has a position. */
+    public Situations reporting(String name, ElectionReport report) {
+        Lsn end = report.wal().map(WalPosition::end).orElse(Lsn.ZERO);
+        PeerStatus status =
+                new PeerStatus(
+                        report.wal().isPresent(),
+                        false,
+                        end,
+                        end,
+                        1,
+                        Tags.NONE,
+                        false,
+                        false,
+                        Optional.of(report),
+                        List.of());
+        peers.put(name, new PeerAnswer(NOW, false, Optional.of(status)));
+        return this;
+    }
+
+    /** A standby of this release responds, with the ID that the sample terms know. */
+    public Situations reporting(String name, long position) {
+        Optional<WalPosition> wal = Optional.of(WalPosition.withoutHistory(1, new Lsn(position)));
+        return reporting(
+                name,
+                new ElectionReport("id-" + name, Optional.empty(), wal, true, false, false, false));
+    }
+
     /** The leader key has been written this many times. */
     public Situations renewals(long count) {
         leaderKeyVersion = count;
@@ -968,7 +1003,11 @@ public final class Situations {
                 order,
                 term.isEmpty()
                         ? memory
-                        : memory.withTerms(it -> it.withMemberId(id).withNewest(term)));
+                        : memory.withTerms(
+                                it ->
+                                        it.withMemberId(id)
+                                                .withPath(Optional.of("/service/demo"))
+                                                .withNewest(term)));
     }
 
     private ClusterView view(Optional<String> leadBy) {
@@ -983,7 +1022,9 @@ public final class Situations {
                 sync,
                 sync.isEmpty() ? Optional.empty() : Optional.of(new Version("s")),
                 history,
-                new ClusterStatus(optime, Map.of(), List.of()).releasedIn(releasedTerm),
+                new ClusterStatus(optime, Map.of(), List.of())
+                        .releasedIn(releasedTerm)
+                        .withFloor(floor),
                 failsafe,
                 snapshot());
     }

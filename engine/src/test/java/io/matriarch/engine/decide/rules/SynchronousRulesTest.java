@@ -128,6 +128,7 @@ class SynchronousRulesTest {
                                     OptionalLong.empty(),
                                     Optional.of(asked),
                                     Optional.of(mark),
+                                    OptionalLong.empty(),
                                     Map.of());
                     return leader(true)
                             .published("a", 0)
@@ -184,6 +185,7 @@ class SynchronousRulesTest {
                         OptionalLong.empty(),
                         Optional.empty(),
                         Optional.empty(),
+                        OptionalLong.empty(),
                         Map.of(
                                 "b",
                                 new LeaderMemory.Reached(
@@ -344,6 +346,10 @@ class SynchronousRulesTest {
         assertThat(named.decide().effects())
                 .containsExactly(new Effect.Start(new PostgresAction.Promote(1)));
         assertThat(named.configured("synchronous_mode_strict", true).decide().effects())
+                .as("in strict mode, commits wait for the former leader")
+                .containsExactly(new Effect.PublishSync(sync(0, "c"), KEY));
+        Memory withoutFormer = written.withSynchrony(written.synchrony().opened());
+        assertThat(named.remembering(withoutFormer).decide().effects())
                 .as("no commit is acknowledged before a standby is there")
                 .containsExactly(new Effect.AwaitStandbys(StandbyNames.nobody(false)));
         Memory failed =

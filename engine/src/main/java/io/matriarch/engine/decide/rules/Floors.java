@@ -1,0 +1,109 @@
+package io.matriarch.engine.decide.rules;
+
+import io.matriarch.engine.decide.state.Situation;
+import io.matriarch.engine.model.Branch;
+import io.matriarch.engine.model.Floor;
+import io.matriarch.engine.model.Lsn;
+import io.matriarch.engine.model.StandbyNames;
+import io.matriarch.engine.model.WalPosition;
+import io.matriarch.engine.port.PostgresStatus;
+import io.matriarch.engine.port.SynchronousStandbys.Standby;
+import java.util.Comparator;
+import java.util.Optional;
+
+/** Measures the {@link Floor} on a leader, and compares the local WAL with it. */
+public final class Floors {
+    /** Every size of a WAL page is a multiple of this. */
+    private static final int SMALLEST_PAGE = 1024;
+
+    private Floors() {}
+
+    private static boolean applies(Situation s) {
+        return SynchronousRules.isOn(s) && !s.followsOtherSite();
+    }
+
+    /** What this member publishes with a renewal; empty unless it leads in synchronous mode. */
+    public static Optional<Floor> published(Situation s) {
+        return s.term()
+                .filter(term -> s.hasOwnTerm())
+                .flatMap(
+                        term ->
+                                s.memory()
+                                        .terms()
+                                        .own()
+                                        .floor()
+                                        .map(
+                                                lsn ->
+                                                        new Floor(
+                                                                term.systemId(),
+                                                                term.number(),
+                                                                new WalPosition(
+                                                                        term.timelines()
+                                                                                .current()
+                                                                                .tip(),
+                                                                        lsn),
+                                                                Optional.empty())));
+    }
+
+    /** The floor with which a term begins. A manual failover lowers it to what the leader has. */
+    static Optional<Lsn> first(Situation s, Branch branch) {
+        Lsn share = s.myWal().flatMap(branch::shareOf).orElse(Lsn.ZERO);
+        Lsn floor = s.recorded().floorOn(branch).orElse(Lsn.ZERO);
+        return Optional.of(floor.min(share)).filter(any -> applies(s));
+    }
+
+    /** The leader's floor after this observation. */
+    static Optional<Lsn> next(Situation s) {
+        if (!applies(s)) {
+            return Optional.empty();
+        }
+        Lsn last = s.memory().terms().own().floor().orElse(Lsn.ZERO);
+        if (!s.primary() || !s.cluster().sync().leader().equals(Optional.of(s.me().name()))) {
+            return Optional.of(last);
+        }
+        PostgresStatus status = s.local().status().orElseThrow();
+        // In maintenance mode, the operator may set the primary back on purpose.
+        Lsn kept = s.paused() ? last.min(status.position()) : last;
+        return Optional.of(kept.max(acknowledged(status).orElse(Lsn.ZERO)));
+    }
+
+    /**
+     * How far commits could have been acknowledged. A flush that ends at a page boundary can end
+     * within a record, which no member could report after a crash.
+     */
+    private static Optional<Lsn> acknowledged(PostgresStatus status) {
+        StandbyNames names = status.synchronous().names();
+        Optional<Lsn> flushed =
+                names.count() == 0
+                        ? Optional.of(status.position())
+                        : status.synchronous().streaming().stream()
+                                .filter(standby -> names.names().contains(standby.name()))
+                                .map(Standby::flushed)
+                                .sorted(Comparator.reverseOrder())
+                                .skip(names.count() - 1L)
+                                .findFirst();
+        return flushed.map(status.position()::min).filter(lsn -> lsn.bytes() % SMALLEST_PAGE != 0);
+    }
+
+    /** The floor that the running primary fails to reach, because its data was set back. */
+    static Optional<Lsn> missedByPrimary(Situation s) {
+        if (!applies(s) || s.paused() || !s.primary() || s.myWal().isEmpty()) {
+            return Optional.empty();
+        }
+        WalPosition wal = s.myWal().get();
+        Optional<Lsn> floor =
+                s.hasOwnTerm()
+                        ? s.memory().terms().own().floor()
+                        : s.recorded().floorOn(wal.branch());
+        return floor.filter(needed -> needed.after(wal.end()));
+    }
+
+    /** The position that a crashed primary's WAL must reach before a recovery may append to it. */
+    static Lsn beforeCrashRecovery(Situation s) {
+        return s.recorded()
+                .branch()
+                .filter(any -> applies(s) && s.unlocked())
+                .flatMap(s.recorded()::floorOn)
+                .orElse(Lsn.ZERO);
+    }
+}

@@ -1,0 +1,28 @@
+package io.matriarch.engine.model;
+
+import io.matriarch.spi.Version;
+import java.util.Optional;
+
+/**
+ * What a leader in synchronous mode publishes in {@code /status} about its acknowledged commits. A
+ * member that has less WAL than the floor lacks some of them, whatever the synchronous set says.
+ *
+ * @param term the number of the leader's term
+ * @param position the end of a WAL record that enough standbys have flushed to acknowledge a commit
+ * @param end present after a clean handover
+ */
+public record Floor(String systemId, long term, WalPosition position, Optional<End> end) {
+
+    /**
+     * The final position of a term. A member that has this much WAL has every commit.
+     *
+     * @param syncVersion the version of the {@code /sync} key at the handover. Each later leader
+     *     writes that key before its promotion, which makes the position void.
+     */
+    public record End(Lsn position, Version syncVersion) {}
+
+    /** The same floor with or without a final position. */
+    public Floor with(Optional<End> next) {
+        return new Floor(systemId, term, position, next);
+    }
+}
