@@ -26,7 +26,7 @@ class ServiceManagerTest {
         Path program = folder.resolve("notify");
         Files.writeString(
                 program,
-                "#!/bin/sh\nwhile read -r line; do echo \"$line\" >>'" + heard + "'; done\n");
+                "#!/bin/sh\nexec >>'" + heard + "'\ncat\necho ended\n");
         Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------"));
         return ServiceManager.of(
                 Map.of("NOTIFY_SOCKET", "/nowhere", "WATCHDOG_USEC", patience),
@@ -64,6 +64,7 @@ class ServiceManagerTest {
             stuck.countDown();
             await().atMost(SOON).until(() -> count("WATCHDOG=1") > before);
         }
+        await().atMost(SOON).until(() -> count("ended") == 1);
     }
 
     private static void awaitQuietly(CountDownLatch latch) {
