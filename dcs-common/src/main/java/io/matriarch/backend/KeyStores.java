@@ -16,10 +16,16 @@ import javax.net.ssl.X509ExtendedTrustManager;
 
 /** Certificates and keys in the forms that the JDK's TLS takes. All of it lives in memory only. */
 public final class KeyStores {
+    /**
+     * PKCS12 would stretch each password, which takes up to seconds of CPU for one connection. The
+     * passwords here are empty or random, so that adds no protection.
+     */
+    public static final String TYPE = "JKS";
+
     private KeyStores() {}
 
     public static KeyStore empty() throws IOException, GeneralSecurityException {
-        KeyStore store = KeyStore.getInstance("PKCS12");
+        KeyStore store = KeyStore.getInstance(TYPE);
         store.load(null, new char[0]);
         return store;
     }

@@ -81,12 +81,12 @@ final class TlsStores implements AutoCloseable {
             if (files.get().certificate().isPresent()) {
                 config.setProperty(names.getSslKeystoreLocationProperty(), file("own"));
                 config.setProperty(names.getSslKeystorePasswdProperty(), password);
-                config.setProperty(names.getSslKeystoreTypeProperty(), "PKCS12");
+                config.setProperty(names.getSslKeystoreTypeProperty(), KeyStores.TYPE);
             }
             if (ownTrust()) {
                 config.setProperty(names.getSslTruststoreLocationProperty(), file("trusted"));
                 config.setProperty(names.getSslTruststorePasswdProperty(), password);
-                config.setProperty(names.getSslTruststoreTypeProperty(), "PKCS12");
+                config.setProperty(names.getSslTruststoreTypeProperty(), KeyStores.TYPE);
             }
         }
     }
@@ -97,7 +97,7 @@ final class TlsStores implements AutoCloseable {
     }
 
     private String file(String name) {
-        return folder.orElseThrow().path().resolve(name + ".p12").toString();
+        return folder.orElseThrow().path().resolve(name + ".jks").toString();
     }
 
     /** Called on the sending thread of the library, which may be held up a little. */

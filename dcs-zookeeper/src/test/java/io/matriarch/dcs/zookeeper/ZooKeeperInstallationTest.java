@@ -106,8 +106,8 @@ class ZooKeeperInstallationTest {
                 connection.start();
                 assertThat(connections.tryAcquire(60, TimeUnit.SECONDS)).isTrue();
                 Path keys = directory(stores);
-                Files.delete(keys.resolve("own.p12"));
-                Files.delete(keys.resolve("trusted.p12"));
+                Files.delete(keys.resolve("own.jks"));
+                Files.delete(keys.resolve("trusted.jks"));
                 Files.delete(keys);
 
                 ensemble.kill(0);
