@@ -1046,7 +1046,7 @@ components:
       type: object
       required: [id, has_data, may_write, abstains, diverged]
       properties:
-        id: {type: string, description: Identifies the data directory.}
+        id: {type: string, description: Identifies the member's data.}
         term: {$ref: '#/components/schemas/Term'}
         wal_branch: {$ref: '#/components/schemas/Branch'}
         wal_end: {type: integer, description: 'The end of the WAL on disk, in bytes. Absent if it is unknown.'}
@@ -1054,12 +1054,17 @@ components:
         may_write: {type: boolean, description: 'The member holds the lease, or its PostgreSQL accepts writes or is about to.'}
         abstains: {type: boolean, description: The member stays out of the election.}
         diverged: {type: boolean, description: The member's WAL is not on the current branch and needs a rewind.}
+        recovering: {type: boolean, description: 'PostgreSQL is starting or in crash recovery, and nothing has failed.'}
+        path: {type: string, description: The namespace and scope of the cluster.}
 
     Term:
       description: The newest term that the member knows. A term is one uninterrupted leadership.
       type: object
       required: [system_id, number, revision, leader, branch, highest_timeline, members]
       properties:
+        path: {type: string, description: The namespace and scope of the cluster.}
+        lease_ms: {type: integer, description: How long the leader's lease lasts.}
+        floor: {type: integer, description: 'In synchronous mode, the WAL position that a member needs to be promoted.'}
         system_id: {type: string, description: The system identifier of the cluster.}
         number: {type: integer}
         revision: {type: integer, description: Increases with each change within the term.}
