@@ -24,9 +24,7 @@ class ServiceManagerTest {
     private ServiceManager manager(String patience) throws Exception {
         heard = folder.resolve("heard");
         Path program = folder.resolve("notify");
-        Files.writeString(
-                program,
-                "#!/bin/sh\nexec >>'" + heard + "'\ncat\necho ended\n");
+        Files.writeString(program, "#!/bin/sh\nexec >>'" + heard + "'\ncat\necho ended\n");
         Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------"));
         return ServiceManager.of(
                 Map.of("NOTIFY_SOCKET", "/nowhere", "WATCHDOG_USEC", patience),

@@ -88,4 +88,23 @@ public final class SampleTerms {
     public static Floor floor(long term, long position) {
         return new Floor(SYSTEM_ID, term, wal(Branch.FIRST, position), Optional.empty());
     }
+
+    /** The same term with another ID for this member. */
+    public static Term withId(Term term, String name, Optional<String> id) {
+        SortedMap<String, Term.Identity> members = new TreeMap<>(term.members());
+        members.computeIfPresent(
+                name, (key, old) -> new Term.Identity(id, old.apiUrl(), old.connUrl()));
+        return new Term(
+                term.systemId(),
+                term.number(),
+                term.revision(),
+                term.leader(),
+                term.timelines(),
+                term.sync(),
+                term.failsafe(),
+                members,
+                term.path(),
+                term.lease(),
+                term.floor());
+    }
 }

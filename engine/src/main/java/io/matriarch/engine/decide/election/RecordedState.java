@@ -90,11 +90,19 @@ public record RecordedState(
                 && !historySeenInTerm().equals(history.map(Branch::tip));
     }
 
-    /** The branch of the last recorded promotion. */
+    /** The branch of the last recorded promotion. The floor can be the only record of it. */
     public Optional<Branch> branch() {
-        return term.isEmpty() || isTermOlder()
-                ? history
-                : term.map(known -> known.timelines().current());
+        Optional<Branch> known =
+                term.isEmpty() || isTermOlder()
+                        ? history
+                        : term.map(it -> it.timelines().current());
+        return branchOfFloor()
+                .filter(it -> it.timeline() > known.map(Branch::timeline).orElse(1))
+                .or(() -> known);
+    }
+
+    private Optional<Branch> branchOfFloor() {
+        return floorOfLastTerm().map(floor -> floor.position().branch());
     }
 
     /** The leader of the newest term, unless the DCS shows a later promotion. */
@@ -106,7 +114,10 @@ public record RecordedState(
     public int highestTimeline() {
         return Math.max(
                 term.map(known -> known.timelines().highest()).orElse(0),
-                history.map(Branch::timeline).orElse(0));
+                Stream.concat(history.stream(), branchOfFloor().stream())
+                        .mapToInt(Branch::timeline)
+                        .max()
+                        .orElse(0));
     }
 
     /** The synchronous sets that may be in effect. There are two if the sources disagree. */
@@ -130,11 +141,7 @@ public record RecordedState(
     List<WalPosition> floors() {
         Optional<Floor> inDcs = floorOfLastTerm();
         Optional<WalPosition> inTerm =
-                term.filter(known -> !isTermOlder())
-                        .filter(
-                                known ->
-                                        inDcs.filter(floor -> floor.term() > known.number())
-                                                .isEmpty())
+                term.filter(known -> inDcs.filter(floor -> floor.term() > known.number()).isEmpty())
                         .flatMap(
                                 known ->
                                         known.floor()
@@ -156,13 +163,7 @@ public record RecordedState(
      */
     public Optional<Lsn> floorOn(Branch branch) {
         return floors().stream()
-                .map(
-                        floor ->
-                                branch.shareOf(floor)
-                                        .orElse(
-                                                floor.branch().timeline() > branch.timeline()
-                                                        ? floor.end()
-                                                        : Lsn.ZERO))
+                .map(floor -> branch.shareOf(floor).orElse(Lsn.ZERO))
                 .max(Lsn::compareTo);
     }
 
@@ -186,9 +187,11 @@ public record RecordedState(
         return Stream.concat(fromDcs, fromTerm).distinct();
     }
 
-    /** The member has the name of a recorded member, but other data. */
+    /**
+     * The member has the name of a recorded member, but other data. An old term counts too: a
+     * member that was listed again since would report the term that lists it.
+     */
     boolean isReplacement(Contender member) {
-        return term.filter(known -> !isTermOlder() && known.isReplaced(member.name(), member.id()))
-                .isPresent();
+        return term.filter(known -> known.isReplaced(member.name(), member.id())).isPresent();
     }
 }

@@ -15,6 +15,7 @@ import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.model.Role;
+import io.matriarch.engine.model.Term;
 import io.matriarch.engine.port.ControlData;
 import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.PostgresStatus;
@@ -48,7 +49,7 @@ final class Notices {
                                         it.vacancy().update(s, wasPrimary),
                                         it.leaseWatch().update(s),
                                         it.arrivals().look(s)))
-                .withSynchrony(synchrony(s))
+                .withSynchrony(synchrony(s, seen.term()))
                 .withFollowed(followed(s));
     }
 
@@ -76,8 +77,20 @@ final class Notices {
                 .or(() -> Optional.of(new Tenure(s.epoch(), s.now())));
     }
 
-    private static Synchrony synchrony(Situation s) {
+    /** Whether the term has just recorded new data under a name that it knew. */
+    private static boolean hasReplacedMember(Situation s, Optional<Term> before) {
+        return before.isPresent()
+                && s.term().isPresent()
+                && !before.equals(s.term())
+                && s.term().get().members().entrySet().stream()
+                        .anyMatch(it -> before.get().isReplaced(it.getKey(), it.getValue().id()));
+    }
+
+    private static Synchrony synchrony(Situation s, Optional<Term> termBefore) {
         Synchrony synchrony = s.memory().synchrony();
+        if (hasReplacedMember(s, termBefore)) {
+            synchrony = synchrony.withoutMark(s.now());
+        }
         if (synchrony.before().isPresent() && !s.local().standbyConfigured()) {
             // PostgreSQL removes that mark before it opens for writes, and we put it back.
             synchrony = synchrony.opened();

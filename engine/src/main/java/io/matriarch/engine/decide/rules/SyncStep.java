@@ -60,6 +60,24 @@ sealed interface SyncStep {
         return new SyncState(Optional.of(me), List.of(), 0);
     }
 
+    /**
+     * The key of a new leader. In strict mode its commits wait for the former leader, which has all
+     * earlier commits too. So that member may lead again if this one fails. A leader that is
+     * elected again keeps its standbys for the same reason.
+     */
+    static SyncState successor(String me, SyncState replaced, boolean strict) {
+        if (!strict || replaced.isEmpty()) {
+            return onlyMe(me);
+        }
+        String former = replaced.leader().orElseThrow();
+        if (!former.equalsIgnoreCase(me)) {
+            return new SyncState(Optional.of(me), List.of(former), 0);
+        }
+        return replaced.quorum() < replaced.voters().size()
+                ? new SyncState(Optional.of(me), replaced.voters(), replaced.quorum())
+                : onlyMe(me);
+    }
+
     /** The same promise about fewer standbys. */
     static SyncState without(SyncState published, Collection<String> names) {
         Set<String> staying = set(published.voters());

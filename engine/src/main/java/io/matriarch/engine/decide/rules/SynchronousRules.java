@@ -108,9 +108,8 @@ final class SynchronousRules {
 
     /** A standby with new data is listed again like any other, once it has caught up. */
     private static Move unlist(Situation s, SyncState published, List<String> replaced) {
-        Synchrony unconfirmed = s.memory().synchrony().withoutMark(s.now());
         return publish(
-                        s.withMemory(s.memory().withSynchrony(unconfirmed)),
+                        s,
                         SyncStep.without(published, replaced),
                         "removing %s from the /sync key because its data was replaced"
                                 .formatted(Reasons.list(replaced)))
@@ -334,21 +333,8 @@ final class SynchronousRules {
                 : Optional.of(sets.isEmpty() ? SyncState.NONE : sets.get(0));
     }
 
-    /**
-     * The key of a new leader. In strict mode its commits wait for the former leader, which has all
-     * earlier commits too. So that member may lead again if this one fails. A leader that is
-     * elected again keeps its standbys for the same reason.
-     */
     private static SyncState successorOf(Situation s, SyncState replaced) {
-        Optional<String> me = Optional.of(s.me().name());
-        if (!s.settings().synchronous().strict() || replaced.isEmpty()) {
-            return SyncStep.onlyMe(s.me().name());
-        }
-        String former = replaced.leader().orElseThrow();
-        return former.equalsIgnoreCase(s.me().name())
-                ? SyncStep.without(
-                        new SyncState(me, replaced.voters(), replaced.quorum()), List.of())
-                : new SyncState(me, List.of(former), 0);
+        return SyncStep.successor(s.me().name(), replaced, s.settings().synchronous().strict());
     }
 
     private static StandbyNames firstNames(Synchronous settings, SyncState set) {

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.matriarch.engine.model.Branch;
+import io.matriarch.engine.model.Floor;
+import io.matriarch.engine.model.SampleTerms;
 import io.matriarch.engine.model.SyncState;
 import io.matriarch.engine.model.Term;
 import java.util.List;
@@ -19,6 +21,25 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class RecordedStateTest {
+    @Test
+    void aFloorOnALaterTimelineRecordsThatPromotion() {
+        Branch second = SampleTerms.branch(2, 1, 1000);
+        Floor floor =
+                new Floor(
+                        SampleTerms.SYSTEM_ID, 2, SampleTerms.wal(second, 1100), Optional.empty());
+        RecordedState recorded =
+                new RecordedState(
+                        Optional.of(SampleTerms.term(2, "b")),
+                        Optional.empty(),
+                        SyncState.NONE,
+                        Set.of(),
+                        Optional.of(floor),
+                        true);
+
+        assertThat(recorded.branch()).contains(second);
+        assertThat(recorded.highestTimeline()).isEqualTo(2);
+    }
+
     private static final Branch SECOND = branch(2, 1, 100);
     private static final Branch THIRD = branch(3, 1, 100, 2, 200);
     private static final Branch OTHER_SECOND = branch(2, 1, 90);

@@ -3,14 +3,15 @@ package io.matriarch.engine.decide.rules;
 import static io.matriarch.engine.model.SampleTerms.sync;
 import static io.matriarch.engine.model.SampleTerms.wal;
 
-import io.matriarch.engine.decide.election.Verdict;
 import io.matriarch.engine.model.Branch;
+import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.SampleTerms;
 import io.matriarch.engine.model.Settings.SynchronousMode;
 import io.matriarch.engine.model.StandbyNames;
 import io.matriarch.engine.model.SyncState;
 import io.matriarch.engine.model.Term;
 import io.matriarch.engine.model.WalPosition;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -21,13 +22,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
  * A breadth-first search of all states of a three-member cluster, within bounds. It calls the real
- * {@link Election}, {@link RecordedState} and {@link SyncStep}.
+ * {@link Election}, {@link RecordedState}, {@link Terms#begin} and {@link SyncStep}.
  *
  * <p>A standby's crash loses no flushed WAL, so the model shows it as a member that does not
  * replicate or respond. The model assumes that:
@@ -35,6 +34,7 @@ import java.util.stream.Stream;
  * <ul>
  *   <li>fencing works, so there is one leader at a time;
  *   <li>a restore of the DCS ends the leader's lease, and keeps the dynamic configuration;
+ *   <li>a snapshot may cost the commits above the published floor;
  *   <li>no two promotions have both the same timeline number and the same history, because not even
  *       PostgreSQL can tell such timelines apart.
  * </ul>
@@ -48,7 +48,21 @@ final class ElectionModel {
         NONE,
         UNDERSTATED_WAL,
         TERMS_NOT_KEPT,
-        NO_HISTORY
+        NO_HISTORY,
+        NO_FLOOR,
+        NO_IDS,
+        FINAL_POSITION_STAYS
+    }
+
+    /** An event that may happen once on a path. */
+    enum Event {
+        NONE,
+        /** A member gets old data with a new ID. */
+        REINIT,
+        /** A member gets old data with its old ID. */
+        SNAPSHOT,
+        /** The leader publishes its final position, whether or not the candidate has it. */
+        SWITCHOVER
     }
 
     /**
@@ -63,6 +77,7 @@ final class ElectionModel {
             int commits,
             int setChanges,
             int restores,
+            Event event,
             Bug bug) {
         boolean synchronous() {
             return mode != SynchronousMode.OFF;
@@ -102,7 +117,7 @@ final class ElectionModel {
     }
 
     private final Bounds bounds;
-    private final Map<List<Object>, Verdict[]> verdicts = new HashMap<>();
+    private final Map<List<Object>, ModelElection.Results> results = new HashMap<>();
 
     ElectionModel(Bounds bounds) {
         this.bounds = bounds;
@@ -129,6 +144,7 @@ final class ElectionModel {
                     state.leader == ModelState.NO_LEADER
                             ? withoutLeader(state)
                             : ModelLeader.steps(bounds, state);
+            steps.addAll(setBack(state));
             for (ModelState next : steps) {
                 if (seen.add(next.key(numbers))) {
                     queue.add(next);
@@ -147,21 +163,16 @@ final class ElectionModel {
                     case QUORUM -> sync("a", 1, "b", "c");
                 };
         Term first =
-                new Term(
-                        SampleTerms.SYSTEM_ID,
-                        1,
-                        0,
-                        "a",
-                        new Term.Timelines(Branch.FIRST, 1, Optional.empty()),
-                        key,
-                        new TreeSet<>(),
-                        new TreeMap<>());
+                SampleTerms.with(
+                        SampleTerms.term(1, "a", Branch.FIRST, key),
+                        Duration.ofSeconds(30),
+                        Optional.of(Lsn.ZERO).filter(any -> bounds.synchronous()));
         ModelState.Saved saved = new ModelState.Saved(first, 0);
         ModelState s = new ModelState();
         s.acknowledged = wal(Branch.FIRST, 1);
         s.wals = new WalPosition[] {s.acknowledged, s.acknowledged, s.acknowledged};
         s.terms = new ModelState.Saved[] {saved, saved, saved};
-        s.dcs = new ModelState.Dcs(Optional.empty(), key);
+        s.dcs = new ModelState.Dcs(Optional.empty(), key, Optional.empty());
         s.backups = bounds.restores() > 0 ? Set.of(ModelState.Dcs.EMPTY) : Set.of();
         s.primary = true;
         s.names = bounds.names(1, key.voters());
@@ -171,6 +182,7 @@ final class ElectionModel {
         s.commits = bounds.commits();
         s.setChanges = bounds.setChanges();
         s.restores = bounds.restores();
+        s.event = bounds.event();
         return s;
     }
 
@@ -181,13 +193,39 @@ final class ElectionModel {
             int third = (me + 2) % 3;
             for (List<Integer> responding :
                     List.of(List.of(me), List.of(me, second), List.of(me, third), EVERY_MEMBER)) {
-                new ModelElection(bounds, verdicts, s, me, responding).addSteps(steps);
+                new ModelElection(bounds, results, s, me, responding).addSteps(steps);
             }
             checkLiveness(s, me);
         }
         for (ModelState.Dcs backup : s.backups) {
             if (!backup.equals(s.dcs)) {
                 steps.add(restore(s, backup));
+            }
+        }
+        return steps;
+    }
+
+    private List<ModelState> setBack(ModelState s) {
+        List<ModelState> steps = new ArrayList<>();
+        for (int member : EVERY_MEMBER) {
+            if (member != s.leader && (s.event == Event.REINIT || s.event == Event.SNAPSHOT)) {
+                ModelState next =
+                        s.after(ModelState.NAMES.get(member) + " is set back by a " + s.event);
+                next.event = Event.NONE;
+                next.wals[member] = wal(Branch.FIRST, 1);
+                if (s.event == Event.REINIT) {
+                    next.replaced = member;
+                } else {
+                    next.acknowledged =
+                            s.dcs.floor()
+                                    .map(
+                                            floor ->
+                                                    ModelWal.upTo(
+                                                            s.acknowledged.branch(),
+                                                            floor.position().end().bytes()))
+                                    .orElse(wal(Branch.FIRST, 1));
+                }
+                steps.add(next);
             }
         }
         return steps;
@@ -221,9 +259,10 @@ final class ElectionModel {
         if (bounds.bug() == Bug.NONE
                 && last.timelines().current().equals(current)
                 && !s.electedOnStaleState
+                && (s.event == bounds.event() || bounds.event() == Event.SWITCHOVER)
                 && ModelWal.isOn(current, s.wals[me])) {
             require(
-                    new ModelElection(bounds, verdicts, s, me, EVERY_MEMBER).winsAfterCatchUp(),
+                    new ModelElection(bounds, results, s, me, EVERY_MEMBER).winsAfterCatchUp(),
                     "all members respond, but " + ModelState.NAMES.get(me) + " cannot win",
                     s);
         }

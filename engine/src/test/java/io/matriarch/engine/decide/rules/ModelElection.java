@@ -9,18 +9,17 @@ import io.matriarch.engine.decide.election.Election;
 import io.matriarch.engine.decide.election.RecordedState;
 import io.matriarch.engine.decide.election.Verdict;
 import io.matriarch.engine.model.Branch;
+import io.matriarch.engine.model.Floor;
 import io.matriarch.engine.model.Lsn;
-import io.matriarch.engine.model.SampleTerms;
 import io.matriarch.engine.model.SyncState;
 import io.matriarch.engine.model.Term;
 import io.matriarch.engine.model.WalPosition;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
 
 /** One election in the model: a member runs it with the responses of some of the others. */
 final class ModelElection {
@@ -34,13 +33,20 @@ final class ModelElection {
     private final int me;
     private final List<Integer> responding;
     private final RecordedState recorded;
-    private final Map<List<Object>, Verdict[]> cache;
-    private final Verdict[] verdicts;
+    private final Map<List<Object>, Results> cache;
+    private final Results results;
+    private final Term newest;
+
+    /** What the real code returned for one ballot. */
+    static final class Results {
+        private final Verdict[] verdicts = new Verdict[4];
+        private Term nextTerm;
+    }
 
     /** The list of responding members includes the one that runs the election. */
     ModelElection(
             ElectionModel.Bounds bounds,
-            Map<List<Object>, Verdict[]> cache,
+            Map<List<Object>, Results> cache,
             ModelState state,
             int me,
             List<Integer> responding) {
@@ -48,19 +54,36 @@ final class ModelElection {
         this.s = state;
         this.me = me;
         this.responding = responding;
-        Term newest = s.terms[me].term();
-        for (int member : responding) {
-            newest = s.terms[member].term().isNewerThan(newest) ? s.terms[member].term() : newest;
-        }
+        this.newest =
+                responding.stream()
+                        .map(member -> s.terms[member].term())
+                        .reduce((a, b) -> b.isNewerThan(a) ? b : a)
+                        .orElseThrow();
         Optional<Term> term =
                 Optional.of(newest).filter(any -> bounds.bug() != ElectionModel.Bug.TERMS_NOT_KEPT);
-        this.recorded = new RecordedState(term, s.dcs.history(), s.dcs.sync(), Set.of());
+        Optional<Floor> floor =
+                s.dcs.floor().filter(any -> bounds.bug() != ElectionModel.Bug.NO_FLOOR);
+        this.recorded =
+                new RecordedState(
+                        term,
+                        s.dcs.history(),
+                        s.dcs.sync(),
+                        Set.of(),
+                        floor,
+                        !s.dcs.equals(ModelState.Dcs.EMPTY));
         this.cache = cache;
         // Many states differ only in facts that this ballot does not contain.
         List<Object> inputs =
-                new ArrayList<>(List.of(newest.timelines(), newest.sync(), s.dcs, me, responding));
+                new ArrayList<>(
+                        List.of(
+                                newest.numbered(newest.number(), 0),
+                                s.dcs,
+                                s.request,
+                                s.replaced,
+                                me,
+                                responding));
         responding.forEach(member -> inputs.add(s.wals[member]));
-        this.verdicts = cache.computeIfAbsent(inputs, any -> new Verdict[4]);
+        this.results = cache.computeIfAbsent(inputs, any -> new Results());
     }
 
     /** Adds the possible results. A deferral only delays, so the ballot says that it is over. */
@@ -113,10 +136,10 @@ final class ModelElection {
 
     private Verdict decide(boolean othersWilling, Set<String> catchUpOver) {
         int variant = (othersWilling ? 2 : 0) + (catchUpOver.isEmpty() ? 0 : 1);
-        if (verdicts[variant] == null) {
-            verdicts[variant] = runElection(othersWilling, catchUpOver);
+        if (results.verdicts[variant] == null) {
+            results.verdicts[variant] = runElection(othersWilling, catchUpOver);
         }
-        return verdicts[variant];
+        return results.verdicts[variant];
     }
 
     private Verdict runElection(boolean othersWilling, Set<String> catchUpOver) {
@@ -134,7 +157,7 @@ final class ModelElection {
                         others,
                         recorded,
                         policy,
-                        Optional.empty(),
+                        s.request,
                         deferralOver,
                         catchUpOver));
     }
@@ -150,7 +173,7 @@ final class ModelElection {
                 };
         return new Contender(
                 name(member),
-                Optional.empty(),
+                Optional.of(s.id(member)).filter(any -> bounds.bug() != ElectionModel.Bug.NO_IDS),
                 Source.EXACT,
                 Optional.of(reported),
                 reported.end(),
@@ -170,28 +193,41 @@ final class ModelElection {
         return Optional.of(next);
     }
 
-    /** As Terms.begin and SynchronousRules.setInEffect do. */
+    /** The term that the product begins when this member has acquired the lease. */
+    private Term nextTerm() {
+        Situations winner =
+                Situations.member()
+                        .as(name(me), s.id(me), s.wals[me])
+                        .ledBy(name(me))
+                        .leaseProvenBefore(Duration.ZERO)
+                        .knowing(newest)
+                        .configured("synchronous_mode", bounds.synchronous());
+        s.dcs.history().map(ModelWal::historyKey).ifPresent(winner::history);
+        s.dcs.floor().ifPresent(winner::floor);
+        SyncState key = s.dcs.sync();
+        key.leader()
+                .ifPresent(
+                        by ->
+                                winner.published(
+                                        by, key.quorum(), key.voters().toArray(String[]::new)));
+        for (int i = 0; i < s.wals.length; i++) {
+            if (responding.contains(i)) {
+                winner.key(name(i), name(i), s.id(i), Optional.empty())
+                        .peerOn(s.wals[i].branch().timeline(), name(i), s.wals[i].end().bytes());
+            } else {
+                winner.withoutKey(name(i));
+            }
+        }
+        return Terms.begin(winner.now()).terms().newest().orElseThrow();
+    }
+
     private ModelState beginTerm(ModelState next) {
-        Branch own = s.wals[me].branch();
-        Branch branch =
-                own.timeline() > recorded.highestTimeline()
-                        ? own
-                        : recorded.branch().orElse(Branch.FIRST);
-        int highest =
-                responding.stream()
-                        .map(i -> s.wals[i].branch().timeline())
-                        .reduce(Math.max(recorded.highestTimeline(), branch.timeline()), Math::max);
-        SyncState sync = recorded.firstSyncSetOf(name(me));
-        Term term =
-                new Term(
-                        SampleTerms.SYSTEM_ID,
-                        recorded.term().map(Term::number).orElse(0L) + 1,
-                        0,
-                        name(me),
-                        new Term.Timelines(branch, highest, s.historyOnRecord(recorded.term())),
-                        sync,
-                        new TreeSet<>(),
-                        new TreeMap<>());
+        if (results.nextTerm == null) {
+            results.nextTerm = nextTerm();
+        }
+        Term term = results.nextTerm;
+        SyncState sync = term.sync();
+        next.request = Optional.empty();
         next.elections--;
         next.terms[me] =
                 new ModelState.Saved(term, (bounds.elections() - next.elections) * STAMPS_PER_TERM);

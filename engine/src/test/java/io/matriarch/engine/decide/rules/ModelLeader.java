@@ -1,10 +1,15 @@
 package io.matriarch.engine.decide.rules;
 
 import io.matriarch.engine.model.Branch;
+import io.matriarch.engine.model.FailoverRequest;
+import io.matriarch.engine.model.Floor;
+import io.matriarch.engine.model.Lsn;
+import io.matriarch.engine.model.SampleTerms;
 import io.matriarch.engine.model.StandbyNames;
 import io.matriarch.engine.model.SyncState;
 import io.matriarch.engine.model.Term;
 import io.matriarch.engine.model.WalPosition;
+import io.matriarch.spi.Version;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -33,6 +38,9 @@ final class ModelLeader {
             leader.replicate();
             leader.writeHistory();
             leader.changeSynchronousSet();
+            leader.recordNewId();
+            leader.publishFloor();
+            leader.handOver();
         } else {
             leader.promote();
         }
@@ -51,7 +59,11 @@ final class ModelLeader {
     }
 
     private void crash() {
-        ModelState next = step("crashes");
+        stop("crashes");
+    }
+
+    private ModelState stop(String description) {
+        ModelState next = step(description);
         Term term = s.leaderTerm();
         if (s.primary && !term.timelines().current().includes(own().branch())) {
             // As Terms.withOwnPromotion does, before the member responds again.
@@ -65,6 +77,67 @@ final class ModelLeader {
         next.wanted = StandbyNames.OFF;
         next.namesSetAt = 0;
         next.replacedKey = Optional.empty();
+        return next;
+    }
+
+    private void handOver() {
+        for (String candidate : ModelState.NAMES) {
+            if (s.event == ElectionModel.Event.SWITCHOVER && !candidate.equals(s.leaderName())) {
+                ModelState next = stop("hands over to " + candidate);
+                Floor.End end = new Floor.End(own().end(), new Version("s"));
+                next.write(withFloor(floor(Lsn.ZERO).with(Optional.of(end))));
+                next.request =
+                        Optional.of(
+                                FailoverRequest.of(
+                                        Optional.of(s.leaderName()), Optional.of(candidate)));
+                next.event = ElectionModel.Event.NONE;
+            }
+        }
+    }
+
+    private void publishFloor() {
+        ModelState.Dcs renewed = withFloor(floor(s.acknowledged.end()));
+        if (s.event == ElectionModel.Event.SNAPSHOT && !renewed.equals(s.dcs)) {
+            step("publishes its floor").write(renewed);
+        }
+    }
+
+    private Floor floor(Lsn position) {
+        return new Floor(
+                SampleTerms.SYSTEM_ID,
+                s.leaderTerm().number(),
+                new WalPosition(own().branch().tip(), position),
+                Optional.empty());
+    }
+
+    private ModelState.Dcs withFloor(Floor floor) {
+        return new ModelState.Dcs(s.dcs.history(), s.dcs.sync(), Optional.of(floor));
+    }
+
+    /** Any write of the key gives it a new version, which makes a final position void. */
+    private ModelState.Dcs withSync(SyncState key) {
+        boolean stays = bounds.bug() == ElectionModel.Bug.FINAL_POSITION_STAYS;
+        return new ModelState.Dcs(
+                s.dcs.history(),
+                key,
+                s.dcs.floor().map(floor -> stays ? floor : floor.with(Optional.empty())));
+    }
+
+    /** The leader may notice a new ID at any later time. */
+    private void recordNewId() {
+        Term term = s.leaderTerm();
+        if (s.replaced < 0 || !term.sync().equals(s.dcs.sync())) {
+            return;
+        }
+        String name = ModelState.NAMES.get(s.replaced);
+        Optional<String> id = Optional.of(s.id(s.replaced));
+        if (term.isReplaced(name, id)) {
+            SyncState key = SyncStep.without(term.sync(), List.of(name));
+            ModelState next = step("unlists " + name + " and records its new ID");
+            next.write(withSync(key));
+            next.announce(SampleTerms.withId(term, name, id).afterWriting(key));
+            next.namesSetAt = own().end().bytes();
+        }
     }
 
     private void announce() {
@@ -94,18 +167,12 @@ final class ModelLeader {
     // ---- the promotion, as in SynchronousRules.beforePromotion
 
     private SyncState successorKey() {
-        List<String> former =
-                s
-                        .replacedKey
-                        .flatMap(SyncState::leader)
-                        .filter(name -> bounds.strict() && !name.equals(s.leaderName()))
-                        .stream()
-                        .toList();
-        return new SyncState(Optional.of(s.leaderName()), former, 0);
+        return SyncStep.successor(
+                s.leaderName(), s.replacedKey.orElse(SyncState.NONE), bounds.strict());
     }
 
     private boolean isKeyOfSuccessor() {
-        return bounds.synchronous() && s.dcs.sync().equals(successorKey());
+        return bounds.synchronous() && s.dcs.equals(withSync(successorKey()));
     }
 
     private void promote() {
@@ -131,7 +198,10 @@ final class ModelLeader {
         next.promotions =
                 Stream.concat(s.promotions.stream(), Stream.of(promoted.branch())).toList();
         next.replacedKey = Optional.empty();
-        next.names = bounds.names(1, s.dcs.sync().voters());
+        next.names =
+                bounds.names(
+                        s.dcs.sync().voters().size() - s.dcs.sync().quorum(),
+                        s.dcs.sync().voters());
         next.wanted = next.names;
         next.namesSetAt = promoted.end().bytes();
     }
@@ -143,7 +213,7 @@ final class ModelLeader {
                     step(
                             "restores the previous /sync key and releases the lease"
                                     + (announced ? "" : " before it publishes its term"));
-            next.write(new ModelState.Dcs(s.dcs.history(), key));
+            next.write(withSync(key));
             if (announced) {
                 next.announce(s.leaderTerm().afterWriting(key));
             }
@@ -154,7 +224,7 @@ final class ModelLeader {
 
     private void publish(SyncState key) {
         step("writes /sync with standbys " + key.voters() + ", quorum " + key.quorum())
-                .write(new ModelState.Dcs(s.dcs.history(), key));
+                .write(withSync(key));
     }
 
     // ---- a primary
@@ -181,7 +251,8 @@ final class ModelLeader {
     private void writeHistory() {
         if (!s.dcs.history().orElse(Branch.FIRST).equals(own().branch())) {
             ModelState next = step("writes /history");
-            next.write(new ModelState.Dcs(Optional.of(own().branch()), s.dcs.sync()));
+            next.write(
+                    new ModelState.Dcs(Optional.of(own().branch()), s.dcs.sync(), s.dcs.floor()));
             next.rolledBack = false;
             if (!bounds.synchronous()) {
                 next.newestNeededStamp = s.terms[s.leader].stamp() + 1;

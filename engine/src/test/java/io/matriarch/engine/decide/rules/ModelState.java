@@ -2,6 +2,8 @@ package io.matriarch.engine.decide.rules;
 
 import io.matriarch.engine.decide.election.RecordedState;
 import io.matriarch.engine.model.Branch;
+import io.matriarch.engine.model.FailoverRequest;
+import io.matriarch.engine.model.Floor;
 import io.matriarch.engine.model.StandbyNames;
 import io.matriarch.engine.model.SyncState;
 import io.matriarch.engine.model.Term;
@@ -20,8 +22,8 @@ final class ModelState implements Cloneable {
     static final int NO_LEADER = -1;
 
     /** The keys of the DCS that an election reads. */
-    record Dcs(Optional<Branch> history, SyncState sync) {
-        static final Dcs EMPTY = new Dcs(Optional.empty(), SyncState.NONE);
+    record Dcs(Optional<Branch> history, SyncState sync, Optional<Floor> floor) {
+        static final Dcs EMPTY = new Dcs(Optional.empty(), SyncState.NONE, Optional.empty());
     }
 
     /** A saved term. The stamp gives the true order of terms; the election does not see it. */
@@ -48,6 +50,10 @@ final class ModelState implements Cloneable {
     Saved[] terms;
     Dcs dcs;
     Set<Dcs> backups = Set.of();
+    Optional<FailoverRequest> request = Optional.empty();
+
+    /** The member that has a new ID, if any. */
+    int replaced = -1;
 
     // The leader's state, which its crash erases.
     int leader;
@@ -62,6 +68,7 @@ final class ModelState implements Cloneable {
     int commits;
     int setChanges;
     int restores;
+    ElectionModel.Event event;
 
     // Facts that only the properties read.
     WalPosition acknowledged;
@@ -113,6 +120,9 @@ final class ModelState implements Cloneable {
                     commits,
                     setChanges,
                     restores,
+                    event,
+                    request,
+                    replaced,
                     acknowledged,
                     promotions,
                     newestNeededStamp,
@@ -151,6 +161,10 @@ final class ModelState implements Cloneable {
                                 .isDcsBehind()
                 ? term.flatMap(known -> known.timelines().inDcs())
                 : dcs.history().map(Branch::tip);
+    }
+
+    String id(int member) {
+        return (member == replaced ? "new-" : "id-") + NAMES.get(member);
     }
 
     String leaderName() {

@@ -3,9 +3,11 @@ package io.matriarch.engine.decide.rules;
 import static io.matriarch.engine.model.SampleTerms.wal;
 
 import io.matriarch.engine.model.Branch;
+import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.WalPosition;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** The true contents of WAL in the election model, computed without {@link Branch#shareOf}. */
 final class ModelWal {
@@ -49,5 +51,24 @@ final class ModelWal {
         List<Branch.Switchpoint> points = new ArrayList<>(position.branch().switchpoints());
         points.add(new Branch.Switchpoint(position.branch().timeline(), position.end()));
         return next(new Branch(timeline, points), position);
+    }
+
+    /** The /history key of a branch. It has a line for each skipped timeline number too. */
+    static List<HistoryLine> historyKey(Branch branch) {
+        List<HistoryLine> lines = new ArrayList<>();
+        List<Branch.Switchpoint> points = branch.switchpoints();
+        for (int i = 0; i < points.size(); i++) {
+            int child = i + 1 < points.size() ? points.get(i + 1).timeline() : branch.timeline();
+            for (int timeline = points.get(i).timeline(); timeline < child; timeline++) {
+                lines.add(
+                        new HistoryLine(
+                                timeline,
+                                points.get(i).end(),
+                                "",
+                                Optional.empty(),
+                                Optional.empty()));
+            }
+        }
+        return lines;
     }
 }

@@ -99,6 +99,7 @@ public final class Situations {
     private FormerMembers formerMembers = FormerMembers.NONE;
     private Optional<Term> term = Optional.empty();
     private String id = "id-a";
+    private String self = "a";
     private boolean termBegun = true;
     private long releasedTerm;
     private Optional<Floor> floor = Optional.empty();
@@ -869,6 +870,13 @@ public final class Situations {
         return this;
     }
 
+    /** The situation is that of this standby instead of a's. */
+    Situations as(String name, String memberId, WalPosition wal) {
+        self = name;
+        id = memberId;
+        return status(local.status().orElseThrow().withWal(wal));
+    }
+
     /** The floor in the status key. */
     public Situations floor(Floor published) {
         floor = Optional.of(published);
@@ -971,10 +979,10 @@ public final class Situations {
         Optional<ClusterView> seen = dcsResponds ? Optional.of(view) : Optional.empty();
         return new Situation(
                 new MemberOptions(
-                        "a",
+                        self,
                         "demo",
-                        "postgres://a:5432/postgres",
-                        "http://a:8008/patroni",
+                        "postgres://" + self + ":5432/postgres",
+                        "http://" + self + ":8008/patroni",
                         Optional.empty(),
                         tags,
                         Optional.of(Map.of("ttl", 30)),

@@ -130,6 +130,30 @@ class SuccessionTest {
     }
 
     @Test
+    void newDataMustReachALaterMarkEvenIfTheOldDataWasNotListedYet() {
+        StandbyNames names = StandbyNames.all(List.of("b"));
+        Situations leader =
+                member().ledBy("a")
+                        .leaseProvenBefore(Duration.ZERO)
+                        .configured("synchronous_mode", true)
+                        .published("a", 0);
+        Memory marked =
+                leader.primary()
+                        .awaiting(names, "b", 900)
+                        .enforced()
+                        .key("b", "b", "old", Optional.empty())
+                        .decide()
+                        .memory();
+
+        leader.local(Situations.running(false, 1, 2000))
+                .awaiting(names, "b", 1500)
+                .enforced()
+                .remembering(marked);
+        assertThat(written(leader.decide())).isEqualTo(sync("a", 0, "b"));
+        assertThat(leader.key("b", "b", "new", Optional.empty()).decide().effects()).isEmpty();
+    }
+
+    @Test
     void aNewTermKeepsTheOldIdOfAListedMember() {
         Situation winner =
                 member().ledBy("a")
