@@ -54,9 +54,14 @@ final class ActionRun {
         if (action instanceof PostgresAction.Bootstrap) {
             bootstrap();
         } else if (action instanceof PostgresAction.Clone clone) {
-            fill(clone.source().name(), clone.follow());
+            fillFromBackupOr(clone.source(), clone.follow());
+        } else if (action instanceof PostgresAction.CloneFromBackup) {
+            node.baseBackup()
+                    .ifPresentOrElse(
+                            backup -> restore(backup, Optional.empty()),
+                            () -> later(1_500, () -> fail("there is no backup")));
         } else if (action instanceof PostgresAction.CloneOtherSite clone) {
-            fill(clone.site().member(), clone.site());
+            fill(clone.site().asPrimary(), clone.site());
         } else if (action instanceof PostgresAction.CatchUp fetch) {
             later(250, () -> catchUp(fetch.site()));
         } else if (action instanceof PostgresAction.StartPrimary start) {
@@ -77,13 +82,16 @@ final class ActionRun {
         } else if (action instanceof PostgresAction.Follow follow) {
             later(150, () -> follow(follow.upstream()));
         } else if (action instanceof PostgresAction.CheckDivergence check) {
-            later(250, () -> finish(divergence(check.leader().name())));
+            later(250, () -> finish(divergence(check.leader())));
         } else if (action instanceof PostgresAction.Rewind rewind) {
-            rewind(rewind.leader().name());
+            rewind(rewind.leader());
         } else if (action instanceof PostgresAction.Reinitialize again) {
             reinitialize(again);
         } else if (action instanceof PostgresAction.CrashRecovery recovery) {
-            later(3_000, () -> crashRecovery(recovery.floor()));
+            long usual = node.noise("CrashRecovery").millis(300, 3_000);
+            lane.timer(
+                    server.beginSingleUser(usual),
+                    () -> ifRunning(() -> crashRecovery(recovery.floor())));
         }
     }
 
@@ -163,16 +171,52 @@ final class ActionRun {
                 });
     }
 
-    private void fill(String source, Upstream follow) {
+    /** As create_replica_methods with a script that restores a backup, and then basebackup. */
+    private void fillFromBackupOr(Member source, Upstream follow) {
+        node.baseBackup()
+                .ifPresentOrElse(
+                        backup -> restore(backup, Optional.of(follow)), () -> fill(source, follow));
+    }
+
+    private void restore(DataImage backup, Optional<Upstream> follow) {
+        if (beginFilling()) {
+            later(
+                    6_000,
+                    () -> {
+                        server.restoreBaseBackup(backup);
+                        startFilled(follow);
+                    });
+        }
+    }
+
+    private boolean beginFilling() {
         if (server.hasData()) {
             fail("the data directory is not empty");
-            return;
+            return false;
         }
         state = Optional.of(MemberState.CREATING_REPLICA);
         filling = true;
+        return true;
+    }
+
+    private void startFilled(Optional<Upstream> follow) {
+        port.restoreTermFile();
+        server.configure(true, follow);
+        launch(
+                Optional.empty(),
+                () -> {
+                    filling = false;
+                    finish(SUCCEEDED);
+                });
+    }
+
+    private void fill(Member source, Upstream follow) { 
+        if (!beginFilling()) {
+            return;
+        }
         Optional<Server> from = reachable(source);
         if (from.isEmpty()) {
-            later(1_500, () -> failFilling("cannot connect to " + source));
+            later(1_500, () -> failFilling("cannot connect to " + source.name()));
             return;
         }
         later(
@@ -180,18 +224,11 @@ final class ActionRun {
                 () -> {
                     if (reachable(source).isEmpty()
                             || node.noise("base backup failure").chance(0.03)) {
-                        failFilling("pg_basebackup from " + source + " failed");
+                        failFilling("pg_basebackup from " + source.name() + " failed");
                         return;
                     }
                     server.copyFrom(from.get());
-                    port.restoreTermFile();
-                    server.configure(true, Optional.of(follow));
-                    launch(
-                            Optional.empty(),
-                            () -> {
-                                filling = false;
-                                finish(SUCCEEDED);
-                            });
+                    startFilled(Optional.of(follow));
                 });
     }
 
@@ -220,19 +257,24 @@ final class ActionRun {
                                         node.observer().wipes(node, action);
                                         server.wipe();
                                     }
-                                    fill(again.source().name(), again.follow());
+                                    if (again.fromLeader()) {
+                                        fill(again.source(), again.follow());
+                                    } else {
+                                        fillFromBackupOr(again.source(), again.follow());
+                                    }
                                 }));
     }
 
-    private Optional<Server> reachable(String name) {
+    private Optional<Server> reachable(Member member) {
+        String name = member.name();
         return node.fleet()
-                .find(name)
+                .find(name, member.connUrl().orElse(""))
                 .filter(source -> source.isUp() && !source.isStalled())
                 .filter(source -> node.fleet().network().talks(node.name(), name));
     }
 
-    private Optional<Server> reachablePrimary(String name) {
-        return reachable(name).filter(source -> source.phase() == Server.Phase.PRIMARY);
+    private Optional<Server> reachablePrimary(Member member) {
+        return reachable(member).filter(source -> source.phase() == Server.Phase.PRIMARY);
     }
 
     // ---- starting and stopping
@@ -391,7 +433,7 @@ final class ActionRun {
         later(
                 2_000,
                 () -> {
-                    reachable(source.name())
+                    reachable(source)
                             .filter(from -> from.phase() == Server.Phase.STANDBY)
                             .ifPresent(server::fetchFrom);
                     boolean done =
@@ -406,7 +448,7 @@ final class ActionRun {
 
     private void catchUp(Upstream site) {
         Optional<Server> more =
-                reachable(site.member())
+                reachable(site.asPrimary())
                         .filter(other -> other.phase() == Server.Phase.STANDBY)
                         .filter(
                                 other ->
@@ -429,10 +471,10 @@ final class ActionRun {
     }
 
     /** As PostgreSQL's tools can see it: by timeline numbers and history files. */
-    private ActionResult divergence(String leaderName) {
-        Optional<Server> found = reachablePrimary(leaderName);
+    private ActionResult divergence(Member leader) {
+        Optional<Server> found = reachablePrimary(leader);
         if (found.isEmpty()) {
-            return new ActionResult.NotYet(leaderName + " is not reachable as a primary");
+            return new ActionResult.NotYet(leader.name() + " is not reachable as a primary");
         }
         Timeline theirs = found.get().timeline();
         Timeline mine = server.timeline();
@@ -453,8 +495,9 @@ final class ActionRun {
         return new ActionResult.Divergence(needed);
     }
 
-    private void rewind(String leaderName) {
-        Optional<Server> found = reachablePrimary(leaderName);
+    private void rewind(Member leader) {
+        String leaderName = leader.name();
+        Optional<Server> found = reachablePrimary(leader);
         if (server.isAlive()) {
             fail("PostgreSQL is running");
             return;
@@ -473,7 +516,7 @@ final class ActionRun {
         later(
                 5_000,
                 () -> {
-                    if (reachablePrimary(leaderName).isEmpty()) {
+                    if (reachablePrimary(leader).isEmpty()) {
                         server.rewindFailed();
                         fail("the connection to " + leaderName + " was lost");
                         return;

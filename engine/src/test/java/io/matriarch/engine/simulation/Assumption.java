@@ -12,6 +12,11 @@ enum Assumption {
     FORCED_FAILOVER,
     /** Disk failures or the operator destroyed every copy of the commit. */
     ALL_COPIES_DESTROYED,
+    /**
+     * A listed standby or the leader was replaced by a snapshot that is not older than the last
+     * published floor. Without synchronous mode there is no floor.
+     */
+    RECENT_SNAPSHOT,
     /** The DCS was restored or emptied, and no reachable member had seen the newer state. */
     UNDETECTABLE_DCS_ROLLBACK,
     /** A lease ended early, and left no sign that the next winner could have seen. */

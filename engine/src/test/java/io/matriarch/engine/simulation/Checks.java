@@ -32,13 +32,14 @@ final class Checks {
     static Checks install(Cluster cluster) {
         Verdicts verdicts = new Verdicts();
         Leases leases = new Leases(cluster.store()::failsafe);
-        LedgerChecks ledger = installOracle(cluster, leases, verdicts);
+        Elections elections = new Elections(cluster);
+        LedgerChecks ledger = installOracle(cluster, leases, elections, verdicts);
         cluster.store().onBreach(leases::breach);
         cluster.store().onOlderFailsafe(leases::replaced);
         WriterChecks writers = new WriterChecks(cluster, leases);
         ActionChecks actions = new ActionChecks(cluster);
         LossChecks losses = new LossChecks(cluster);
-        SiteChecks sites = new SiteChecks(cluster);
+        SiteChecks sites = new SiteChecks(cluster, elections, verdicts);
         // The checks of the store judge an operation by the leases as they were before it.
         cluster.observe(new StoreChecks(cluster, leases));
         cluster.observe(leases);
@@ -59,8 +60,8 @@ final class Checks {
     }
 
     /** The checks whose only exemptions are named assumptions. */
-    private static LedgerChecks installOracle(Cluster cluster, Leases leases, Verdicts verdicts) {
-        Elections elections = new Elections(cluster);
+    private static LedgerChecks installOracle(
+            Cluster cluster, Leases leases, Elections elections, Verdicts verdicts) {
         UnfencedPrimaries unfenced = new UnfencedPrimaries(cluster, leases, elections);
         cluster.observe(elections);
         cluster.observe(unfenced);

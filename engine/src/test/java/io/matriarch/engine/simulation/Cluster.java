@@ -9,6 +9,8 @@ import io.matriarch.engine.port.StorePort;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.IntSummaryStatistics;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +29,7 @@ final class Cluster implements Observer {
     private final Map<String, Node> nodes = new LinkedHashMap<>();
     private final List<Observer> observers = new ArrayList<>();
     private final BitSet rules = new BitSet();
+    private final Map<String, IntSummaryStatistics> edits = new HashMap<>();
 
     /** Puts something between a member and its ports: how bugs are planted. */
     interface Wrapping {
@@ -102,6 +105,11 @@ final class Cluster implements Observer {
 
     ManagedMember.Factory factory() {
         return factory;
+    }
+
+    /** The values that the operator has given a numeric setting at run time. */
+    IntSummaryStatistics edits(String setting) {
+        return edits.computeIfAbsent(setting, any -> new IntSummaryStatistics());
     }
 
     boolean isDrifting() {
@@ -182,5 +190,10 @@ final class Cluster implements Observer {
     @Override
     public void wipes(Node node, PostgresAction action) {
         observers.forEach(o -> o.wipes(node, action));
+    }
+
+    @Override
+    public void restoresSnapshot(Node node, WalEnd snapshot) {
+        observers.forEach(o -> o.restoresSnapshot(node, snapshot));
     }
 }

@@ -88,6 +88,13 @@ final class CommitLedger {
         batch.lastAt = world.nanos();
     }
 
+    /** The end of the commits that this primary has acknowledged on its current timeline. */
+    Optional<WalEnd> acknowledgedBy(Node primary) {
+        return Optional.ofNullable(latest.get(primary))
+                .filter(batch -> batch.branch == primary.server().timeline())
+                .map(batch -> new WalEnd(batch.branch, batch.owedTo()));
+    }
+
     List<Batch> batches() {
         return Collections.unmodifiableList(batches);
     }

@@ -102,7 +102,8 @@ final class Commits {
         long[] received = new long[streaming.size()];
         for (int i = 0; i < received.length; i++) {
             Server standby = streaming.get(i);
-            received[i] = by.names().contains(standby.name()) ? standby.received() : 0;
+            boolean counts = by.names().contains(standby.name()) && !standby.isSetBack();
+            received[i] = counts ? standby.received() : 0;
         }
         Arrays.sort(received);
         return received.length < by.count() ? 0 : received[received.length - by.count()];

@@ -29,8 +29,19 @@ final class Elections implements Observer {
     private final Map<Node, Long> namedAt = new HashMap<>();
     private final Map<Node, Long> fetchingSince = new HashMap<>();
     private final Set<Node> forced = new HashSet<>();
+    private final RecoveringLeader recovering;
+    private final Map<Node, Map<Node, WalEnd>> leaderAtElection = new HashMap<>();
+    private final Map<Node, Long> underreportedAt = new HashMap<>();
+    private final Set<Node> underreportedAtElection = new HashSet<>();
+
+    /** When each member last read a DCS that was up to date. */
     private final Map<Node, Long> readAt = new HashMap<>();
+
     private Map<Node, Long> readBeforeRollback = Map.of();
+
+    /** The DCS was rolled back, and no primary has written its state there since. */
+    private boolean outOfDate;
+
     private long rolledBackAt = NEVER;
 
     /** The WAL of each running standby at one time. */
@@ -39,6 +50,7 @@ final class Elections implements Observer {
     Elections(Cluster cluster) {
         this.cluster = cluster;
         this.world = cluster.world();
+        this.recovering = new RecoveringLeader(cluster);
     }
 
     /** Call after each event. */
@@ -47,7 +59,9 @@ final class Elections implements Observer {
         if (store.rolledBackAt() != rolledBackAt) {
             rolledBackAt = store.rolledBackAt();
             readBeforeRollback = Map.copyOf(readAt);
+            outOfDate = rolledBackAt > 0;
         }
+        recovering.update();
         store.holder().flatMap(cluster::find).ifPresent(Node::leads);
         if (store.awaitsForcedLeader()) {
             cluster.nodes().stream()
@@ -65,6 +79,9 @@ final class Elections implements Observer {
             if (node.server().phase() == Server.Phase.STANDBY) {
                 standbys.put(node, WalEnd.of(node.server()));
             }
+            if (node.isPeer() && !node.server().reportsReceived()) {
+                underreportedAt.put(node, world.nanos());
+            }
         }
         samples.addFirst(new Sample(world.nanos(), standbys));
         if (samples.size() > STEADY / SAMPLE + 1) {
@@ -74,16 +91,20 @@ final class Elections implements Observer {
 
     @Override
     public void answered(Node node, StoreCall.Operation operation) {
-        if (operation.verb() == StoreCall.Verb.READ) {
+        if (operation.verb() == StoreCall.Verb.READ && !outOfDate) {
             readAt.put(node, operation.sentAt());
         }
     }
 
     @Override
     public void atStore(Node node, StoreCall.Operation operation) {
+        if (operation.verb() == StoreCall.Verb.RELEASE && operation.applied()) {
+            recovering.forget();
+        }
         if (operation.proves() == 0) {
             return;
         }
+        outOfDate &= node.server().phase() != Server.Phase.PRIMARY;
         if (operation.sentAt() - namedAt.getOrDefault(node, NEVER) < STALE_READ) {
             forced.add(node);
         }
@@ -91,6 +112,18 @@ final class Elections implements Observer {
             Map<Node, WalEnd> standbys = new LinkedHashMap<>(samples.getLast().standbys());
             standbys.keySet().removeIf(other -> !isReachableStandby(node, other));
             standbysAtElection.put(node, standbys);
+            leaderAtElection.put(
+                    node,
+                    recovering
+                            .awaitedBy(node, operation.sentAt() - STEADY)
+                            .filter(leader -> responds(node, leader))
+                            .map(leader -> Map.of(leader, WalEnd.of(leader.server())))
+                            .orElse(Map.of()));
+            recovering.forget();
+            underreportedAtElection.clear();
+            standbys.keySet().stream()
+                    .filter(it -> operation.sentAt() - underreportedAt.getOrDefault(it, NEVER) < STEADY)
+                    .forEach(underreportedAtElection::add);
         }
     }
 
@@ -110,8 +143,14 @@ final class Elections implements Observer {
     /** Forgets the elections that led to this primary, once it has been judged. */
     void concluded(Node primary) {
         standbysAtElection.remove(primary);
+        leaderAtElection.remove(primary);
         fetchingSince.clear();
         forced.removeIf(node -> !node.server().isBeingPromoted());
+    }
+
+    /** Whether Patroni did not report all WAL of this standby at the last election. */
+    boolean reportedTooLittle(Node standby) {
+        return underreportedAtElection.contains(standby);
     }
 
     /** Whether the member took the lease as the candidate of a forced failover. */
@@ -121,12 +160,14 @@ final class Elections implements Observer {
 
     /**
      * The standbys that the winner could reach from shortly before its election until now, each
-     * with the WAL that it had at the start of that time.
+     * with the WAL that it had at the start of that time. Also the last leader, if the winner had to
+     * wait for its recovery.
      */
-    Map<Node, WalEnd> reachableStandbys(Node winner) {
+    Map<Node, WalEnd> reachableCopies(Node winner) {
         Map<Node, WalEnd> standbys =
                 new LinkedHashMap<>(standbysAtElection.getOrDefault(winner, Map.of()));
         standbys.keySet().removeIf(other -> !isReachableStandby(winner, other));
+        standbys.putAll(leaderAtElection.getOrDefault(winner, Map.of()));
         return standbys;
     }
 

@@ -1,5 +1,6 @@
 package io.matriarch.engine.simulation;
 
+import io.matriarch.spi.EntryKind;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -70,6 +71,7 @@ final class FailsafeChecks implements World.Watcher {
     /** Everybody whom the key names can be asked and answers, and nobody was told anything. */
     private boolean isCalm() {
         Set<String> named = cluster.store().failsafe();
+        String key = cluster.store().text(EntryKind.FAILSAFE).orElse("");
         boolean all =
                 cluster.nodes().stream()
                         .allMatch(
@@ -79,7 +81,8 @@ final class FailsafeChecks implements World.Watcher {
                                                 && !node.server().hang().isOn()
                                                 && !node.isLeaving()
                                                 && !node.orderedWithin(STEADY)
-                                                && named.contains(node.name()));
+                                                && named.contains(node.name())
+ && key.contains(node.options().apiUrl()));
         boolean connected =
                 cluster.nodes().stream()
                         .allMatch(

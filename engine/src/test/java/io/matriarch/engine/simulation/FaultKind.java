@@ -1,5 +1,6 @@
 package io.matriarch.engine.simulation;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -47,6 +48,15 @@ record FaultKind(
 
         StoreService dcs() {
             return cluster.store();
+        }
+
+        Expectations expectations() {
+            return faults.expectations();
+        }
+
+        /** The last argument. */
+        Duration seconds() {
+            return ScenarioText.seconds(arguments.get(arguments.size() - 1));
         }
 
         String argument() {

@@ -6,6 +6,7 @@ import io.matriarch.engine.simulation.FaultKind.Call;
 import io.matriarch.spi.EntryKind;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -22,7 +23,7 @@ final class FaultKinds {
     private static final Map<String, FaultKind> BY_NAME = new TreeMap<>();
 
     static {
-        Stream.of(network(), dcs(), postgres(), machines(), operator())
+        Stream.of(network(), dcs(), postgres(), machines(), data(), operator(), expectations())
                 .flatMap(List::stream)
                 .forEach(kind -> BY_NAME.put(kind.name(), kind));
     }
@@ -68,7 +69,7 @@ final class FaultKinds {
                 of("expire-lease", c -> c.dcs().endLeaseEarly()),
                 of(
                         "extend-leases SECONDS",
-                        c -> c.dcs().prolongLeases(ScenarioText.seconds(c.argument()))),
+                        c -> c.dcs().prolongLeases(c.seconds())),
                 of("back-up-dcs NEW_BACKUP", c -> c.faults().backUpDcs(c.argument())),
                 of("restore-dcs-keys BACKUP", c -> c.faults().restoreDcsKeys(c.argument())),
                 of("restore-dcs BACKUP", c -> c.faults().restoreDcs(c.argument())),
@@ -113,9 +114,35 @@ final class FaultKinds {
                 onNode("freeze-machine", Node::freezeMachine, Node::thawMachine),
                 onNode("lose-disk", Node::loseDisk, Node::startDaemon),
                 of("lose-machine MEMBER", c -> c.node().loseMachine()),
+                onNode("change-address", Node::changeAddress, Node::startDaemon),
+                of("power-off-all", c -> c.faults().powerOffAll())
+                        .endedBy(c -> c.cluster().nodes().forEach(Node::startDaemon)),
+                of("stop-all-daemons", c -> c.cluster().nodes().forEach(Faults::shutDown))
+                        .endedBy(c -> c.cluster().nodes().forEach(c.faults()::startAfterShutdown)),
                 of("stop-daemon MEMBER", c -> Faults.shutDown(c.node()))
                         .endedBy(c -> c.faults().startAfterShutdown(c.node()))
                         .inSeeds(30, 3_000, 20_000));
+    }
+
+    private static List<FaultKind> data() {
+        return List.of(
+                of("take-base-backup MEMBER", c -> c.faults().takeBaseBackup(c.node())),
+                of("reinit-from-backup MEMBER", c -> Faults.reinitialize(c.node(), false)),
+                of("take-snapshot MEMBER", c -> c.faults().takeSnapshot(c.node())),
+                of("restore-snapshot MEMBER", c -> c.faults().restoreSnapshot(c.node()))
+                        .endedBy(c -> c.node().startDaemon()));
+    }
+
+    private static List<FaultKind> expectations() {
+        return List.of(
+                of(
+                        "expect-primary MEMBER SECONDS",
+                        c -> c.expectations().primary(c.node(), c.seconds())),
+                of("expect-commit SECONDS", c -> c.expectations().commit(c.seconds())),
+                of("expect-downtime-below SECONDS", c -> c.expectations().downtime(c.seconds()))
+                        .endedBy(c -> c.expectations().endDowntimeLimit()),
+                of("expect-leader MEMBER", c -> c.expectations().leader(Optional.of(c.node())))
+                        .endedBy(c -> c.expectations().leader(Optional.empty())));
     }
 
     private static List<FaultKind> operator() {
@@ -128,6 +155,10 @@ final class FaultKinds {
                         .inSeeds(30, 5_000, 60_000),
                 of("restart MEMBER", c -> Faults.restart(c.node())).inSeeds(30, 0, 0),
                 of("reinit MEMBER", c -> Faults.reinitialize(c.node())),
+                of(
+                                "replicate-from MEMBER MEMBER",
+                                c -> c.node().replicateFrom(Optional.of(c.secondNode())))
+                        .endedBy(c -> c.node().replicateFrom(Optional.empty())),
                 of(
                         "edit-config SETTINGS",
                         c -> c.faults().editConfig(ScenarioText.settings(c.arguments()))),

@@ -13,6 +13,8 @@ final class Faults {
     private final Cluster cluster;
     private final World world;
     private final Map<String, Snapshot> backups = new HashMap<>();
+    private final Map<Node, DataImage> snapshots = new HashMap<>();
+    private final Expectations expectations;
     private Timing timing;
     private Optional<SecondSite> secondSite = Optional.empty();
     private boolean ended;
@@ -21,6 +23,7 @@ final class Faults {
         this.cluster = cluster;
         this.world = cluster.world();
         this.timing = timing;
+        this.expectations = new Expectations(cluster);
     }
 
     Timing timing() {
@@ -45,6 +48,40 @@ final class Faults {
         cluster.store().set(StoreService.State.STOPPED);
         cluster.store().restoreWithVersions(backups.get(backup));
         cluster.store().set(StoreService.State.HEALTHY);
+    }
+
+    Expectations expectations() {
+        return expectations;
+    }
+
+    /** From now on, each member has a replica creation method that restores this backup. */
+    void takeBaseBackup(Node node) {
+        if (node.server().isUp()) {
+            cluster.fleet().storeBaseBackup(node.server().image());
+            cluster.nodes().forEach(Node::reload);
+        }
+    }
+
+    void takeSnapshot(Node node) {
+        snapshots.put(node, node.server().image());
+    }
+
+    void restoreSnapshot(Node node) {
+        if (snapshots.containsKey(node)) {
+            node.restoreSnapshot(snapshots.get(node));
+        } else {
+            world.violated(ScenarioPlayer.NOT_PLAYABLE, node.name() + " has no snapshot");
+        }
+    }
+
+    /** A primary has more WAL to replay after a power loss than its standbys. */
+    void powerOffAll() {
+        for (Node node : cluster.nodes()) {
+            if (node.server().phase() == Server.Phase.PRIMARY) {
+                node.server().prolongNextRecovery();
+            }
+            powerOff(node);
+        }
     }
 
     static void repairDcsLink(Node node) {
@@ -140,6 +177,15 @@ final class Faults {
     }
 
     void editConfig(Map<String, Object> settings) {
+        settings.forEach(
+                (name, value) -> {
+                    if (value instanceof Integer number) {
+                        cluster.edits(name).accept(number);
+                    }
+                });
+        if (settings.get("short_ttl") instanceof Integer) {
+            cluster.nodes().forEach(Node::haveQuickNetwork);
+        }
         configure(timing.with(settings));
     }
 
@@ -162,11 +208,18 @@ final class Faults {
     }
 
     static void reinitialize(Node node) {
+        reinitialize(node, true);
+    }
+
+    /**
+     * @param fromLeader skips the replica creation method that restores a backup
+     */
+    static void reinitialize(Node node, boolean fromLeader) {
         if (node.isDaemonRunning() && !node.isPeer()) {
             node.reinitializeOrdered();
             node.lane()
                     .orElseThrow()
-                    .execute(() -> node.control().orElseThrow().reinitialize(false, true));
+                    .execute(() -> node.control().orElseThrow().reinitialize(false, fromLeader));
         }
     }
 
@@ -187,6 +240,7 @@ final class Faults {
     /** Everything works again, and every daemon runs. Only a lost machine stays lost. */
     void end() {
         ended = true;
+        expectations.end();
         secondSite.ifPresent(SecondSite::end);
         timing = timing.without("standby_cluster");
         cluster.fleet().settle();

@@ -1,5 +1,6 @@
 package io.matriarch.engine.simulation;
 
+import java.net.URI;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -19,6 +20,7 @@ final class Fleet {
     private final Map<String, Server> servers = new LinkedHashMap<>();
     private Optional<Server> elsewhere = Optional.empty();
     private Runnable afterSettling = () -> {};
+    private Optional<DataImage> baseBackup = Optional.empty();
     private int systemIds;
     private long settledAt = -1;
 
@@ -56,6 +58,25 @@ final class Fleet {
 
     Optional<Server> find(String name) {
         return Optional.ofNullable(servers.get(name));
+    }
+
+    /** The named server, unless it has left the address in this URL. */
+    Optional<Server> find(String name, String url) {
+        return find(name).filter(server -> server.listensAt(url));
+    }
+
+    /** The server whose address the URL has. */
+    Optional<Server> at(String url) {
+        return find(URI.create(url).getHost().split("-")[0], url);
+    }
+
+    /** The newest base backup in the repository that all members share. */
+    Optional<DataImage> baseBackup() {
+        return baseBackup;
+    }
+
+    void storeBaseBackup(DataImage backup) {
+        baseBackup = Optional.of(backup);
     }
 
     Collection<Server> servers() {

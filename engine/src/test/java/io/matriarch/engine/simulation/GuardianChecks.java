@@ -53,8 +53,16 @@ final class GuardianChecks implements Observer, World.Watcher {
         return node.control().isEmpty()
                 || node.server().isBootstrapping()
                 || Checks.helpless(node)
-                || cluster.store().pausedWithin(Checks.PAUSE_GRACE)
-                || node.sawPauseWithin(Checks.RESUME_GRACE);
+                || mayBeInPause(node);
+    }
+
+    /** A leader must arm its guardian before its member key says that the pause has ended. */
+    private boolean mayBeInPause(Node node) {
+        boolean resumed =
+                node.announcesFencing() && leases.toldUntil(node) > cluster.world().nanos();
+        return !resumed
+                && (cluster.store().pausedWithin(Checks.PAUSE_GRACE)
+                        || node.sawPauseWithin(Checks.RESUME_GRACE));
     }
 
     @Override

@@ -12,7 +12,8 @@ import java.util.Set;
  *
  * <ul>
  *   <li>S3: in synchronous mode, no acknowledged commit is lost.
- *   <li>S4: in any mode, a failover keeps the commits that a reachable standby has.
+ *   <li>S4: in any mode, a failover keeps the commits that a reachable standby has, or the last
+ *       leader while it recovers from a crash.
  *   <li>S5: in any mode, another database does not replace the one that has the commits.
  * </ul>
  */
@@ -25,6 +26,7 @@ final class LedgerChecks implements World.Watcher {
     private final Elections elections;
     private final UnfencedPrimaries unfenced;
     private final Clients clients;
+    private final RestoredSnapshots snapshots;
     private Optional<Node> serving = Optional.empty();
 
     LedgerChecks(
@@ -37,11 +39,13 @@ final class LedgerChecks implements World.Watcher {
         this.ledger = new CommitLedger(world);
         this.promise = new SynchronousPromise(cluster);
         this.clients = new Clients(cluster, ledger, promise, unfenced);
+        this.snapshots = new RestoredSnapshots(cluster, ledger);
     }
 
     void install() {
         cluster.observe(promise);
         cluster.observe(clients);
+        cluster.observe(snapshots);
         cluster.fleet().afterSettling(clients::collectAcknowledgements);
         world.watch(this);
     }
@@ -58,6 +62,7 @@ final class LedgerChecks implements World.Watcher {
         unfenced.update();
         Optional<Node> before = serving;
         serving = cluster.servingPrimary().filter(LedgerChecks::isOpenToClients);
+        snapshots.update(serving);
         for (Node node : cluster.nodes()) {
             boolean tookLease = !serving.equals(before) && serving.equals(Optional.of(node));
             // Beside the lease holder, a second primary replaces nothing. It violates S6.
@@ -94,6 +99,7 @@ final class LedgerChecks implements World.Watcher {
             }
         }
         used.forEach(verdicts::assumed);
+        snapshots.judged(wal);
     }
 
     /** The primary lacks the commits of the batch that follow the position {@code kept}. */
@@ -141,25 +147,31 @@ final class LedgerChecks implements World.Watcher {
         if (splitBrain.isPresent()) {
             return splitBrain;
         }
-        if (isPromised(batch)) {
-            return Optional.of(Assumption.UNDETECTABLE_DCS_ROLLBACK)
-                    .filter(any -> elections.isRollbackUndetectable(primary, batch.firstAt));
+        return isPromised(batch) ? synchronousExemption(loss) : asynchronousExemption(loss);
+    }
+
+    private Optional<Assumption> synchronousExemption(Loss loss) {
+        if (snapshots.explainsLoss(loss.batch(), loss.kept())) {
+            return Optional.of(Assumption.RECENT_SNAPSHOT);
         }
-        if (reachableCopy(loss).isEmpty()) {
+        boolean undetectable =
+                elections.isRollbackUndetectable(loss.primary(), loss.batch().firstAt)
+                        || promise.isOverwrittenByStaleMember()
+                                && asynchronousExemption(loss).isPresent();
+        return Optional.of(Assumption.UNDETECTABLE_DCS_ROLLBACK).filter(any -> undetectable);
+    }
+
+    private Optional<Assumption> asynchronousExemption(Loss loss) {
+        Node primary = loss.primary();
+        Optional<Node> copy = reachableCopy(loss);
+        if (copy.isEmpty()) {
             return Optional.of(Assumption.ASYNCHRONOUS_MODE);
         }
         if (elections.hasCatchUpTimedOut(primary)) {
             return Optional.of(Assumption.CATCH_UP_TIMED_OUT);
         }
         return Optional.of(Assumption.PATRONI_MEMBER)
-                .filter(
-                        any ->
-                                primary.isPeer()
-                                        || reachableCopy(loss).get().isPeer()
-                                                && !reachableCopy(loss)
-                                                        .get()
-                                                        .server()
-                                                        .reportsReceived());
+                .filter(any -> primary.isPeer() || elections.reportedTooLittle(copy.get()));
     }
 
     private boolean isPromised(Batch batch) {
@@ -174,7 +186,7 @@ final class LedgerChecks implements World.Watcher {
     }
 
     private Optional<Node> reachableCopy(Loss loss) {
-        return elections.reachableStandbys(loss.primary()).entrySet().stream()
+        return elections.reachableCopies(loss.primary()).entrySet().stream()
                 .filter(standby -> loss.isPartlyIn(standby.getValue()))
                 .map(Map.Entry::getKey)
                 .findFirst();

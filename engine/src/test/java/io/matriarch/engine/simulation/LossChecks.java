@@ -1,6 +1,9 @@
 package io.matriarch.engine.simulation;
 
 import io.matriarch.engine.codec.ClusterCodec;
+import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.HistoryLine;
+import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.SyncState;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.spi.EntryKind;
@@ -270,7 +273,8 @@ final class LossChecks implements Observer, World.Watcher {
             Timeline own = node.server().timeline();
             boolean ended =
                     server.timeline() != own && own.descendsFrom(server.timeline())
-                            || isLeftFor(server.timeline(), own);
+                            || isLeftFor(server.timeline(), own)
+                            || isAbandoned(server.timeline());
             // Patroni cannot report the WAL that it has not replayed since a restart.
             long theirs = other.isPeer() ? server.reportedPosition() : server.position();
             // Positions on two branches do not compare. S4 judges such an election by the commits.
@@ -293,6 +297,25 @@ final class LossChecks implements Observer, World.Watcher {
     private boolean isLeftFor(Timeline left, Timeline own) {
         int latest = ClusterCodec.view(cluster.store().snapshot()).timeline();
         return left.number() < latest && latest <= own.number();
+    }
+
+    /** The history key shows a later timeline, which does not descend from this one. */
+    private boolean isAbandoned(Timeline timeline) {
+        ClusterView view = ClusterCodec.view(cluster.store().snapshot());
+        List<HistoryLine> lines = view.history().orElse(List.of());
+        int newest =
+                cluster.nodes().stream()
+                        .map(node -> node.server().timeline())
+                        .filter(it -> switchpoints(it.history()).equals(switchpoints(lines)))
+                        .mapToInt(Timeline::number)
+                        .max()
+                        .orElse(view.timeline());
+        return timeline.number() < newest
+                && lines.stream().noneMatch(line -> line.timeline() == timeline.number());
+    }
+
+    private static List<Lsn> switchpoints(List<HistoryLine> lines) {
+        return lines.stream().map(HistoryLine::switchedAt).toList();
     }
 
     // ---- R3: a planned step gives no acknowledged row away

@@ -1,12 +1,6 @@
 package io.matriarch.engine.simulation;
 
-import io.matriarch.engine.codec.ClusterCodec;
-import io.matriarch.engine.decide.election.RecordedState;
-import io.matriarch.engine.model.Branch;
-import io.matriarch.engine.model.ClusterView;
-import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.SyncState;
-import io.matriarch.engine.model.Term;
 import io.matriarch.spi.EntryKind;
 import java.time.Duration;
 import java.util.List;
@@ -17,20 +11,28 @@ final class LostMemberCheck {
     /** The election and the promotion, and operations that were slow when the faults ended. */
     private static final Duration TAKEOVER = Duration.ofSeconds(60);
 
-    /** The maximum_lag_on_failover of {@link Timing}. */
-    private static final long MAXIMUM_LAG = 1_048_576;
-
     private final Cluster cluster;
     private final World world;
     private final Verdicts verdicts;
-    private final Duration bound;
+    private final Timing timing;
+    private final Survivors survivors;
 
     LostMemberCheck(Cluster cluster, Verdicts verdicts, Timing timing) {
         this.cluster = cluster;
         this.world = cluster.world();
         this.verdicts = verdicts;
-        // The lease expires, and candidates wait up to two more leases for a better member.
-        this.bound = TAKEOVER.plusSeconds(3L * timing.ttl() + timing.loopWait());
+        this.timing = timing;
+        this.survivors = new Survivors(cluster);
+    }
+
+    Survivors survivors() {
+        return survivors;
+    }
+
+    /** The lease expires, and candidates wait up to two more leases for a better member. */
+    private Duration bound() {
+        return TAKEOVER.plusSeconds(3L * timing.longestTtl(cluster))
+                .plusSeconds(timing.longestLoopWait(cluster));
     }
 
     /**
@@ -49,13 +51,12 @@ final class LostMemberCheck {
     /** Demands a primary after all other faults have ended, if a member is still lost. */
     void checkAfterFaults() {
         if (cluster.nodes().stream().anyMatch(Node::isLost) && !awaitPrimary()) {
-            ClusterView view = ClusterCodec.view(cluster.store().snapshot());
-            conclude(candidates().stream().anyMatch(node -> isEligible(node, view)));
+            conclude(survivors.hasEligibleMember());
         }
     }
 
     private boolean awaitPrimary() {
-        return world.runUntil(() -> cluster.servingPrimary().isPresent(), bound);
+        return world.runUntil(() -> cluster.servingPrimary().isPresent(), bound());
     }
 
     private void conclude(boolean possible) {
@@ -72,7 +73,7 @@ final class LostMemberCheck {
             world.violated(
                     "P9",
                     "no primary within %s while a member stays dead: %s"
-                            .formatted(bound, cluster.fleet().describe()));
+                            .formatted(bound(), cluster.fleet().describe()));
         }
     }
 
@@ -89,7 +90,7 @@ final class LostMemberCheck {
                         || node.ledInPauseWhileLost()
                         || node.hasLed()
                                 && Boolean.TRUE.equals(node.server().remembered().get("pause"));
-        List<SyncState> sets = recorded().syncSets();
+        List<SyncState> sets = survivors.syncSets();
         boolean blocked =
                 store.text(EntryKind.CONFIG).orElse("").contains("\"synchronous_mode\":true")
                         && !sets.isEmpty()
@@ -108,61 +109,6 @@ final class LostMemberCheck {
     }
 
     private List<Node> candidates() {
-        return cluster.nodes().stream()
-                .filter(node -> !node.isLost() && !node.options().tags().nofailover())
-                .filter(node -> node.server().hasData() && !node.server().hasFailedRewind())
-                .filter(node -> !cluster.isForeign(node))
-                .toList();
-    }
-
-    /** What the DCS and the term files of the survivors say. */
-    private RecordedState recorded() {
-        ClusterView view = ClusterCodec.view(cluster.store().snapshot());
-        Optional<Term> newest =
-                survivors().stream()
-                        .flatMap(node -> node.server().termFile().stream())
-                        .map(Server.TermFile::term)
-                        .reduce((a, b) -> b.isNewerThan(a) ? b : a);
-        return new RecordedState(
-                newest,
-                view.history().map(Branch::ofHistoryKey),
-                view.sync(),
-                cluster.store().failsafe());
-    }
-
-    private List<Node> survivors() {
-        return cluster.nodes().stream()
-                .filter(
-                        node ->
-                                !node.isLost()
-                                        && node.server().hasData()
-                                        && !cluster.isForeign(node))
-                .toList();
-    }
-
-    /** What the branch, failsafe mode, synchronous mode and maximum_lag_on_failover allow. */
-    private boolean isEligible(Node node, ClusterView view) {
-        RecordedState recorded = recorded();
-        Optional<Lsn> share = recorded.branch().orElse(Branch.FIRST).shareOf(node.server().wal());
-        boolean synchronous =
-                cluster.store().text(EntryKind.CONFIG).orElse("").contains("\"synchronous_mode\":");
-        List<SyncState> sets = synchronous ? recorded.syncSets() : List.of();
-        boolean ledLast = sets.stream().anyMatch(set -> isLeader(set, node));
-        if (share.isEmpty() || !ledLast && !recorded.isInFailsafeSet(node.name())) {
-            return false;
-        }
-        return sets.isEmpty()
-                ? view.status().optime().minus(share.get()) <= MAXIMUM_LAG
-                : sets.stream().allMatch(this::hasSurvivingQuorum);
-    }
-
-    private boolean hasSurvivingQuorum(SyncState set) {
-        return survivors().stream().anyMatch(node -> isLeader(set, node))
-                || survivors().stream().filter(node -> set.isVoter(node.name())).count()
-                        > set.quorum();
-    }
-
-    private static boolean isLeader(SyncState set, Node node) {
-        return set.leader().equals(Optional.of(node.name()));
+        return survivors.candidates();
     }
 }

@@ -8,7 +8,6 @@ import io.matriarch.engine.model.PeerStatus;
 import io.matriarch.engine.port.FailsafeQuestion;
 import io.matriarch.engine.port.MemberControl;
 import io.matriarch.engine.port.PeerPort;
-import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -36,13 +35,14 @@ final class ModelPeers implements PeerPort {
     public void probe(Member member, Duration budget, Consumer<Optional<PeerStatus>> to) {
         node.observer()
                 .effect(node, new Observer.Effect(Observer.Effect.Kind.PROBE, member.name()));
-        Optional<Node> peer = cluster.find(member.name());
+        Optional<Node> peer =
+                cluster.find(member.name())
+                        .filter(p -> member.apiUrl().filter(p.server()::listensAt).isPresent());
         RandomStream latency = node.noise("REST probe");
         long there = latency.millis(1, 15);
         long back = latency.chance(0.02) ? latency.millis(20, 1_500) : latency.millis(1, 15);
         boolean silent =
-                member.apiUrl().isEmpty()
-                        || peer.filter(p -> cluster.network().passes(node.name(), p.name()))
+                peer.filter(p -> cluster.network().passes(node.name(), p.name()))
                                 .isEmpty();
         if (silent) {
             unanswered(budget, to);
@@ -57,7 +57,7 @@ final class ModelPeers implements PeerPort {
             String apiUrl, FailsafeQuestion question, Duration budget, Consumer<Word> to) {
         AtomicBoolean told = new AtomicBoolean();
         lane.after(budget, () -> tell(told, Word.NONE, to));
-        Optional<Node> peer = cluster.find(URI.create(apiUrl).getHost());
+        Optional<Node> peer = cluster.fleet().at(apiUrl).map(Server::name).flatMap(cluster::find);
         if (peer.filter(p -> cluster.network().passes(node.name(), p.name())).isPresent()) {
             RandomStream latency = node.noise("failsafe request");
             long there =

@@ -21,7 +21,6 @@ import io.matriarch.engine.port.StopMode;
 import io.matriarch.engine.port.SynchronousStandbys;
 import io.matriarch.engine.port.SynchronousStandbys.Standby;
 import io.matriarch.engine.port.Upstream;
-import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -261,6 +260,7 @@ final class ModelPostgres implements PostgresPort {
     private List<Standby> standbys() {
         StandbyNames names = server.commits().names();
         return server.standbys().stream()
+                .filter(other -> !other.isSetBack())
                 .map(
                         other ->
                                 new Standby(
@@ -526,7 +526,7 @@ final class ModelPostgres implements PostgresPort {
     public void probeServer(String connUrl, Duration budget, Consumer<ServerState> to) {
         ServerState state =
                 node.fleet()
-                        .find(URI.create(connUrl).getHost())
+                        .at(connUrl)
                         .filter(
                                 other ->
                                         !other.machine().isFrozen()

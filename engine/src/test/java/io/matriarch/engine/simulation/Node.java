@@ -1,5 +1,6 @@
 package io.matriarch.engine.simulation;
 
+import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.Tags;
 import io.matriarch.engine.port.FailsafeQuestion;
 import io.matriarch.engine.port.MemberControl;
@@ -8,6 +9,7 @@ import io.matriarch.engine.port.MemberReport;
 import io.matriarch.engine.port.PostgresPort;
 import io.matriarch.engine.port.StorePort;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +30,7 @@ final class Node {
     private final Cluster cluster;
     private final Set<String> met = new HashSet<>();
     private MemberOptions options;
+    private Mending mending = Mending.REWIND;
     private Optional<Life> life = Optional.empty();
     private long changedAt = NEVER;
     private boolean quickNetwork;
@@ -56,7 +59,7 @@ final class Node {
         this.name = name;
         this.server = cluster.fleet().add(name);
         this.guardian = new ModelGuardian(world, server);
-        this.options = options(tags, Optional.of(bootstrap), Mending.REWIND, List.of());
+        this.options = options(tags, Optional.of(bootstrap), List.of());
     }
 
     /** What the operator allows for data that has left the leader's timeline. */
@@ -69,28 +72,61 @@ final class Node {
     private MemberOptions options(
             Tags tags,
             Optional<Map<String, Object>> bootstrap,
-            Mending mending,
             List<String> unkept) {
         return new MemberOptions(
                 name,
                 StoreService.SCOPE.name(),
-                "postgres://" + name + ":5432/postgres",
-                "http://" + name + ":8008/patroni",
+                "postgres://" + server.host() + ":5432/postgres",
+                "http://" + server.host() + ":8008/patroni",
                 Optional.empty(),
                 tags,
                 bootstrap,
                 mending == Mending.REWIND,
                 mending == Mending.COPY,
                 false,
-                false,
+                fleet().baseBackup().isPresent() && !peer,
                 unkept,
                 Map.of());
     }
 
     /** The operator changes its file, and has it read. */
-    void configure(Mending mending, String... unkept) {
-        options = options(options.tags(), options.bootstrap(), mending, List.of(unkept));
+    void configure(Mending allowed, String... unkept) {
+        mending = allowed;
+        reload(options.tags(), List.of(unkept));
+    }
+
+    /** The operator sets or removes the tag {@code replicatefrom}. */
+    void replicateFrom(Optional<Node> upstream) {
+        Map<String, Object> tags = new HashMap<>(options.tags().values());
+        tags.remove("replicatefrom");
+        upstream.ifPresent(node -> tags.put("replicatefrom", node.name()));
+        reload(new Tags(tags), options.unkept());
+    }
+
+    /** Brings the local configuration up to date with the address and the backup repository. */
+    void reload() {
+        reload(options.tags(), options.unkept());
+    }
+
+    private void reload(Tags tags, List<String> unkept) {
+        options = options(tags, options.bootstrap(), unkept);
         control().ifPresent(MemberControl::reload);
+    }
+
+    /** The machine loses power, and has another address when it starts again. */
+    void changeAddress() {
+        killDaemon();
+        server.crash();
+        server.changeAddress();
+        reload();
+        cluster.nodes().forEach(other -> other.met.remove(name));
+    }
+
+    /** The newest base backup, if this member's create_replica_methods can restore it. */
+    Optional<DataImage> baseBackup() {
+        return fleet().baseBackup()
+                .filter(backup -> options.copiesWithoutLeader())
+                .filter(backup -> backup.systemId().equals(cluster.store().systemId()));
     }
 
     String name() {
@@ -121,10 +157,11 @@ final class Node {
         return options;
     }
 
-    /** A time that the cluster was founded with, in nanoseconds. */
+    /** The largest value that a time in the dynamic configuration has had, in nanoseconds. */
     long setting(String key) {
         Object seconds = options.bootstrap().orElse(Map.of()).get(key);
-        return Duration.ofSeconds(seconds instanceof Integer value ? value : 10).toNanos();
+        int first = seconds instanceof Integer value ? value : 10;
+        return Duration.ofSeconds(Math.max(first, cluster.edits(key).getMax())).toNanos();
     }
 
     /**
@@ -233,7 +270,7 @@ final class Node {
         if (met.size() < cluster.nodes().size()) {
             report.view().stream()
                     .flatMap(view -> view.members().values().stream())
-                    .filter(record -> !record.isBlank())
+                    .filter(record -> !record.isBlank() && hasCurrentAddress(record))
                     .forEach(record -> met.add(record.name()));
         }
         if (report.rule() != lastRule || !report.message().equals(lastMessage)) {
@@ -241,6 +278,10 @@ final class Node {
             lastMessage = report.message();
             world.trace(name, "says: " + lastMessage + " [rule " + lastRule + "]");
         }
+    }
+
+    private boolean hasCurrentAddress(Member record) {
+        return fleet().find(record.name(), record.apiUrl().orElse("")).isPresent();
     }
 
     void killDaemon() {
@@ -423,6 +464,15 @@ final class Node {
         lostDiskAt = world.nanos();
     }
 
+    /** The machine loses power, and its disk is replaced by a snapshot. */
+    void restoreSnapshot(DataImage snapshot) {
+        killDaemon();
+        server.crash();
+        observer().restoresSnapshot(this, snapshot.wal());
+        server.restoreSnapshot(snapshot);
+        lostDiskAt = world.nanos();
+    }
+
     boolean lostDiskSince(long nanos) {
         return lostDiskAt >= nanos;
     }
@@ -435,6 +485,14 @@ final class Node {
     /** The same by the word of the store, not of an earlier process. */
     boolean readPause() {
         return seesPause() && control().map(c -> c.report().lastView().isPresent()).orElse(true);
+    }
+
+    /** It has seen the end of maintenance mode, and its member key says that it is fenced. */
+    boolean announcesFencing() {
+        return !seesPause()
+                && Optional.ofNullable(cluster.store().snapshot().members().get(name))
+                        .filter(key -> !key.text().contains("\"pause\""))
+                        .isPresent();
     }
 
     /** Its record denies maintenance mode: others will take its lease when that ends. */

@@ -32,6 +32,9 @@ interface Observer {
     /** The data directory is about to be removed on behalf of this action. */
     default void wipes(Node node, PostgresAction action) {}
 
+    /** The data directory is about to be replaced by a snapshot that has this WAL. */
+    default void restoresSnapshot(Node node, WalEnd snapshot) {}
+
     /** What a member does. */
     record Effect(Kind kind, String text) {
         enum Kind {

@@ -9,8 +9,10 @@ import java.util.Optional;
 final class Operator {
     private final Cluster cluster;
     private final Verdicts verdicts;
+    private final Survivors survivors;
 
-    Operator(Cluster cluster, Verdicts verdicts) {
+    Operator(Cluster cluster, Verdicts verdicts, Survivors survivors) {
+        this.survivors = survivors;
         this.cluster = cluster;
         this.verdicts = verdicts;
     }
@@ -69,7 +71,7 @@ final class Operator {
     }
 
     private Optional<Assumption> reasonForManualFailover(boolean moved) {
-        if (hasLostALeadersDisk()) {
+        if (hasLostALeadersDisk() && !survivors.hasEligibleMember()) {
             return Optional.of(Assumption.NO_ELIGIBLE_SURVIVOR);
         }
         if (moved && cluster.store().isSyncOutdated()) {
@@ -100,7 +102,9 @@ final class Operator {
     }
 
     private boolean hasLostALeadersDisk() {
-        return cluster.nodes().stream().anyMatch(node -> node.hasLed() && !node.server().hasData());
+        return cluster.nodes().stream()
+                .filter(Node::hasLed)
+                .anyMatch(node -> !node.server().hasData() || node.server().isSetBack());
     }
 
     private Optional<Node> manualCandidate() {

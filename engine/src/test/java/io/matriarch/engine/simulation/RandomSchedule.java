@@ -42,7 +42,9 @@ final class RandomSchedule {
         if (CROWDED) {
             crowd();
         }
-        for (long i = (CROWDED ? 10 : 2) + random.between(0, 17); i > 0; i--) {
+        // They take the place of ordinary faults, so that a seed costs no more time.
+        long replaced = planMaintenance(duration);
+        for (long i = (CROWDED ? 10 : 2) + random.between(0, 17) - replaced; i > 0; i--) {
             generator.later(0, duration, ordinary::injectOne);
         }
         for (long i = random.between(1, 2); i > 0; i--) {
@@ -54,6 +56,17 @@ final class RandomSchedule {
         }
         generator.runFor(duration);
         generator.inject(FaultKinds.END);
+    }
+
+    /** Returns about how many steps it has planned. Half of the seeds have none. */
+    private long planMaintenance(long duration) {
+        RandomStream own = new RandomStream(setup.noise(), "maintenance");
+        MaintenanceFaults maintenance = new MaintenanceFaults(cluster, generator, own);
+        long count = own.chance(0.5) ? 0 : own.between(2, 5);
+        for (long i = 0; i < count; i++) {
+            generator.later(own.between(0, duration * 2 / 3), maintenance::injectOne);
+        }
+        return 2 * count;
     }
 
     private void interruptBootstrap() {

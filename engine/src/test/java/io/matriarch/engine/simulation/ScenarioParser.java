@@ -17,8 +17,7 @@ import java.util.stream.Stream;
 /** Reads the text of a scenario file. */
 final class ScenarioParser {
     private static final Pattern KNOWN_FAILURE = Pattern.compile("(\\S+) ([A-Z]\\d+\\w*): (.+)");
-    private static final List<String> TIMEOUTS =
-            List.of("ttl", "loop_wait", "retry_timeout", "primary_start_timeout");
+    private static final List<String> TIMEOUTS = List.of("ttl", "loop_wait", "retry_timeout");
 
     private final List<ClusterSetup.Member> members = new ArrayList<>();
     private final List<Step> steps = new ArrayList<>();
@@ -122,11 +121,8 @@ final class ScenarioParser {
                 .filter(name -> !name.equals(Step.PRIMARY))
                 .forEach(this::requireMember);
         step.arguments(Parameter.SECONDS).forEach(ScenarioText::seconds);
-        for (String setting : ScenarioText.settings(step.arguments(Parameter.SETTINGS)).keySet()) {
-            if (TIMEOUTS.contains(setting)) {
-                throw expected("a setting that the simulator can change at run time", setting);
-            }
-        }
+        ScenarioText.settings(step.arguments(Parameter.SETTINGS))
+                .forEach(ScenarioParser::requireEditable);
         backups.addAll(step.arguments(Parameter.NEW_BACKUP));
         for (String backup : step.arguments(Parameter.BACKUP)) {
             if (!backups.contains(backup)) {
@@ -134,6 +130,15 @@ final class ScenarioParser {
             }
         }
         steps.add(step);
+    }
+
+    private static void requireEditable(String setting, Object value) {
+        if (setting.equals("primary_start_timeout")) {
+            throw expected("a setting that the simulator can change at run time", setting);
+        }
+        if (TIMEOUTS.contains(setting) && !(value instanceof Integer)) {
+            throw expected("a number for " + setting, value.toString());
+        }
     }
 
     private Scenario finish() {

@@ -63,7 +63,8 @@ class ScenarioParserTest {
                     member a;when a is sad: pause | 2: expected one of down, leader,
                     member a;at 5s: pause;at 4s: pause | 3: expected 5s or later
                     member a;at 5s: restore-dcs old | 2: expected the name of an earlier backup
-                    member a;at 5s: edit-config ttl=20 | 2: expected a setting that the simulator can
+                    member a;at 5s: edit-config primary_start_timeout=1 | 2: expected a setting that
+                    member a;at 5s: edit-config ttl=x | 2: expected a number for ttl
                     member a;at 5s: pause | 2: expected a last step
                     member a;at 5s: end-faults;at 6s: pause | 3: expected nothing after end-faults
                     """)

@@ -2,6 +2,7 @@ package io.matriarch.engine.simulation;
 
 import io.matriarch.spi.EntryKind;
 import io.matriarch.spi.Snapshot;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -50,14 +51,17 @@ final class SeenRenewals implements Observer {
     boolean sawRecently(Node reader, Node holder) {
         Renewal renewal = seen.get(reader);
         long lease =
-                Math.min(
-                        reader.setting("ttl"),
-                        reader.options().bootstrap().orElseThrow().containsKey("short_ttl")
-                                ? reader.setting("short_ttl")
-                                : Long.MAX_VALUE);
+                Math.min(shortest(reader, "ttl"), shortest(reader, "short_ttl"));
         return renewal != null
                 && renewal.holder.equals(holder.name())
                 && reader.isOlderThan(renewal.after)
                 && cluster.world().nanos() - renewal.after < lease * WRITABLE_PART;
+    }
+
+    /** The smallest value that this setting has had, in nanoseconds. */
+    private long shortest(Node reader, String setting) {
+        Object first = reader.options().bootstrap().orElseThrow().get(setting);
+        int seconds = first instanceof Integer value ? value : Integer.MAX_VALUE;
+        return Duration.ofSeconds(Math.min(seconds, cluster.edits(setting).getMin())).toNanos();
     }
 }

@@ -28,6 +28,9 @@ final class Server {
     /** Bytes that the end of recovery adds. */
     private static final long PROMOTION_RECORD = 42;
 
+    /** Bytes per second that restored data receives beyond three times the write rate. */
+    private static final long CATCH_UP_RATE = 50_000;
+
     private final World world;
     private final String name;
     private final Fleet fleet;
@@ -80,6 +83,11 @@ final class Server {
     private Optional<Replayed> heldUp = Optional.empty();
     private Backlog backlog = Backlog.NONE;
     private final Hang hang;
+    private int addressChanges;
+    private boolean setBack;
+    private boolean longRecovery;
+    private boolean recoversPrimary;
+    private long singleUserUntil;
 
     Server(World world, String name, Fleet fleet) {
         this.world = world;
@@ -168,6 +176,20 @@ final class Server {
 
     String name() {
         return name;
+    }
+
+    /** Its name, with a number after a change of its address. */
+    String host() {
+        return addressChanges == 0 ? name : name + "-" + addressChanges;
+    }
+
+    boolean listensAt(String url) {
+        return addressChanges == 0 || url.contains("//" + host() + ":");
+    }
+
+    void changeAddress() {
+        addressChanges++;
+        world.trace(name, "has the address " + host());
     }
 
     Tempo tempo() {
@@ -334,7 +356,7 @@ final class Server {
                 .map(
                         other ->
                                 Map.<String, Object>of(
-                                        "application_name", other.name, "state", "streaming"))
+                                        "application_name", other.name, "state", other.setBack ? "catchup" : "streaming"))
                 .toList();
     }
 
@@ -345,7 +367,7 @@ final class Server {
 
     /** The best position of whoever streams from here. */
     Optional<Long> confirmed() {
-        return standbys().stream().map(Server::received).max(Long::compare);
+        return standbys().stream().filter(it -> !it.setBack).map(Server::received).max(Long::compare);
     }
 
     /** Whoever streams from here. */
@@ -518,17 +540,73 @@ final class Server {
         standbySignal = false;
         checkpointed = Optional.of(timeline);
         bootstrapping = true;
+        setBack = false;
         bootstrapOrdered = false;
         world.trace(name, "data directory initialised, system id " + newSystemId);
     }
 
     /** Becomes a copy of the other's directory as it is now, set up as a standby. */
     void copyFrom(Server source) {
+        copy(source.image());
+        setBack = source.setBack;
+        world.trace(name, "data directory copied from " + source.name);
+    }
+
+    /** Fills the directory from a base backup, set up as a standby. */
+    void restoreBaseBackup(DataImage backup) {
+        copy(backup);
+        setBack = true;
+        world.trace(name, "base backup restored, which ends at " + position);
+    }
+
+    /** Replaces the whole directory, including the files of the daemon. */
+    void restoreSnapshot(DataImage snapshot) {
+        copy(snapshot);
+        setBack = true;
+        control = snapshot.control();
+        checkpoint = snapshot.checkpoint();
+        rewindFailed = snapshot.damaged();
+        resumeReplay();
+        DataImage.Configuration configuration = snapshot.configuration();
+        configure(configuration.standbySignal(), configuration.upstream());
+        wasPrimary = configuration.wasPrimary();
+        commits.await(configuration.names());
+        DataImage.DaemonFiles files = snapshot.daemonFiles();
+        termFile = files.term();
+        failsafe = files.failsafe();
+        remembered = files.dynamicConfiguration();
+        notedLease = files.lease();
+        agreement = files.agreement();
+        world.trace(name, "snapshot restored, which ends at " + position);
+    }
+
+    /** Its data is from a backup or a snapshot, and has neither caught up nor led since. */
+    boolean isSetBack() {
+        return setBack;
+    }
+
+    /** The directory as it is now. */
+    DataImage image() {
         fleet.settle();
-        systemId = source.systemId;
-        timeline = source.timeline;
-        newest = source.newest;
-        position = source.position;
+        return new DataImage(
+                systemId,
+                new WalEnd(timeline, position),
+                newest,
+                control,
+                checkpoint,
+                rewindFailed,
+                new DataImage.Configuration(standbySignal, wasPrimary, upstream, commits.names()),
+                new DataImage.DaemonFiles(termFile, failsafe, remembered, notedLease, agreement));
+    }
+
+    private void copy(DataImage image) {
+        fleet.settle();
+        systemId = image.systemId();
+        timeline = image.wal().timeline();
+        newest = image.newest();
+        position = image.wal().position();
+        longRecovery = false;
+        recoversPrimary = false;
         settledAt = world.nanos();
         control = "in archive recovery";
         checkpoint = position;
@@ -536,7 +614,6 @@ final class Server {
         wasPrimary = false;
         rewindFailed = false;
         backlog = Backlog.NONE;
-        world.trace(name, "data directory copied from " + source.name);
     }
 
     /** Becomes a stopped server of another cluster. */
@@ -575,8 +652,39 @@ final class Server {
         connectedAt = Optional.empty();
     }
 
+    /** The next crash recovery has much WAL to replay. */
+    void prolongNextRecovery() {
+        longRecovery = true;
+    }
+
+    /** Nanoseconds that the crash recovery which begins now takes beyond the usual time. */
+    private long extraRecovery() {
+        return longRecovery ? noise("long recovery").millis(8_000, 20_000) : 0;
+    }
+
+    /** Returns how many nanoseconds it takes. */
+    long beginSingleUser(long usual) {
+        long takes = usual + extraRecovery();
+        singleUserUntil = world.nanos() + takes;
+        return takes;
+    }
+
+    /** It crashed as a primary, and now replays its WAL or starts after that. */
+    boolean isRecoveringPrimary() {
+        return recoversPrimary && (phase == Phase.STARTING || world.nanos() < singleUserUntil);
+    }
+
+    /** Data that was set back gets other records at positions that it has had before. */
+    private void writeWithoutPromotion() {
+        if (setBack) {
+            timeline = timeline.overwrittenFrom(position);
+        }
+    }
+
     /** What single-user recovery leaves. */
     void recoverSingleUser() {
+        longRecovery = false;
+        writeWithoutPromotion();
         position += CHECKPOINT_RECORD;
         checkpoint = position;
         control = "shut down";
@@ -615,6 +723,7 @@ final class Server {
         if (tempo.slowStart) {
             takes += noise("slow start").millis(5_000, 20_000);
         }
+        takes += extraRecovery();
         boolean fails = tempo.failsToStart;
         after(
                 takes,
@@ -633,9 +742,12 @@ final class Server {
 
     private void started() {
         fleet.settle();
+        longRecovery = false;
+        recoversPrimary = false;
         if (standbySignal) {
             enter(Phase.STANDBY, "PostgreSQL is up as standby");
         } else {
+            writeWithoutPromotion();
             control = "in production";
             checkpointed = Optional.of(timeline);
             enter(Phase.PRIMARY, "PostgreSQL is up as primary");
@@ -828,6 +940,7 @@ final class Server {
 
     private void down(String why) {
         fleet.settle();
+        recoversPrimary |= control.equals("in production");
         life++;
         hang.killProcesses();
         connectedAt = Optional.empty();
@@ -842,6 +955,7 @@ final class Server {
     private void enter(Phase next, String why) {
         if (next == Phase.PRIMARY) {
             commits.begin(position);
+            setBack = false;
         }
         phase = next;
         enteredAt = world.nanos();
@@ -876,12 +990,12 @@ final class Server {
         } else if (phase == Phase.PRIMARY) {
             position += (long) (fleet.bytesPerSecond() * (elapsed / 1e9));
         } else if (phase == Phase.STANDBY) {
-            receive(now);
+            receive(now, elapsed);
         }
     }
 
-    private void receive(long now) {
-        Optional<Server> source = upstream.flatMap(u -> fleet.find(u.member()));
+    private void receive(long now, long elapsed) {
+        Optional<Server> source = upstream.flatMap(u -> fleet.find(u.member(), u.connUrl()));
         source.ifPresent(Server::settle);
         if (source.filter(this::canStreamFrom).isEmpty()) {
             connectedAt = Optional.empty();
@@ -894,9 +1008,26 @@ final class Server {
         if (connectedAt.get() <= now) {
             // The receiver asks for the files before it asks for WAL.
             newest = Math.max(newest, source.get().timeline.number());
-            if (!tempo.mute) {
+            if (setBack && !tempo.mute) {
+                catchUp(source.get(), elapsed);
+            } else if (!tempo.mute) {
                 take(source.get(), tempo.laggingReplication ? 5.0 : 0.1);
             }
+        }
+    }
+
+    /** Restored data needs time for the WAL that it lacks. */
+    private void catchUp(Server source, long elapsed) {
+        long rate = 3 * fleet.bytesPerSecond() + CATCH_UP_RATE;
+        long reached = position + (long) (rate * (elapsed / 1e9));
+        if (reached < source.position) {
+            position = reached;
+            Timeline written = source.timeline.writtenOn(position);
+            timeline = written.descendsFrom(timeline) ? written : timeline;
+        } else {
+            take(source, 0);
+            // A standby without an upstream may be behind too.
+            setBack = source.phase != Phase.PRIMARY && (source.setBack || source.connectedAt.isEmpty());
         }
     }
 
@@ -938,6 +1069,7 @@ final class Server {
     /** The stopping upstream sent everything up to its shutdown checkpoint. */
     void drainFrom(Server source) {
         if (streamsFrom(source)
+                && !setBack
                 && !tempo.laggingReplication
                 && !tempo.mute
                 && canStreamFrom(source)) {

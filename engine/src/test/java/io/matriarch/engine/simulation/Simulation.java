@@ -143,11 +143,12 @@ final class Simulation {
         boolean moved = faults.secondSite().isPresent();
         lostMembers.checkAfterFaults();
         cluster.nodes().stream().filter(Node::isLost).forEach(Node::repairMachine);
-        Operator operator = new Operator(cluster, checks.verdicts());
+        Operator operator = new Operator(cluster, checks.verdicts(), lostMembers.survivors());
         if (operator.needsBackup()) {
             return;
         }
-        Duration bound = RECOVERY.plusSeconds(timing.ttl()).plusSeconds(timing.loopWait());
+        Duration bound = RECOVERY.plusSeconds(timing.longestTtl(cluster))
+                        .plusSeconds(timing.longestLoopWait(cluster));
         BooleanSupplier serves = () -> cluster.servingPrimary().isPresent();
         boolean served =
                 world.runUntil(serves, bound)

@@ -43,6 +43,8 @@ final class StoreChecks implements Observer {
     @Override
     public void atStore(Node node, StoreCall.Operation operation) {
         if (cluster.voters().contains(node.name())
+                // The history key proves that the DCS is older than the term, whose set applies.
+                || cluster.store().lostFailsafe().contains(node.name())
                 || cluster.store().isForced(node.name())
                 || ledLastInSynchronousMode(node)) {
             namedAt.put(node.name(), world.nanos());

@@ -50,6 +50,8 @@ final class StoreService {
     private Consumer<String> onBreach = holder -> {};
     private Consumer<Set<String>> onOlderFailsafe = named -> {};
     private Optional<Entry> olderSync = Optional.empty();
+    private Set<String> lostFailsafe = Set.of();
+    private Optional<Entry> restoredFailsafe = Optional.empty();
     private long restoredAt = Long.MIN_VALUE / 2;
     private long alarmAt = Long.MAX_VALUE;
     private String note = "";
@@ -187,9 +189,15 @@ final class StoreService {
         boolean wasOlder = isSyncOutdated();
         Set<String> named = failsafe();
         Optional<String> sync = text(EntryKind.SYNC);
+        Optional<String> history = text(EntryKind.HISTORY);
+        Set<String> newest = lostFailsafe().isEmpty() ? named : lostFailsafe();
+        boolean historyWasLost = !lostFailsafe().isEmpty();
         endLeaseEarly();
         load.run();
         restoredAt = world.nanos();
+        boolean lostHistory = historyWasLost || !history.equals(text(EntryKind.HISTORY));
+        lostFailsafe = lostHistory ? newest : Set.of();
+        restoredFailsafe = snapshot().entry(EntryKind.FAILSAFE);
         if (!named.equals(failsafe())) {
             onOlderFailsafe.accept(named);
         }
@@ -198,6 +206,16 @@ final class StoreService {
                         .entry(EntryKind.SYNC)
                         .filter(now -> wasOlder || !sync.equals(Optional.of(now.text())));
         arm();
+    }
+
+    /**
+     * Whom the failsafe key named before a restore that also took a promotion out of the history
+     * key. Empty once a leader has written the failsafe key again.
+     */
+    Set<String> lostFailsafe() {
+        return snapshot().entry(EntryKind.FAILSAFE).equals(restoredFailsafe)
+                ? lostFailsafe
+                : Set.of();
     }
 
     /** Hears whom the failsafe key named before older data took its place. */

@@ -1,9 +1,12 @@
 package io.matriarch.engine.simulation;
 
 import io.matriarch.engine.codec.Json;
+import io.matriarch.spi.EntryKind;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Whether the operator can rely on synchronous mode. This follows the configuration that the
@@ -19,6 +22,11 @@ final class SynchronousPromise implements Observer {
     private Optional<String> parsed;
     private boolean wanted;
     private long wantedSince;
+
+    /** The members that have read the configuration since the operator turned the mode on. */
+    private final Set<Node> informed = new HashSet<>();
+
+    private Optional<String> staleConfiguration = Optional.empty();
     private Optional<Long> readAt = Optional.empty();
     private Optional<Long> inEffectSince = Optional.empty();
 
@@ -31,8 +39,28 @@ final class SynchronousPromise implements Observer {
         return inEffectSince;
     }
 
+    /** A member that never read the mode has filled an emptied DCS with an older configuration. */
+    boolean isOverwrittenByStaleMember() {
+        return staleConfiguration.isPresent()
+                && staleConfiguration.equals(cluster.store().text(EntryKind.CONFIG));
+    }
+
+    @Override
+    public void atStore(Node node, StoreCall.Operation operation) {
+        if (operation.writes(EntryKind.CONFIG) && operation.applied()) {
+            boolean stale = !informed.contains(node) || node.lostDiskSince(wantedSince);
+            staleConfiguration =
+                    operation.text().filter(text -> stale && !isSynchronous(Json.object(text)));
+        }
+    }
+
     @Override
     public void answered(Node node, StoreCall.Operation operation) {
+        if (operation.verb() == StoreCall.Verb.READ
+                && operation.sentAt() > wantedSince
+                && cluster.store().rolledBackAt() < wantedSince) {
+            informed.add(node);
+        }
         if (wanted
                 && readAt.isEmpty()
                 && operation.verb() == StoreCall.Verb.READ
@@ -57,6 +85,13 @@ final class SynchronousPromise implements Observer {
         }
     }
 
+    /** Whether this dynamic configuration makes commits wait for standbys. */
+    static boolean isSynchronous(Map<String, Object> document) {
+        Object mode = document.get("synchronous_mode");
+        return (Boolean.TRUE.equals(mode) || "on".equals(mode) || "quorum".equals(mode))
+                && !document.containsKey("standby_cluster");
+    }
+
     private void readConfiguration(long now) {
         Optional<String> text = cluster.store().configuredByOperator();
         if (text.equals(parsed) || cluster.nodes().isEmpty()) {
@@ -65,14 +100,11 @@ final class SynchronousPromise implements Observer {
         parsed = text;
         Map<String, Object> initial =
                 cluster.nodes().iterator().next().options().bootstrap().orElse(Map.of());
-        Map<String, Object> document = text.map(Json::object).orElse(initial);
-        Object mode = document.get("synchronous_mode");
-        boolean on =
-                (Boolean.TRUE.equals(mode) || "on".equals(mode) || "quorum".equals(mode))
-                        && !document.containsKey("standby_cluster");
+        boolean on = isSynchronous(text.map(Json::object).orElse(initial));
         if (on != wanted) {
             wanted = on;
             wantedSince = now;
+            informed.clear();
             readAt = Optional.empty();
             inEffectSince = Optional.empty();
         }

@@ -18,10 +18,14 @@ final class Timeline {
     private final long begins;
     private final Branch branch;
 
+    /** It continues its parent under the same number, from an earlier position than the end. */
+    private final boolean overwrites;
+
     private Timeline(int number, Optional<Timeline> parent, long begins) {
         this.number = number;
         this.parent = parent;
         this.begins = begins;
+        this.overwrites = parent.filter(it -> it.number == number).isPresent();
         this.branch = Branch.of(number, history());
     }
 
@@ -36,6 +40,20 @@ final class Timeline {
      */
     Timeline next(long position, int newest) {
         return new Timeline(Math.max(number, newest) + 1, Optional.of(this), position);
+    }
+
+    /**
+     * What a primary writes after a snapshot has set it back to this position. Neither the number
+     * nor the history file changes, so PostgreSQL cannot tell this WAL from the WAL that it lost.
+     */
+    Timeline overwrittenFrom(long position) {
+        return new Timeline(number, Optional.of(this), position);
+    }
+
+    /** Whether this history has other records than that WAL at one position of one timeline. */
+    boolean overwrites(WalEnd other) {
+        return parent.filter(p -> overwrites && other.extentOn(p) > begins || p.overwrites(other))
+                .isPresent();
     }
 
     int number() {
@@ -107,7 +125,7 @@ final class Timeline {
     Optional<Long> leftAt(int ancestor) {
         Timeline at = this;
         while (at.parent.isPresent()) {
-            if (at.parent.get().number == ancestor) {
+            if (at.parent.get().number == ancestor && !at.overwrites) {
                 return Optional.of(at.begins);
             }
             at = at.parent.get();
@@ -120,13 +138,15 @@ final class Timeline {
         List<HistoryLine> lines = new ArrayList<>();
         Timeline at = this;
         while (at.parent.isPresent()) {
-            lines.add(
-                    new HistoryLine(
-                            at.parent.get().number,
-                            new Lsn(at.begins),
-                            "no recovery target specified",
-                            Optional.empty(),
-                            Optional.empty()));
+            if (!at.overwrites) {
+                lines.add(
+                        new HistoryLine(
+                                at.parent.get().number,
+                                new Lsn(at.begins),
+                                "no recovery target specified",
+                                Optional.empty(),
+                                Optional.empty()));
+            }
             at = at.parent.get();
         }
         Collections.reverse(lines);

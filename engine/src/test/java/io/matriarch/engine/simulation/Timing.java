@@ -40,10 +40,30 @@ record Timing(
         this(ttl, loopWait, retryTimeout, primaryStartTimeout, Map.of());
     }
 
+    /** The value {@code off} removes {@code short_ttl}. */
     Timing with(Map<String, Object> settings) {
         Map<String, Object> all = new LinkedHashMap<>(more);
         all.putAll(settings);
-        return new Timing(ttl, loopWait, retryTimeout, primaryStartTimeout, all);
+        all.remove("short_ttl", "off");
+        return new Timing(
+                take(all, "ttl", ttl),
+                take(all, "loop_wait", loopWait),
+                take(all, "retry_timeout", retryTimeout),
+                primaryStartTimeout,
+                all);
+    }
+
+    private static int take(Map<String, Object> settings, String name, int otherwise) {
+        return settings.remove(name) instanceof Integer value ? value : otherwise;
+    }
+
+    /** The largest ttl of the run so far, if this was its first configuration. */
+    int longestTtl(Cluster cluster) {
+        return Math.max(ttl, cluster.edits("ttl").getMax());
+    }
+
+    int longestLoopWait(Cluster cluster) {
+        return Math.max(loopWait, cluster.edits("loop_wait").getMax());
     }
 
     Timing without(String setting) {

@@ -1,5 +1,6 @@
 package io.matriarch.engine.simulation;
 
+import io.matriarch.engine.codec.ClusterCodec;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
@@ -51,6 +52,7 @@ sealed interface Trigger {
                                 "primary", (all, node) -> isIn(node, Server.Phase.PRIMARY),
                                 "standby", (all, node) -> isIn(node, Server.Phase.STANDBY),
                                 "streaming", (all, node) -> node.server().isStreaming(),
+                                "listed", When::isListed,
                                 "down", (all, node) -> isIn(node, Server.Phase.DOWN)));
 
         boolean holds(Cluster cluster) {
@@ -59,6 +61,10 @@ sealed interface Trigger {
 
         private static boolean isLeader(Cluster cluster, Node node) {
             return cluster.store().holder().filter(node.name()::equals).isPresent();
+        }
+
+        private static boolean isListed(Cluster cluster, Node node) {
+            return ClusterCodec.view(cluster.store().snapshot()).sync().isVoter(node.name());
         }
 
         private static boolean isIn(Node node, Server.Phase phase) {

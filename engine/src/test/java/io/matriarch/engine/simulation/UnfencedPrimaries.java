@@ -2,8 +2,10 @@ package io.matriarch.engine.simulation;
 
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Knows which primaries nothing could have stopped in time, and under which assumption. */
 final class UnfencedPrimaries implements Observer {
@@ -16,6 +18,9 @@ final class UnfencedPrimaries implements Observer {
 
     /** An entry lasts until the member renews its lease or stops accepting writes. */
     private final Map<Node, Assumption> reasons = new HashMap<>();
+
+    /** Members that have told the others that they left maintenance mode. */
+    private final Set<Node> resumed = new HashSet<>();
 
     UnfencedPrimaries(Cluster cluster, Leases leases, Elections elections) {
         this.leases = leases;
@@ -45,6 +50,12 @@ final class UnfencedPrimaries implements Observer {
 
     @Override
     public void atStore(Node winner, StoreCall.Operation operation) {
+        if (operation.verb() == StoreCall.Verb.TOUCH
+                && winner.isDaemonRunning()
+                && winner.announcesFencing()) {
+            resumed.add(winner);
+            reasons.remove(winner, Assumption.MAINTENANCE_MODE);
+        }
         if (operation.proves() == 0 || operation.holderBefore().isPresent()) {
             return;
         }
@@ -79,6 +90,9 @@ final class UnfencedPrimaries implements Observer {
     void update() {
         for (Node node : cluster.nodes()) {
             Server server = node.server();
+            if (cluster.store().pauseBeganAt() > 0 && node.seesPause()) {
+                resumed.remove(node);
+            }
             if (!server.isAlive()) {
                 reasons.remove(node);
             } else if (server.isOrWasPrimary() || server.isBeingPromoted()) {
@@ -93,6 +107,7 @@ final class UnfencedPrimaries implements Observer {
 
     private boolean wasLastToldToPause(Node node) {
         return cluster.store().pauseBeganAt() > 0
+                && !resumed.contains(node)
                 && (node.seesPause()
                         || Boolean.TRUE.equals(node.server().remembered().get("pause")));
     }

@@ -11,4 +11,9 @@ record WalEnd(Timeline timeline, long position) {
     long extentOn(Timeline branch) {
         return timeline.extentOf(branch, position);
     }
+
+    /** Whether this WAL has every record of the other. */
+    boolean contains(WalEnd other) {
+        return extentOn(other.timeline.writtenOn(other.position)) >= other.position;
+    }
 }
