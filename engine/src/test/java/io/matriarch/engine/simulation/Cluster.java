@@ -6,6 +6,7 @@ import io.matriarch.engine.port.PeerPort;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.PostgresPort;
 import io.matriarch.engine.port.StorePort;
+import io.matriarch.spi.Scope;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
@@ -29,6 +30,7 @@ final class Cluster implements Observer {
     private final Map<String, Node> nodes = new LinkedHashMap<>();
     private final List<Observer> observers = new ArrayList<>();
     private final BitSet rules = new BitSet();
+    private Optional<Cluster> neighbor = Optional.empty();
     private final Map<String, IntSummaryStatistics> edits = new HashMap<>();
 
     /** Puts something between a member and its ports: how bugs are planted. */
@@ -59,14 +61,33 @@ final class Cluster implements Observer {
             Wrapping wrapping,
             long bytesPerSecond,
             boolean drifting) {
+        this(world, factory, wrapping, bytesPerSecond, drifting, StoreService.SCOPE);
+    }
+
+    private Cluster(
+            World world,
+            ManagedMember.Factory factory,
+            Wrapping wrapping,
+            long bytesPerSecond,
+            boolean drifting,
+            Scope scope) {
         this.world = world;
         this.factory = factory;
         this.wrapping = wrapping;
         this.drifting = drifting;
         this.network = new Network(world);
         this.fleet = new Fleet(world, network, bytesPerSecond);
-        this.store = new StoreService(world);
+        this.store = new StoreService(world, scope);
         store.onRecovery(() -> nodes.values().forEach(Node::storeReconnected));
+    }
+
+    /** An empty cluster with the same scope, whose members can reach the members of this one. */
+    Cluster inOtherNamespace() {
+        Scope scope = new Scope("/test/", StoreService.SCOPE.name());
+        Cluster other = new Cluster(world, factory, Wrapping.NONE, 0, false, scope);
+        other.neighbor = Optional.of(this);
+        other.fleet.reach(fleet);
+        return other;
     }
 
     Node add(String name, Tags tags, Map<String, Object> bootstrap) {
@@ -80,7 +101,8 @@ final class Cluster implements Observer {
     }
 
     Optional<Node> find(String name) {
-        return Optional.ofNullable(nodes.get(name));
+        Node own = nodes.get(name);
+        return own != null ? Optional.of(own) : neighbor.flatMap(other -> other.find(name));
     }
 
     Collection<Node> nodes() {

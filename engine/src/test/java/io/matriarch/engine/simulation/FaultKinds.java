@@ -129,6 +129,8 @@ final class FaultKinds {
                 of("take-base-backup MEMBER", c -> c.faults().takeBaseBackup(c.node())),
                 of("reinit-from-backup MEMBER", c -> Faults.reinitialize(c.node(), false)),
                 of("take-snapshot MEMBER", c -> c.faults().takeSnapshot(c.node())),
+                of("start-snapshot-elsewhere MEMBER", c -> c.faults().startCopy(c.node()))
+                        .endedBy(c -> c.faults().stopCopies()),
                 of("restore-snapshot MEMBER", c -> c.faults().restoreSnapshot(c.node()))
                         .endedBy(c -> c.node().startDaemon()));
     }

@@ -4,9 +4,12 @@ import io.matriarch.engine.port.MemberControl.RestartOrder;
 import io.matriarch.spi.EntryKind;
 import io.matriarch.spi.Snapshot;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** The effects of those {@link FaultKinds} that need state or several calls. Nothing is random. */
 final class Faults {
@@ -14,6 +17,7 @@ final class Faults {
     private final World world;
     private final Map<String, Snapshot> backups = new HashMap<>();
     private final Map<Node, DataImage> snapshots = new HashMap<>();
+    private final List<SnapshotCopy> copies = new ArrayList<>();
     private final Expectations expectations;
     private Timing timing;
     private Optional<SecondSite> secondSite = Optional.empty();
@@ -67,8 +71,21 @@ final class Faults {
     }
 
     void restoreSnapshot(Node node) {
+        withSnapshot(node, node::restoreSnapshot);
+    }
+
+    void startCopy(Node node) {
+        withSnapshot(node, image -> copies.add(new SnapshotCopy(cluster, node, image)));
+    }
+
+    void stopCopies() {
+        copies.forEach(SnapshotCopy::stop);
+        copies.clear();
+    }
+
+    private void withSnapshot(Node node, Consumer<DataImage> action) {
         if (snapshots.containsKey(node)) {
-            node.restoreSnapshot(snapshots.get(node));
+            action.accept(snapshots.get(node));
         } else {
             world.violated(ScenarioPlayer.NOT_PLAYABLE, node.name() + " has no snapshot");
         }
@@ -241,6 +258,7 @@ final class Faults {
     void end() {
         ended = true;
         expectations.end();
+        stopCopies();
         secondSite.ifPresent(SecondSite::end);
         timing = timing.without("standby_cluster");
         cluster.fleet().settle();

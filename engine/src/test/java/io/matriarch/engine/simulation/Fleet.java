@@ -21,6 +21,7 @@ final class Fleet {
     private Optional<Server> elsewhere = Optional.empty();
     private Runnable afterSettling = () -> {};
     private Optional<DataImage> baseBackup = Optional.empty();
+    private Optional<Fleet> neighbor = Optional.empty();
     private int systemIds;
     private long settledAt = -1;
 
@@ -57,7 +58,13 @@ final class Fleet {
     }
 
     Optional<Server> find(String name) {
-        return Optional.ofNullable(servers.get(name));
+        Server own = servers.get(name);
+        return own != null ? Optional.of(own) : neighbor.flatMap(other -> other.find(name));
+    }
+
+    /** These servers can also connect to those of another cluster. */
+    void reach(Fleet other) {
+        neighbor = Optional.of(other);
     }
 
     /** The named server, unless it has left the address in this URL. */

@@ -1,9 +1,6 @@
 package io.matriarch.engine.simulation;
 
 import io.matriarch.engine.codec.ClusterCodec;
-import io.matriarch.engine.model.ClusterView;
-import io.matriarch.engine.model.HistoryLine;
-import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.SyncState;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.spi.EntryKind;
@@ -301,21 +298,11 @@ final class LossChecks implements Observer, World.Watcher {
 
     /** The history key shows a later timeline, which does not descend from this one. */
     private boolean isAbandoned(Timeline timeline) {
-        ClusterView view = ClusterCodec.view(cluster.store().snapshot());
-        List<HistoryLine> lines = view.history().orElse(List.of());
-        int newest =
-                cluster.nodes().stream()
+        int latest = ClusterCodec.view(cluster.store().snapshot()).timeline();
+        return timeline.number() < latest
+                && cluster.nodes().stream()
                         .map(node -> node.server().timeline())
-                        .filter(it -> switchpoints(it.history()).equals(switchpoints(lines)))
-                        .mapToInt(Timeline::number)
-                        .max()
-                        .orElse(view.timeline());
-        return timeline.number() < newest
-                && lines.stream().noneMatch(line -> line.timeline() == timeline.number());
-    }
-
-    private static List<Lsn> switchpoints(List<HistoryLine> lines) {
-        return lines.stream().map(HistoryLine::switchedAt).toList();
+                        .anyMatch(it -> it.number() == latest && !it.descendsFrom(timeline));
     }
 
     // ---- R3: a planned step gives no acknowledged row away

@@ -18,7 +18,7 @@ final class MaintenanceFaults {
     }
 
     void injectOne() {
-        switch ((int) random.between(0, 13)) {
+        switch ((int) random.between(0, 14)) {
             case 0, 1 -> generator.withPrimary(this::restoreBaseBackup);
             case 2, 3, 4 -> restoreSnapshot(generator.likelyPrimary(0.3));
             case 5 -> generator.injectBetween(1_000, 60_000, "power-off-all");
@@ -27,6 +27,7 @@ final class MaintenanceFaults {
             case 10 -> generator.withStandby(this::stallCheckpointer);
             case 11 -> generator.withStandby(this::cascade);
             case 12 -> changeAddresses();
+            case 13 -> generator.withStandby(this::startSnapshotElsewhere);
             default -> generator.withPrimary(this::killDaemonAfterResume);
         }
     }
@@ -69,6 +70,16 @@ final class MaintenanceFaults {
                     maybePowerOffPrimary(10_000);
                     generator.injectBetween(500, 45_000, "restore-snapshot", node);
                 });
+    }
+
+    private void startSnapshotElsewhere(Node standby) {
+        if (!standby.isPeer()) {
+            generator.inject("take-snapshot", standby);
+            generator.later(
+                    1_000,
+                    20_000,
+                    () -> generator.injectFor(40_000, "start-snapshot-elsewhere", standby));
+        }
     }
 
     private void stopDaemons() {

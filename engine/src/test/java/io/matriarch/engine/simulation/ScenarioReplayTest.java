@@ -98,6 +98,20 @@ class ScenarioReplayTest {
                 .contains(ScenarioPlayer.NOT_PLAYABLE);
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "expect-primary b 5s",
+                "expect-commit 5s",
+                "expect-downtime-below 5s",
+                "expect-leader a"
+            })
+    void anExpectationThatIsNotMetFailsTheRun(String step) {
+        String steps = "at 20s: power-off a\nafter 0s: " + step + "\nafter 60s: end-faults";
+
+        assertThat(play(steps).violation().map(Violation::invariant)).contains("P10");
+    }
+
     @Test
     void aClusterThatNeverGetsItsFirstPrimaryFailsTheRun() {
         assertThat(

@@ -85,6 +85,7 @@ final class Server {
     private final Hang hang;
     private int addressChanges;
     private boolean setBack;
+    private boolean receivedWal;
     private boolean longRecovery;
     private boolean recoversPrimary;
     private long singleUserUntil;
@@ -585,6 +586,11 @@ final class Server {
         return setBack;
     }
 
+    /** It has ever got WAL from another server, by streaming or as files. */
+    boolean hasReceivedWal() {
+        return receivedWal;
+    }
+
     /** The directory as it is now. */
     DataImage image() {
         fleet.settle();
@@ -1006,6 +1012,7 @@ final class Server {
             return;
         }
         if (connectedAt.get() <= now) {
+            receivedWal |= source.get().position > position;
             // The receiver asks for the files before it asks for WAL.
             newest = Math.max(newest, source.get().timeline.number());
             if (setBack && !tempo.mute) {
@@ -1060,6 +1067,7 @@ final class Server {
                 && !tempo.mute
                 && source.systemId.equals(systemId)
                 && source.timeline.continues(timeline, position, source.position)) {
+            receivedWal |= source.position > position;
             position = source.position;
             timeline = source.timeline;
             newest = Math.max(newest, timeline.number());

@@ -37,6 +37,7 @@ final class StoreClient implements StorePort {
     private final Map<Lane, Deque<Call<?>>> waiting = new EnumMap<>(Lane.class);
     private long sendingAt;
     private boolean missedHints;
+    private Set<String> reportedMembers = Set.of();
     private Consumer<Set<EntryKind>> listener = hint -> {};
 
     StoreClient(World world, StoreService service, Node node, DaemonLane lane) {
@@ -61,7 +62,7 @@ final class StoreClient implements StorePort {
         dcs =
                 service.provider()
                         .open(
-                                StoreService.config(Optional.of(node.name()), timing, sending),
+                                service.config(Optional.of(node.name()), timing, sending),
                                 this::hint);
     }
 
@@ -75,7 +76,7 @@ final class StoreClient implements StorePort {
 
     @Override
     public Scope scope() {
-        return StoreService.SCOPE;
+        return service.scope();
     }
 
     @Override
@@ -103,7 +104,20 @@ final class StoreClient implements StorePort {
             missedHints = true;
             return;
         }
-        lane.timer(node.noise("DCS watch").millis(1, 40), () -> listener.accept(changed));
+        lane.timer(node.noise("DCS watch").millis(1, 40), () -> report(changed));
+    }
+
+    private void report(Set<EntryKind> changed) {
+        boolean reported =
+                changed.isEmpty() || changed.stream().anyMatch(service.kind()::reportsRewriteOf);
+        if (!reported && changed.contains(EntryKind.MEMBER)) {
+            Set<String> members = service.snapshot().members().keySet();
+            reported = !members.equals(reportedMembers);
+            reportedMembers = members;
+        }
+        if (reported) {
+            listener.accept(changed);
+        }
     }
 
     /** The watch is connected again: whatever was missed, look. */

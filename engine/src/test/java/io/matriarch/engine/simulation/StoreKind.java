@@ -1,5 +1,6 @@
 package io.matriarch.engine.simulation;
 
+import io.matriarch.spi.EntryKind;
 import java.time.Duration;
 
 /** How the leases of each store end, as {@code docs/dcs.md} tells it. */
@@ -41,6 +42,15 @@ enum StoreKind {
 
     boolean restsInAnOutage() {
         return rests;
+    }
+
+    /** Whether its watch reports a new value of such a key. New and deleted member keys always are. */
+    boolean reportsRewriteOf(EntryKind key) {
+        return this != ETCD
+                || switch (key) {
+                    case MEMBER, STATUS, HISTORY, FAILSAFE -> false;
+                    default -> true;
+                };
     }
 
     boolean mayEndEarly() {

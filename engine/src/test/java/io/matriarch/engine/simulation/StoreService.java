@@ -34,6 +34,7 @@ final class StoreService {
     static final Scope SCOPE = new Scope("/service/", "sim");
 
     private final World world;
+    private final Scope scope;
     private final LeaseClock clock;
     private MemoryStore store;
     private MemoryDcsProvider provider;
@@ -66,7 +67,8 @@ final class StoreService {
     private Optional<String> forcedBy = Optional.empty();
     private long wipedAt = Long.MIN_VALUE / 2;
 
-    StoreService(World world) {
+    StoreService(World world, Scope scope) {
+        this.scope = scope;
         this.world = world;
         this.clock = new LeaseClock(world);
         startEmpty();
@@ -86,6 +88,10 @@ final class StoreService {
         STOPPED,
         /** Connections are accepted and nothing is answered. */
         FROZEN
+    }
+
+    Scope scope() {
+        return scope;
     }
 
     StoreKind kind() {
@@ -288,8 +294,8 @@ final class StoreService {
         return config(member, DcsSettings.defaults(), world);
     }
 
-    static DcsConfig config(Optional<String> member, DcsSettings timing, Ticker ticker) {
-        return new DcsConfig(SCOPE, member, new Section("memory", Map.of()), timing, ticker);
+    DcsConfig config(Optional<String> member, DcsSettings timing, Ticker ticker) {
+        return new DcsConfig(scope, member, new Section("memory", Map.of()), timing, ticker);
     }
 
     /** Call after each operation: sessions end by themselves, on true time. */
@@ -314,7 +320,7 @@ final class StoreService {
     /** Who holds the lease by the store's own word. */
     Optional<String> holder() {
         if (holderChanged) {
-            holder = store.holder(SCOPE);
+            holder = store.holder(scope);
             holderChanged = false;
         }
         return holder;
@@ -322,7 +328,7 @@ final class StoreService {
 
     Snapshot snapshot() {
         if (known.isEmpty()) {
-            known = Optional.of(operator.read(SCOPE, soon()));
+            known = Optional.of(operator.read(scope, soon()));
         }
         return known.get();
     }
@@ -436,12 +442,12 @@ final class StoreService {
 
     /** A store that breaks its promise: the record vanishes before its time. */
     void loseLeader() {
-        store.delete(SCOPE, EntryKind.LEADER.key());
+        store.delete(scope, EntryKind.LEADER.key());
     }
 
     /** The record suddenly carries another name. */
     void replaceLeader(String name) {
-        store.put(SCOPE, EntryKind.LEADER.key(), name);
+        store.put(scope, EntryKind.LEADER.key(), name);
     }
 
     /** All that it knew is gone, and it serves on. */

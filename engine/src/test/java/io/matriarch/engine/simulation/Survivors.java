@@ -75,7 +75,6 @@ final class Survivors implements Observer, World.Watcher {
     private void observePrimary(Server primary) {
         if (served.isEmpty() || served.get(served.size() - 1) != primary.timeline()) {
             served.add(primary.timeline());
-            whenLastWritable = Optional.empty();
         }
         boolean writable = primary.commits().names().count() == 0;
         for (Server other : cluster.fleet().servers()) {
