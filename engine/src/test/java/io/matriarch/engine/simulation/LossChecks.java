@@ -204,13 +204,19 @@ final class LossChecks implements Observer, World.Watcher {
                 && !Checks.helpless(other)
                 && cluster.network().talks(other.name(), holder.name())
                 && holder.server().position() - other.server().position() < 1_000_000
-                && commitsWaitedFor(other);
+                && commitsWaitedFor(other, holder);
     }
 
     /** With a synchronous mode on, nobody else may have all that was acknowledged. */
-    private boolean commitsWaitedFor(Node node) {
+    private boolean commitsWaitedFor(Node node, Node holder) {
         SyncState sync = ClusterCodec.view(cluster.store().snapshot()).sync();
-        return sync.isEmpty() || sync.isVoter(node.name());
+        long confirming =
+                cluster.nodes().stream()
+                        .filter(n -> n != holder && sync.isVoter(n.name()))
+                        .filter(n -> n.isDaemonRunning() && n.server().isUp() && !n.server().isSetBack())
+                        .filter(n -> cluster.network().talks(node.name(), n.name()))
+                        .count();
+        return sync.isEmpty() || sync.isVoter(node.name()) && confirming > sync.quorum();
     }
 
     // ---- P7: a member that asks the store in a spin

@@ -123,6 +123,33 @@ class PlantedLossTest {
     }
 
     @Test
+    void s3DoesNotExemptASnapshotThatIsOlderThanTheFloor() {
+        promoteSnapshotOfStandby(40);
+
+        assertCaught("S3");
+    }
+
+    @Test
+    void s3ExemptsARecentSnapshot() {
+        promoteSnapshotOfStandby(5);
+
+        assertOnlyAssumed(Assumption.RECENT_SNAPSHOT);
+    }
+
+    private void promoteSnapshotOfStandby(int ageSeconds) {
+        startSynchronous();
+        dcs.put(EntryKind.SYNC, "{\"leader\":\"a\",\"sync_standby\":\"b\"}");
+        DataImage snapshot = script.server("b").image();
+        keepLease(ageSeconds);
+        script.node("a").loseMachine();
+        script.node("b").restoreSnapshot(snapshot);
+        script.node("b").startDaemon();
+        script.server("b").launch(() -> {});
+        script.pass(31);
+        promote("b");
+    }
+
+    @Test
     void s4AReachableStandbyHasMore() {
         start();
         losePrimaryWhileCIsBehind();

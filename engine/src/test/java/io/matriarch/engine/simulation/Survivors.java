@@ -35,6 +35,7 @@ final class Survivors implements Observer, World.Watcher {
     private Optional<WalEnd> finalPosition = Optional.empty();
 
     private long rolledBackAt;
+    private long renewedByPrimaryAt;
 
     Survivors(Cluster cluster) {
         this.cluster = cluster;
@@ -47,6 +48,9 @@ final class Survivors implements Observer, World.Watcher {
     public void atStore(Node node, StoreCall.Operation operation) {
         Server server = node.server();
         if (operation.proves() > 0) {
+            if (server.phase() == Server.Phase.PRIMARY) {
+                renewedByPrimaryAt = cluster.world().nanos();
+            }
             finalPosition = Optional.empty();
         } else if (operation.verb() == StoreCall.Verb.RELEASE
                 && operation.applied()
@@ -99,7 +103,14 @@ final class Survivors implements Observer, World.Watcher {
     }
 
     boolean hasEligibleMember() {
-        return candidates().stream().anyMatch(this::isEligible);
+        return !mayHaveMissedALeader() && candidates().stream().anyMatch(this::isEligible);
+    }
+
+    /** After the DCS was emptied, only the response of the lost member rules out that it led. */
+    private boolean mayHaveMissedALeader() {
+        return cluster.store().wipedWithin(cluster.world().nanos() - renewedByPrimaryAt)
+                && !syncSets().isEmpty()
+                && cluster.nodes().stream().anyMatch(Node::isLost);
     }
 
     private boolean isEligible(Node node) {
