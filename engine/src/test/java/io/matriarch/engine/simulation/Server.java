@@ -586,7 +586,7 @@ final class Server {
         return setBack;
     }
 
-    /** It has ever got WAL from another server, by streaming or as files. */
+    /** It has ever got WAL from a member. The source of a standby cluster is configured, and no member. */
     boolean hasReceivedWal() {
         return receivedWal;
     }
@@ -1012,7 +1012,7 @@ final class Server {
             return;
         }
         if (connectedAt.get() <= now) {
-            receivedWal |= source.get().position > position;
+            receivedWal |= source.get().position > position && !upstream.get().isOtherSite();
             // The receiver asks for the files before it asks for WAL.
             newest = Math.max(newest, source.get().timeline.number());
             if (setBack && !tempo.mute) {

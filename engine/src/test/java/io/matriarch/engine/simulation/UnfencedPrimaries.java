@@ -50,7 +50,9 @@ final class UnfencedPrimaries implements Observer {
 
     @Override
     public void atStore(Node winner, StoreCall.Operation operation) {
+        // If another member leads already, this primary is being stopped and the overlap is older.
         if (operation.verb() == StoreCall.Verb.TOUCH
+                && cluster.store().holder().filter(name -> !name.equals(winner.name())).isEmpty()
                 && winner.isDaemonRunning()
                 && winner.announcesFencing()) {
             resumed.add(winner);
