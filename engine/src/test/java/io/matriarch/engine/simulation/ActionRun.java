@@ -210,7 +210,7 @@ final class ActionRun {
                 });
     }
 
-    private void fill(Member source, Upstream follow) { 
+    private void fill(Member source, Upstream follow) {
         if (!beginFilling()) {
             return;
         }

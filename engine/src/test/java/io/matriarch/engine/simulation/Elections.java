@@ -122,7 +122,10 @@ final class Elections implements Observer {
             recovering.forget();
             underreportedAtElection.clear();
             standbys.keySet().stream()
-                    .filter(it -> operation.sentAt() - underreportedAt.getOrDefault(it, NEVER) < STEADY)
+                    .filter(
+                            it ->
+                                    operation.sentAt() - underreportedAt.getOrDefault(it, NEVER)
+                                            < STEADY)
                     .forEach(underreportedAtElection::add);
         }
     }
@@ -160,8 +163,8 @@ final class Elections implements Observer {
 
     /**
      * The standbys that the winner could reach from shortly before its election until now, each
-     * with the WAL that it had at the start of that time. Also the last leader, if the winner had to
-     * wait for its recovery.
+     * with the WAL that it had at the start of that time. Also the last leader, if the winner had
+     * to wait for its recovery.
      */
     Map<Node, WalEnd> reachableCopies(Node winner) {
         Map<Node, WalEnd> standbys =

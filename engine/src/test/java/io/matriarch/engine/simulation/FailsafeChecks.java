@@ -82,7 +82,7 @@ final class FailsafeChecks implements World.Watcher {
                                                 && !node.isLeaving()
                                                 && !node.orderedWithin(STEADY)
                                                 && named.contains(node.name())
- && key.contains(node.options().apiUrl()));
+                                                && key.contains(node.options().apiUrl()));
         boolean connected =
                 cluster.nodes().stream()
                         .allMatch(

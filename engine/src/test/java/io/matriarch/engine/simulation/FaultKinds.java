@@ -67,9 +67,7 @@ final class FaultKinds {
                 dcsOutage("stop-dcs", StoreService.State.STOPPED),
                 dcsOutage("freeze-dcs", StoreService.State.FROZEN),
                 of("expire-lease", c -> c.dcs().endLeaseEarly()),
-                of(
-                        "extend-leases SECONDS",
-                        c -> c.dcs().prolongLeases(c.seconds())),
+                of("extend-leases SECONDS", c -> c.dcs().prolongLeases(c.seconds())),
                 of("back-up-dcs NEW_BACKUP", c -> c.faults().backUpDcs(c.argument())),
                 of("restore-dcs-keys BACKUP", c -> c.faults().restoreDcsKeys(c.argument())),
                 of("restore-dcs BACKUP", c -> c.faults().restoreDcs(c.argument())),

@@ -213,7 +213,11 @@ final class LossChecks implements Observer, World.Watcher {
         long confirming =
                 cluster.nodes().stream()
                         .filter(n -> n != holder && sync.isVoter(n.name()))
-                        .filter(n -> n.isDaemonRunning() && n.server().isUp() && !n.server().isSetBack())
+                        .filter(
+                                n ->
+                                        n.isDaemonRunning()
+                                                && n.server().isUp()
+                                                && !n.server().isSetBack())
                         .filter(n -> cluster.network().talks(node.name(), n.name()))
                         .count();
         return sync.isEmpty() || sync.isVoter(node.name()) && confirming > sync.quorum();

@@ -91,7 +91,9 @@ final class MaintenanceFaults {
         for (Node node : cluster.nodes()) {
             if (random.chance(0.8)) {
                 generator.later(
-                        0, spread, () -> generator.injectBetween(3_000, 60_000, "stop-daemon", node));
+                        0,
+                        spread,
+                        () -> generator.injectBetween(3_000, 60_000, "stop-daemon", node));
             }
         }
     }

@@ -42,8 +42,7 @@ final class ModelPeers implements PeerPort {
         long there = latency.millis(1, 15);
         long back = latency.chance(0.02) ? latency.millis(20, 1_500) : latency.millis(1, 15);
         boolean silent =
-                peer.filter(p -> cluster.network().passes(node.name(), p.name()))
-                                .isEmpty();
+                peer.filter(p -> cluster.network().passes(node.name(), p.name())).isEmpty();
         if (silent) {
             unanswered(budget, to);
             return;

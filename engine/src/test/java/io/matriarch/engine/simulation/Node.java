@@ -70,9 +70,7 @@ final class Node {
     }
 
     private MemberOptions options(
-            Tags tags,
-            Optional<Map<String, Object>> bootstrap,
-            List<String> unkept) {
+            Tags tags, Optional<Map<String, Object>> bootstrap, List<String> unkept) {
         return new MemberOptions(
                 name,
                 StoreService.SCOPE.name(),

@@ -51,7 +51,8 @@ final class RecoveringLeader {
     /** The last leader, if it has been recovering since that time and the winner must wait. */
     Optional<Node> awaitedBy(Node winner, long since) {
         StoreService store = cluster.store();
-        long limitBegan = cluster.world().nanos() + MARGIN - winner.setting("primary_start_timeout");
+        long limitBegan =
+                cluster.world().nanos() + MARGIN - winner.setting("primary_start_timeout");
         boolean timeLeft = leaseHeldAt > limitBegan || !winner.isOlderThan(limitBegan);
         ClusterView view = ClusterCodec.view(store.snapshot());
         boolean waits =

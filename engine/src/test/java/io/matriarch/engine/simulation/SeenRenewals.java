@@ -50,8 +50,7 @@ final class SeenRenewals implements Observer {
     /** Whether the running daemon of the reader can know that the holder's lease is still valid. */
     boolean sawRecently(Node reader, Node holder) {
         Renewal renewal = seen.get(reader);
-        long lease =
-                Math.min(shortest(reader, "ttl"), shortest(reader, "short_ttl"));
+        long lease = Math.min(shortest(reader, "ttl"), shortest(reader, "short_ttl"));
         return renewal != null
                 && renewal.holder.equals(holder.name())
                 && reader.isOlderThan(renewal.after)

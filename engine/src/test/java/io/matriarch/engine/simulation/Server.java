@@ -357,7 +357,10 @@ final class Server {
                 .map(
                         other ->
                                 Map.<String, Object>of(
-                                        "application_name", other.name, "state", other.setBack ? "catchup" : "streaming"))
+                                        "application_name",
+                                        other.name,
+                                        "state",
+                                        other.setBack ? "catchup" : "streaming"))
                 .toList();
     }
 
@@ -368,7 +371,10 @@ final class Server {
 
     /** The best position of whoever streams from here. */
     Optional<Long> confirmed() {
-        return standbys().stream().filter(it -> !it.setBack).map(Server::received).max(Long::compare);
+        return standbys().stream()
+                .filter(it -> !it.setBack)
+                .map(Server::received)
+                .max(Long::compare);
     }
 
     /** Whoever streams from here. */
@@ -586,7 +592,10 @@ final class Server {
         return setBack;
     }
 
-    /** It has ever got WAL from a member. The source of a standby cluster is configured, and no member. */
+    /**
+     * It has ever got WAL from a member. The source of a standby cluster is configured, and no
+     * member.
+     */
     boolean hasReceivedWal() {
         return receivedWal;
     }
@@ -1034,7 +1043,9 @@ final class Server {
         } else {
             take(source, 0);
             // A standby without an upstream may be behind too.
-            setBack = source.phase != Phase.PRIMARY && (source.setBack || source.connectedAt.isEmpty());
+            setBack =
+                    source.phase != Phase.PRIMARY
+                            && (source.setBack || source.connectedAt.isEmpty());
         }
     }
 

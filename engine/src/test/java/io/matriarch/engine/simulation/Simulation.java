@@ -147,7 +147,8 @@ final class Simulation {
         if (operator.needsBackup()) {
             return;
         }
-        Duration bound = RECOVERY.plusSeconds(timing.longestTtl(cluster))
+        Duration bound =
+                RECOVERY.plusSeconds(timing.longestTtl(cluster))
                         .plusSeconds(timing.longestLoopWait(cluster));
         BooleanSupplier serves = () -> cluster.servingPrimary().isPresent();
         boolean served =

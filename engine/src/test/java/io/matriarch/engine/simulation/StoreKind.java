@@ -44,7 +44,9 @@ enum StoreKind {
         return rests;
     }
 
-    /** Whether its watch reports a new value of such a key. New and deleted member keys always are. */
+    /**
+     * Whether its watch reports a new value of such a key. New and deleted member keys always are.
+     */
     boolean reportsRewriteOf(EntryKind key) {
         return this != ETCD
                 || switch (key) {

@@ -194,7 +194,8 @@ final class Survivors implements Observer, World.Watcher {
         Optional<Term> term = term();
         int read = term.flatMap(it -> it.timelines().inDcs()).map(Branch::timeline).orElse(0);
         boolean dcsIsOlder = timelineInDcs().filter(timeline -> timeline < read).isPresent();
-        return Stream.concat(Stream.of(inDcs).filter(any -> !dcsIsOlder), term.map(inTerm).stream());
+        return Stream.concat(
+                Stream.of(inDcs).filter(any -> !dcsIsOlder), term.map(inTerm).stream());
     }
 
     /** The newest term on a surviving disk, unless the DCS shows a later promotion. */
