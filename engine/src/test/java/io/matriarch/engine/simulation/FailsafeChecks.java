@@ -82,7 +82,7 @@ final class FailsafeChecks implements World.Watcher {
                                                 && !node.isLeaving()
                                                 && !node.orderedWithin(STEADY)
                                                 && named.contains(node.name())
-                                                && key.contains(node.options().apiUrl()));
+                                                && node.server().listensAt(key));
         boolean connected =
                 cluster.nodes().stream()
                         .allMatch(
