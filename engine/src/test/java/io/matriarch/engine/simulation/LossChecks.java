@@ -204,13 +204,23 @@ final class LossChecks implements Observer, World.Watcher {
                 && !Checks.helpless(other)
                 && cluster.network().talks(other.name(), holder.name())
                 && holder.server().position() - other.server().position() < 1_000_000
-                && commitsWaitedFor(other);
+                && commitsWaitedFor(other, holder);
     }
 
     /** With a synchronous mode on, nobody else may have all that was acknowledged. */
-    private boolean commitsWaitedFor(Node node) {
+    private boolean commitsWaitedFor(Node node, Node holder) {
         SyncState sync = ClusterCodec.view(cluster.store().snapshot()).sync();
-        return sync.isEmpty() || sync.isVoter(node.name());
+        long confirming =
+                cluster.nodes().stream()
+                        .filter(n -> n != holder && sync.isVoter(n.name()))
+                        .filter(
+                                n ->
+                                        n.isDaemonRunning()
+                                                && n.server().isUp()
+                                                && !n.server().isSetBack())
+                        .filter(n -> cluster.network().talks(node.name(), n.name()))
+                        .count();
+        return sync.isEmpty() || sync.isVoter(node.name()) && confirming > sync.quorum();
     }
 
     // ---- P7: a member that asks the store in a spin
@@ -270,7 +280,8 @@ final class LossChecks implements Observer, World.Watcher {
             Timeline own = node.server().timeline();
             boolean ended =
                     server.timeline() != own && own.descendsFrom(server.timeline())
-                            || isLeftFor(server.timeline(), own);
+                            || isLeftFor(server.timeline(), own)
+                            || isAbandoned(server.timeline());
             // Patroni cannot report the WAL that it has not replayed since a restart.
             long theirs = other.isPeer() ? server.reportedPosition() : server.position();
             // Positions on two branches do not compare. S4 judges such an election by the commits.
@@ -293,6 +304,15 @@ final class LossChecks implements Observer, World.Watcher {
     private boolean isLeftFor(Timeline left, Timeline own) {
         int latest = ClusterCodec.view(cluster.store().snapshot()).timeline();
         return left.number() < latest && latest <= own.number();
+    }
+
+    /** The history key shows a later timeline, which does not descend from this one. */
+    private boolean isAbandoned(Timeline timeline) {
+        int latest = ClusterCodec.view(cluster.store().snapshot()).timeline();
+        return timeline.number() < latest
+                && cluster.nodes().stream()
+                        .map(node -> node.server().timeline())
+                        .anyMatch(it -> it.number() == latest && !it.descendsFrom(timeline));
     }
 
     // ---- R3: a planned step gives no acknowledged row away
