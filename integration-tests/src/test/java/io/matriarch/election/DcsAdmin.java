@@ -2,12 +2,14 @@ package io.matriarch.election;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.matriarch.lab.Lab;
 import io.matriarch.lab.MemberFile;
 import io.matriarch.lab.Signals;
 import io.matriarch.lab.ToolRun;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -25,6 +27,26 @@ final class DcsAdmin {
     String get(String key) throws IOException, InterruptedException {
         return etcdctl(
                 "get", "--print-value-only", MemberFile.NAMESPACE + MemberFile.SCOPE + "/" + key);
+    }
+
+    /** The standbys that the {@code /sync} key in etcd lists. */
+    List<String> listedStandbys() throws IOException, InterruptedException {
+        String names = new ObjectMapper().readTree(get("sync")).path("sync_standby").asText("");
+        return names.isEmpty() ? List.of() : List.of(names.split(","));
+    }
+
+    /** Waits until the leader key in etcd is gone. */
+    void awaitNoLeader() {
+        cluster.await("the leader key to expire", () -> get("leader").isEmpty());
+    }
+
+    /** Waits until the primary has renewed its lease in etcd with the WAL position it has now. */
+    void awaitRenewal(Node primary) throws SQLException {
+        long position = Long.parseLong(primary.value("select pg_current_wal_lsn() - '0/0'"));
+        ObjectMapper json = new ObjectMapper();
+        cluster.await(
+                "a renewal of the lease",
+                () -> json.readTree(get("status")).path("optime").asLong() >= position);
     }
 
     /** Deletes all keys of the cluster in etcd, while the members keep running. */

@@ -67,10 +67,40 @@ public final class Node {
 
     /** Puts another member's name into this member's configuration file. */
     void takeNameOf(Node other) throws IOException {
-        Path file = lab.directory().resolve(name() + ".yml");
-        Files.writeString(
-                file,
-                Files.readString(file).replace("\nname: " + name(), "\nname: " + other.name()));
+        editConfiguration("\nname: " + name(), "\nname: " + other.name());
+    }
+
+    Path configuration() {
+        return lab.directory().resolve(name() + ".yml");
+    }
+
+    /** Replaces text in the configuration file. The daemon reads the file at its next start. */
+    void editConfiguration(String text, String replacement) throws IOException {
+        String yaml = Files.readString(configuration());
+        assertThat(yaml).contains(text);
+        Files.writeString(configuration(), yaml.replace(text, replacement));
+    }
+
+    /** Copies the data directory while the member is frozen, like a file system snapshot. */
+    void snapshot(Path target) throws IOException, InterruptedException, LabException {
+        List<Long> frozen = new ArrayList<>(List.of(daemon().pid(), postmaster()));
+        for (long pid : frozen) {
+            Signals.freeze(pid);
+        }
+        try {
+            for (ProcessHandle child :
+                    ProcessHandle.of(postmaster()).orElseThrow().children().toList()) {
+                Signals.freeze(child.pid());
+                frozen.add(0, child.pid());
+            }
+            Shell.copy(dataDirectory(), target);
+        } finally {
+            for (long pid : frozen) {
+                Signals.thaw(pid);
+            }
+        }
+        // The process that this file names would not exist on another machine.
+        Files.delete(target.resolve("postmaster.pid"));
     }
 
     Process daemon() {
@@ -208,10 +238,14 @@ public final class Node {
     public HttpResponse<String> request(String method, String path, String body)
             throws IOException, InterruptedException {
         return HTTP.send(
-                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + member.restPort() + path))
+                HttpRequest.newBuilder(url(path))
                         .timeout(Duration.ofSeconds(10))
                         .method(method, HttpRequest.BodyPublishers.ofString(body))
                         .build(),
                 HttpResponse.BodyHandlers.ofString());
+    }
+
+    URI url(String path) {
+        return URI.create("http://127.0.0.1:" + member.restPort() + path);
     }
 }

@@ -11,6 +11,9 @@ public final class Plans {
     /** Seconds. Short enough for quick tests, and long enough for a busy machine. */
     static final int TTL = 10;
 
+    /** Seconds. For tests that wait for several leases to expire, and run one at a time. */
+    static final int SHORT_TTL = 6;
+
     static final int LOOP_WAIT = 2;
 
     private static final String MAXIMUM_LAG = "maximum_lag_on_failover: 1048576";

@@ -217,6 +217,11 @@ public final class TestCluster implements AfterEachCallback {
         polling(what).until(condition);
     }
 
+    /** Like {@link #await}, for a condition that the product must reach within a time limit. */
+    void awaitWithin(Duration limit, String what, Callable<Boolean> condition) {
+        polling(what).atMost(limit).until(condition);
+    }
+
     /** Repeats a check for the given time. */
     public void during(Duration time, ThrowingRunnable check) throws Throwable {
         long end = System.nanoTime() + time.toNanos();

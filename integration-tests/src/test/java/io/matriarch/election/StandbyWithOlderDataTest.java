@@ -1,0 +1,110 @@
+package io.matriarch.election;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.lab.LabPlan;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/**
+ * The only standby in strict mode gets older data, and the leader loses power before that standby
+ * has caught up. The standby is still in {@code /sync}, but it lacks acknowledged commits.
+ */
+@Tag("real")
+@Tag("long")
+class StandbyWithOlderDataTest {
+    /** The restore takes until the test creates the file "finish-restore". */
+    private static final String RESTORE =
+            """
+            set -e
+            cd "$(dirname "$0")"
+            touch restore-started
+            until [ -e finish-restore ]; do sleep 0.1; done
+            cp -a backup/. node2
+            """;
+
+    @RegisterExtension final TestCluster cluster = TestCluster.failingFast();
+
+    private Node primary;
+    private Node standby;
+
+    @Test
+    void aStandbyThatWasReinitializedFromAnOldBackupIsNotPromoted() throws Throwable {
+        // The script does not exist yet, so the first clone is a base backup.
+        String methods =
+                """
+                create_replica_methods: [backup, basebackup]
+                  backup: {command: sh %s/restore.sh, no_params: true}"""
+                        .formatted(TestCluster.DIRECTORY);
+        start(Plans.withPostgresql(strict(), "node2", methods));
+        cluster.run(
+                cluster.lab().binaries().postgres().resolve("pg_basebackup").toString(),
+                "--dbname=postgresql://replicator:%s@%s"
+                        .formatted(cluster.lab().password(), primary.address()),
+                "--checkpoint=fast",
+                "--pgdata=" + file("backup"));
+        Files.writeString(file("restore.sh"), RESTORE);
+        primary.commitRows("acknowledged");
+
+        HttpResponse<String> response = standby.request("POST", "/reinitialize", "{}");
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+        cluster.await("the restore", () -> Files.exists(file("restore-started")));
+        primary.kill();
+        Files.createFile(file("finish-restore"));
+
+        assertClusterWaitsForTheFormerLeader();
+    }
+
+    /** The snapshot includes matriarch.term, so the member keeps its ID. */
+    @Test
+    void aStandbyThatWasRevertedToAnOldSnapshotIsNotPromoted() throws Throwable {
+        start(strict());
+        standby.snapshot(file("snapshot"));
+        assertThat(file("snapshot/matriarch.term")).exists();
+        primary.commitRows("acknowledged");
+        cluster.dcs().awaitRenewal(primary);
+
+        standby.stop();
+        Shell.copy(file("snapshot"), standby.dataDirectory());
+        primary.kill();
+        standby.start();
+
+        assertClusterWaitsForTheFormerLeader();
+    }
+
+    private static LabPlan strict() {
+        return Plans.withTtl(Plans.strict(Plans.synchronous()), Plans.SHORT_TTL).withMembers(2);
+    }
+
+    private void start(LabPlan plan) throws Exception {
+        primary = cluster.start(plan);
+        standby = cluster.awaitSynchronous(primary, cluster.others(primary));
+    }
+
+    private Path file(String name) {
+        return cluster.lab().directory().resolve(name);
+    }
+
+    private void assertClusterWaitsForTheFormerLeader() throws Throwable {
+        cluster.await("the standby to run on old data", () -> standby.rows("acknowledged") == 0);
+        cluster.await("the lease to expire", () -> !cluster.dcs().get("leader").equals(primary.name()));
+        cluster.during(
+                Duration.ofSeconds(Plans.SHORT_TTL),
+                () ->
+                        assertThat(standby.isPrimary())
+                                .as("the standby without the acknowledged rows is a primary")
+                                .isFalse());
+
+        primary.start();
+
+        assertThat(cluster.awaitPrimary(cluster.nodes()).name()).isEqualTo(primary.name());
+        assertThat(primary.rows("acknowledged")).isEqualTo(TestCluster.ROWS);
+        cluster.await(
+                "the rows on the standby", () -> standby.rows("acknowledged") == TestCluster.ROWS);
+    }
+}
