@@ -2,7 +2,9 @@ package io.matriarch.election;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.lab.Signals;
+import io.matriarch.lab.LabPlan;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -19,6 +21,14 @@ class QuorumHandoverTest {
     /** Less than the lease, so a handover that waits for any timeout takes too long. */
     private static final Duration HANDOVER = Duration.ofSeconds(Plans.TTL - 2);
 
+    /** Delays the shutdown of PostgreSQL until the test creates the file "finish-stop". */
+    private static final String BEFORE_STOP =
+            """
+            cd "$(dirname "$0")"
+            touch stop-started
+            until [ -e finish-stop ]; do sleep 0.1; done
+            """;
+
     @RegisterExtension final TestCluster cluster = TestCluster.failingFast();
 
     private Node leader;
@@ -27,7 +37,7 @@ class QuorumHandoverTest {
 
     @Test
     void aSwitchoverDoesNotWaitForAStandbyWhoseDaemonHasDied() throws Throwable {
-        start();
+        start(Plans.quorum());
         try (Workload workload = Workload.start(cluster, List.of(leader, successor))) {
             workload.awaitCommits(leader);
             third.killDaemon();
@@ -51,21 +61,21 @@ class QuorumHandoverTest {
 
     @Test
     void theLastStandbyLeadsAfterTheLeaderAndTheOtherStandbyWereStoppedTogether() throws Throwable {
-        start();
+        String script = "before_stop: sh " + TestCluster.DIRECTORY + "/before-stop.sh";
+        start(Plans.withPostgresql(Plans.quorum(), "node1", script));
+        Path directory = cluster.lab().directory();
+        Files.writeString(directory.resolve("before-stop.sh"), BEFORE_STOP);
         leader.commitRows("acknowledged");
 
-        // A slow shutdown checkpoint fixes the order: the leader stops changing /sync, the standby
-        // exits, and only then the leader hands over.
-        long checkpointer =
-                Long.parseLong(leader.value("select pid from pg_stat_activity where backend_type = 'checkpointer'"));
-        Signals.freeze(checkpointer);
+        // The script fixes the order: the leader stops changing /sync, the standby exits, and only
+        // then the leader hands over.
         try {
             leader.daemon().destroy();
-            cluster.await("the leader to begin its shutdown", () -> !leader.isPrimary());
+            cluster.await("the shutdown", () -> Files.exists(directory.resolve("stop-started")));
             third.stop();
             assertThat(cluster.dcs().listedStandbys()).contains(third.name());
         } finally {
-            Signals.thaw(checkpointer);
+            Files.createFile(directory.resolve("finish-stop"));
         }
         cluster.await("the leader to exit", () -> !leader.daemon().isAlive());
 
@@ -73,8 +83,8 @@ class QuorumHandoverTest {
         assertThat(successor.rows("acknowledged")).isEqualTo(TestCluster.ROWS);
     }
 
-    private void start() throws Exception {
-        leader = cluster.start(Plans.quorum());
+    private void start(LabPlan plan) throws Exception {
+        leader = cluster.start(plan);
         successor = cluster.awaitSynchronous(leader, List.of(cluster.node("node2")));
         third = cluster.awaitSynchronous(leader, List.of(cluster.node("node3")));
     }

@@ -64,8 +64,11 @@ class StandbyWithOlderDataTest {
     @Test
     void aStandbyThatWasRevertedToAnOldSnapshotIsNotPromoted() throws Throwable {
         start(strict());
+        Path term = standby.dataDirectory().resolve("matriarch.term");
+        cluster.await(
+                "a saved term that lists the standby",
+                () -> Files.readString(term).contains("\"standbys\":[\"node2\"]"));
         standby.snapshot(file("snapshot"));
-        assertThat(file("snapshot/matriarch.term")).exists();
         primary.commitRows("acknowledged");
         cluster.dcs().awaitRenewal(primary);
 
@@ -102,9 +105,13 @@ class StandbyWithOlderDataTest {
 
         primary.start();
 
-        assertThat(cluster.awaitPrimary(cluster.nodes()).name()).isEqualTo(primary.name());
-        assertThat(primary.rows("acknowledged")).isEqualTo(TestCluster.ROWS);
-        cluster.await(
-                "the rows on the standby", () -> standby.rows("acknowledged") == TestCluster.ROWS);
+        // The standby may lead now, once it has fetched the former leader's WAL.
+        assertThat(cluster.awaitPrimary(cluster.nodes()).rows("acknowledged"))
+                .isEqualTo(TestCluster.ROWS);
+        for (Node node : cluster.nodes()) {
+            cluster.await(
+                    "the rows on " + node.name(),
+                    () -> node.rows("acknowledged") == TestCluster.ROWS);
+        }
     }
 }
