@@ -57,7 +57,8 @@ class ChangedLeaseTest {
     /** The daemon is frozen, so its primary accepts writes until the guardian stops it. */
     @Test
     void aLengthenedLeaseIsWaitedOutAfterTheLeaderKeyIsDeleted() throws Throwable {
-        Node primary = cluster.start(Plans.withTtl(Plans.asynchronous(), SHORT_LEASE).withMembers(2));
+        Node primary =
+                cluster.start(Plans.withTtl(Plans.asynchronous(), SHORT_LEASE).withMembers(2));
         try (Workload workload = Workload.start(cluster)) {
             setLease(primary, LONG_LEASE);
             workload.awaitCommits(primary);
@@ -83,7 +84,11 @@ class ChangedLeaseTest {
         for (Node node : cluster.nodes()) {
             cluster.await(
                     "a lease of " + seconds + " s on " + node.name(),
-                    () -> node.request("GET", "/metrics", "").body().lines().anyMatch(line -> line.matches(metric)));
+                    () ->
+                            node.request("GET", "/metrics", "")
+                                    .body()
+                                    .lines()
+                                    .anyMatch(line -> line.matches(metric)));
         }
     }
 }

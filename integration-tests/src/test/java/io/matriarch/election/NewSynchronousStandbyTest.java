@@ -33,7 +33,8 @@ class NewSynchronousStandbyTest {
 
         // After a regular read of the DCS, the following one is a whole loop_wait away.
         long lastRead = status(next).path("dcs_last_seen").asLong();
-        cluster.await("a read of the DCS", () -> status(next).path("dcs_last_seen").asLong() > lastRead);
+        cluster.await(
+                "a read of the DCS", () -> status(next).path("dcs_last_seen").asLong() > lastRead);
         long receiver = former.disconnectFrom(leader);
         try {
             cluster.await(
@@ -54,7 +55,10 @@ class NewSynchronousStandbyTest {
     }
 
     private static boolean isInOwnTerm(Node node) throws Exception {
-        return status(node).at("/matriarch/election/term/sync/standbys/0").asText().equals(node.name());
+        return status(node)
+                .at("/matriarch/election/term/sync/standbys/0")
+                .asText()
+                .equals(node.name());
     }
 
     private static JsonNode status(Node node) throws Exception {

@@ -47,7 +47,8 @@ class PowerLossOfAllMembersTest {
                 standby.start();
             }
             for (Node standby : standbys) {
-                cluster.await(standby.name() + " to run", () -> standby.rows("not replicated") == 0);
+                cluster.await(
+                        standby.name() + " to run", () -> standby.rows("not replicated") == 0);
             }
             cluster.during(
                     Duration.ofSeconds(5),
@@ -78,7 +79,10 @@ class PowerLossOfAllMembersTest {
         try (Workload workload = Workload.start(cluster, List.of(leader))) {
             cluster.await(
                     "a commit that waits",
-                    () -> !leader.column("select 1 from pg_stat_activity where wait_event = 'SyncRep'").isEmpty());
+                    () ->
+                            !leader.column(
+                                            "select 1 from pg_stat_activity where wait_event = 'SyncRep'")
+                                    .isEmpty());
             cluster.dcs().awaitRenewal(leader);
             leader.kill();
             assertThat(workload.commits()).as("commits without a standby").isEmpty();
@@ -105,7 +109,9 @@ class PowerLossOfAllMembersTest {
         Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwxr-xr-x"));
         node.editConfiguration(
                 "  pgpass:",
-                "  bin_name: {postgres: " + binaries.toRealPath().relativize(script) + "}\n  pgpass:");
+                "  bin_name: {postgres: "
+                        + binaries.toRealPath().relativize(script)
+                        + "}\n  pgpass:");
     }
 
     private Path file(String name) {

@@ -53,7 +53,9 @@ class QuorumHandoverTest {
             cluster.awaitWithin(
                     HANDOVER,
                     "a commit on the candidate",
-                    () -> workload.commits().stream().anyMatch(commit -> commit.member().equals(successor.name())));
+                    () ->
+                            workload.commits().stream()
+                                    .anyMatch(commit -> commit.member().equals(successor.name())));
             workload.assertNoLoss(successor);
             workload.assertNoSplitBrain();
         }

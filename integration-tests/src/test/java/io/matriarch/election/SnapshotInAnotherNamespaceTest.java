@@ -29,7 +29,9 @@ class SnapshotInAnotherNamespaceTest {
         cluster.awaitReplication(primary, cluster.others(primary));
         cluster.await(
                 "a term with all members",
-                () -> Files.readString(standby.dataDirectory().resolve("matriarch.term")).contains("node3"));
+                () ->
+                        Files.readString(standby.dataDirectory().resolve("matriarch.term"))
+                                .contains("node3"));
         Node copy = configureInAnotherNamespace(standby);
         standby.snapshot(copy.dataDirectory());
         primary.execute("delete from commits");

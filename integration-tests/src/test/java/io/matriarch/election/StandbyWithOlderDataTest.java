@@ -95,7 +95,8 @@ class StandbyWithOlderDataTest {
 
     private void assertClusterWaitsForTheFormerLeader() throws Throwable {
         cluster.await("the standby to run on old data", () -> standby.rows("acknowledged") == 0);
-        cluster.await("the lease to expire", () -> !cluster.dcs().get("leader").equals(primary.name()));
+        cluster.await(
+                "the lease to expire", () -> !cluster.dcs().get("leader").equals(primary.name()));
         cluster.during(
                 Duration.ofSeconds(Plans.SHORT_TTL),
                 () ->
