@@ -14,9 +14,6 @@ import java.util.stream.Stream;
  * would then vote as if it had never voted before.
  */
 final class MemberFolder {
-    /** Holds the term and the vote. */
-    private static final String VOTE = "raft-meta";
-
     private static final String LOG_PREFIX = "log_";
     private static final String SNAPSHOTS = "sm";
     private static final String GROUP_NAME = "\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}";
@@ -120,11 +117,7 @@ final class MemberFolder {
         return folder.resolve("joining");
     }
 
-    /**
-     * Whether this member took part before; if not, what is left of another try is removed.
-     *
-     * @throws IOException also if a part of what it knew is missing, so that it must not vote
-     */
+    /** Whether this member took part before; if not, what is left of another try is removed. */
     static boolean prepare(Path folder) throws IOException {
         Path data = data(folder);
         // Ratis would start every group that it finds here.
@@ -138,15 +131,6 @@ final class MemberFolder {
             setAside(data);
         }
         if (joined && holdsEntries(data)) {
-            if (!Files.exists(data.resolve("current").resolve(VOTE))) {
-                throw new IOException(
-                        data
-                                + " has a Raft log but no "
-                                + VOTE
-                                + " file, so this member's last vote is unknown; empty "
-                                + folder
-                                + ", and this member will rejoin the Raft group");
-            }
             return true;
         }
         remove(data);
@@ -168,7 +152,8 @@ final class MemberFolder {
         SnapshotFiles.force(data.getParent());
     }
 
-    private static Path data(Path folder) throws IOException {
+    /** The directory in which Ratis keeps the member's group. */
+    static Path data(Path folder) throws IOException {
         return folder.resolve(group(folder).toString());
     }
 

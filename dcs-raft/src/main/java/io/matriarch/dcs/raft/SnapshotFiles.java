@@ -2,13 +2,16 @@ package io.matriarch.dcs.raft;
 
 import io.matriarch.dcs.raft.machine.Machine;
 import io.matriarch.dcs.raft.machine.SnapshotCodec;
+import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.regex.Matcher;
@@ -72,7 +75,7 @@ final class SnapshotFiles {
         byte[] state = Files.readAllBytes(file.getPath());
         Optional<MD5Hash> noted = Optional.ofNullable(file.getFileDigest());
         if (noted.isPresent() && !noted.get().equals(checksum(state))) {
-            throw unusable("the snapshot " + file.getPath() + " is damaged (wrong checksum)");
+            throw new DamagedFileException(file.getPath(), "its checksum is wrong");
         }
         return Optional.of(new Saved(decoded(file.getPath(), state), latest.get().getTermIndex()));
     }
@@ -81,7 +84,7 @@ final class SnapshotFiles {
         try {
             return SnapshotCodec.decode(state);
         } catch (IllegalArgumentException e) {
-            throw unusable("the snapshot " + file + " cannot be read (" + e.getMessage() + ")");
+            throw new DamagedFileException(file, ErrorText.of(e), e);
         }
     }
 
@@ -92,9 +95,25 @@ final class SnapshotFiles {
             return;
         }
         try (Stream<Path> files = Files.list(folder)) {
-            if (files.anyMatch(SnapshotFiles::isSnapshot)) {
-                throw unusable("a snapshot in " + folder + " or its checksum is damaged");
+            List<Path> snapshots = files.filter(SnapshotFiles::isSnapshot).toList();
+            for (Path snapshot : snapshots) {
+                checkChecksumFile(snapshot);
             }
+            if (!snapshots.isEmpty()) {
+                throw new IOException("could not read the snapshots in \"" + folder + "\"");
+            }
+        }
+    }
+
+    private static void checkChecksumFile(Path snapshot) throws IOException {
+        Path file = MD5FileUtil.getDigestFileForFile(snapshot.toFile()).toPath();
+        try {
+            MD5FileUtil.readStoredMd5ForFile(snapshot.toFile());
+        } catch (IOException e) {
+            if (!Files.isReadable(file)) {
+                throw new AccessDeniedException(file.toString());
+            }
+            throw new DamagedFileException(file, "it does not contain the snapshot's checksum", e);
         }
     }
 
@@ -125,10 +144,9 @@ final class SnapshotFiles {
         try (Stream<Path> files = Files.list(member.getStorageDir().getCurrentDir().toPath())) {
             OptionalLong first = files.flatMapToLong(SnapshotFiles::firstEntry).min();
             if (first.isPresent() && first.getAsLong() > covered + 1) {
-                throw unusable(
-                        "a snapshot is missing in "
-                                + folder()
-                                + ": the log begins with entry "
+                throw new DamagedFileException(
+                        folder(),
+                        "a snapshot is missing, and the log begins with entry "
                                 + first.getAsLong());
             }
         }
@@ -139,14 +157,6 @@ final class SnapshotFiles {
         return segment.matches()
                 ? LongStream.of(Long.parseLong(segment.group(1)))
                 : LongStream.empty();
-    }
-
-    private IOException unusable(String what) {
-        return new IOException(
-                what
-                        + "; empty "
-                        + member.getStorageDir().getRoot().getParent()
-                        + ", and this member will copy the data from the other Raft members");
     }
 
     private Path folder() {

@@ -187,6 +187,9 @@ final class StoreMember implements AutoCloseable, RatisMachine.Events {
         newest.offer(group);
         monitor.leaveIfReplaced(folder);
         group = MemberFolder.group(folder);
+        if (MemberFolder.hasData(folder)) {
+            new StorageRepair(settings, folder, wire).run(monitor.contacts());
+        }
         return MemberFolder.prepare(folder);
     }
 

@@ -8,8 +8,11 @@ import ch.qos.logback.core.AppenderBase;
 import io.matriarch.conformance.Opening;
 import io.matriarch.conformance.server.LoopbackPorts;
 import io.matriarch.conformance.server.ServerProcesses;
+import io.matriarch.dcs.raft.machine.Command;
+import io.matriarch.dcs.raft.machine.Reply;
 import io.matriarch.spi.Deadline;
 import io.matriarch.spi.Section;
+import io.matriarch.spi.Ticker;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +25,8 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.SnapshotManagementRequest;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.LifeCycle;
 import org.slf4j.LoggerFactory;
@@ -31,6 +36,8 @@ import org.slf4j.LoggerFactory;
  * {@link RaftCluster}, but cannot be frozen or killed.
  */
 final class InProcessCluster implements AutoCloseable {
+    private static final String PATH = "/test";
+
     private final Path directory;
     private final List<Address> addresses = new ArrayList<>();
     private final Map<Integer, StoreMember> running = new HashMap<>();
@@ -98,6 +105,26 @@ final class InProcessCluster implements AutoCloseable {
                                 () -> ending.getLifeCycleState() == LifeCycle.State.CLOSED));
     }
 
+    /**
+     * Stops the member and leaves its files as they were while it ran. A clean stop would write a
+     * snapshot and purge the log.
+     */
+    void crash(int member) throws IOException {
+        Path image = directory.resolve("image");
+        copy(data(member), image);
+        stop(member);
+        wipe(member);
+        Files.move(image, data(member));
+    }
+
+    static void copy(Path from, Path to) throws IOException {
+        try (Stream<Path> files = Files.walk(from)) {
+            for (Path file : files.toList()) {
+                Files.copy(file, to.resolve(from.relativize(file)));
+            }
+        }
+    }
+
     /** Deletes the data of a stopped member. */
     void wipe(int member) throws IOException {
         try (Stream<Path> files = Files.walk(data(member))) {
@@ -105,6 +132,58 @@ final class InProcessCluster implements AutoCloseable {
                 Files.delete(file);
             }
         }
+    }
+
+    /** The member's subdirectory of its {@code raft.data_dir}. */
+    Path folder(int member) {
+        return data(member).resolve(Group.id(address(member)).toString());
+    }
+
+    /** The directory with the log and the snapshots, for a group that was never recovered. */
+    Path groupDirectory(int member) {
+        return folder(member).resolve(GroupIdentity.ORIGINAL.toString());
+    }
+
+    /** Makes a running member write a snapshot and purge its closed segments. */
+    void takeSnapshot(int member) throws IOException {
+        RaftServer server = running.get(member).server().orElseThrow();
+        SnapshotManagementRequest request =
+                SnapshotManagementRequest.newCreate(
+                        ClientId.randomId(), server.getId(), Group.ID, 1, 60_000, 1);
+        assertThat(server.snapshotManagement(request).isSuccess()).isTrue();
+    }
+
+    /** Writes a key through the Raft leader. */
+    void put(String key) {
+        Command put = new Command.Put(PATH, key, Optional.of(key), new Command.Condition.Always());
+        try (Wire wire = new Wire(Optional.empty(), Map.of())) {
+            new Submission(wire, addresses, Ticker.system()).write(put, "write", patience());
+        }
+    }
+
+    /** Reads the keys of {@link #put} through the Raft leader. */
+    List<String> keys() {
+        try (Wire wire = new Wire(Optional.empty(), Map.of())) {
+            Submission raft = new Submission(wire, addresses, Ticker.system());
+            Reply reply = raft.read(new Command.Read(PATH), "read", patience()).reply();
+            return ((Reply.View) reply).entries().stream().map(Reply.Found::key).toList();
+        }
+    }
+
+    /** Waits until a running member has applied this key. */
+    void awaitKey(int member, String key) throws IOException {
+        RaftServer server = running.get(member).server().orElseThrow();
+        RatisMachine machine = (RatisMachine) server.getDivision(Group.ID).getStateMachine();
+        await(
+                address(member) + " has the key " + key,
+                () ->
+                        machine.inspect(state -> state.values(List.of(key)))
+                                .getOrDefault(PATH, Map.of())
+                                .containsKey(key));
+    }
+
+    private static Deadline patience() {
+        return Opening.within(180);
     }
 
     private Path data(int member) {
@@ -120,7 +199,7 @@ final class InProcessCluster implements AutoCloseable {
     }
 
     static void await(String what, BooleanSupplier condition) {
-        Deadline deadline = Opening.within(180);
+        Deadline deadline = patience();
         while (!condition.getAsBoolean()) {
             assertThat(deadline.passed()).as("timed out waiting until " + what).isFalse();
             ServerProcesses.pause();

@@ -1,7 +1,6 @@
 package io.matriarch.dcs.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -56,15 +55,6 @@ class MemberFolderTest {
         write("current/raft-meta.conf");
         assertThat(MemberFolder.prepare(folder)).isFalse();
         assertThat(data).doesNotExist();
-    }
-
-    @Test
-    void aLogWithoutAVoteIsLeftToTheOperator() throws IOException {
-        Path log = write("current/log_0-10");
-        assertThatThrownBy(() -> MemberFolder.prepare(folder))
-                .isInstanceOf(IOException.class)
-                .hasMessageContaining("empty " + folder);
-        assertThat(log).exists();
     }
 
     @Test

@@ -92,9 +92,8 @@ class RatisMachineTest {
 
     private void refused(String says) {
         assertThatThrownBy(this::opened)
-                .isInstanceOf(IOException.class)
-                .hasMessageContaining(says)
-                .hasMessageContaining("empty " + folder.resolve("member") + ", and");
+                .isInstanceOf(DamagedFileException.class)
+                .hasMessageContaining(says);
     }
 
     private Path snapshot() throws IOException {
@@ -120,13 +119,13 @@ class RatisMachineTest {
         // The clock: any value of it makes sense.
         bytes[5] ^= 1;
         Files.write(file, bytes);
-        refused(file + " is damaged");
+        refused(file + "\" is damaged");
     }
 
     @Test
     void aDamagedChecksumDoesNotMakeAnEmptyMember() throws IOException {
         Files.writeString(snapshot().resolveSibling("snapshot.3_50.md5"), "nothing");
-        refused("or its checksum is damaged");
+        refused("snapshot.3_50.md5\" is damaged");
     }
 
     /** As after a crash while a snapshot of the leader took the place of the own ones. */
