@@ -9,8 +9,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
-import org.apache.ratis.conf.Parameters;
-import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.thirdparty.io.grpc.ClientCall;
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
@@ -37,19 +35,13 @@ final class ControlService {
     /**
      * @param recover returns the reason for a refusal
      */
-    static void addTo(
-            Parameters server,
-            NewestGroup newest,
-            Function<GroupIdentity, Optional<String>> recover) {
-        ServerServiceDefinition service =
-                ServerServiceDefinition.builder(NAME)
-                        .addMethod(IDENTIFY, handler(empty -> newest.get().toString()))
-                        .addMethod(
-                                RECOVER,
-                                handler(id -> recover.apply(GroupIdentity.parse(id)).orElse("")))
-                        .build();
-        GrpcConfigKeys.Server.setServicesCustomizer(
-                server, (builder, types) -> builder.addService(service));
+    static ServerServiceDefinition of(
+            NewestGroup newest, Function<GroupIdentity, Optional<String>> recover) {
+        return ServerServiceDefinition.builder(NAME)
+                .addMethod(IDENTIFY, handler(empty -> newest.get().toString()))
+                .addMethod(
+                        RECOVER, handler(id -> recover.apply(GroupIdentity.parse(id)).orElse("")))
+                .build();
     }
 
     /** The client's side of one request. */

@@ -14,7 +14,10 @@ final class MemberPreflight {
 
     static void check(RaftSettings settings, Path folder) {
         try {
-            Files.createDirectories(folder);
+            if (!Files.isDirectory(folder)) {
+                Files.createDirectories(folder);
+                SnapshotFiles.force(folder.toAbsolutePath().getParent());
+            }
         } catch (IOException e) {
             throw new DcsException.Misconfigured(
                     "could not write to raft.data_dir \""

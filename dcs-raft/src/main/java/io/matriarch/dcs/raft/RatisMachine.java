@@ -6,6 +6,7 @@ import io.matriarch.dcs.raft.machine.ReplyCodec;
 import io.matriarch.dcs.raft.machine.RequestCodec;
 import io.matriarch.dcs.raft.machine.SnapshotCodec;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -17,6 +18,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.server.storage.RaftStorageDirectory;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.StateMachineStorage;
 import org.apache.ratis.statemachine.TransactionContext;
@@ -43,6 +45,7 @@ final class RatisMachine extends BaseStateMachine {
     private final Watchers watchers = new Watchers();
     private final Events events;
     private Machine machine = new Machine();
+    private volatile LogDirectory logDirectory;
 
     RatisMachine(Events events) {
         this.events = events;
@@ -56,17 +59,58 @@ final class RatisMachine extends BaseStateMachine {
                         () -> {
                             super.initialize(server, group, raftStorage);
                             snapshots.open(raftStorage).ifPresent(this::restore);
+                            syncAtStart(raftStorage.getStorageDir());
                         });
     }
 
+    /** Ratis may just have created these directories. */
+    private void syncAtStart(RaftStorageDirectory storage) throws IOException {
+        logDirectory = new LogDirectory(storage.getCurrentDir().toPath());
+        logDirectory.sync();
+        SnapshotFiles.force(storage.getRoot().toPath());
+        SnapshotFiles.force(storage.getRoot().toPath().getParent());
+    }
+
+    /** Makes the last write of {@code raft-meta} durable, or throws and stops the member. */
+    void syncVote() {
+        try {
+            logDirectory.sync();
+        } catch (IOException e) {
+            throw reported(e);
+        }
+    }
+
+    private UncheckedIOException reported(IOException failure) {
+        events.broken(failure);
+        return new UncheckedIOException(failure);
+    }
+
+    /** Ratis waits for this before it acknowledges entries, which may be in a new segment. */
+    @Override
+    public CompletableFuture<Void> flush(long index) {
+        try {
+            logDirectory.syncIfChanged();
+            return CompletableFuture.completedFuture(null);
+        } catch (IOException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /** Ratis calls this before it replaces the member's snapshots with a received one. */
     @Override
     public void pause() {
+        try {
+            snapshots.syncReceived();
+        } catch (IOException e) {
+            throw reported(e);
+        }
         getLifeCycle().transition(LifeCycle.State.PAUSING);
         getLifeCycle().transition(LifeCycle.State.PAUSED);
     }
 
     @Override
     public void reinitialize() throws IOException {
+        snapshots.syncInstalled();
         snapshots.load().ifPresent(this::restore);
         if (getLifeCycleState() == LifeCycle.State.PAUSED) {
             getLifeCycle().transition(LifeCycle.State.STARTING);
@@ -149,6 +193,8 @@ final class RatisMachine extends BaseStateMachine {
 
     @Override
     public void notifyLeaderChanged(RaftGroupMemberId self, RaftPeerId leader) {
+        // A new leader has not sent an entry yet, and a follower has not acknowledged one.
+        syncVote();
         if (!self.getPeerId().equals(leader)) {
             events.follows();
         }

@@ -185,6 +185,20 @@ final class SnapshotFiles {
                 new SingleFileSnapshotInfo(new FileInfo(file, checksum), last));
     }
 
+    /** Ratis receives a snapshot in a temporary directory, and does not sync it. */
+    void syncReceived() throws IOException {
+        try (Stream<Path> files = Files.walk(member.getStorageDir().getTmpDir().toPath())) {
+            for (Path file : files.toList()) {
+                force(file);
+            }
+        }
+    }
+
+    /** Makes the rename of that temporary directory durable. */
+    void syncInstalled() throws IOException {
+        force(folder().getParent());
+    }
+
     /** Makes the names in a folder last, which a file's own sync does not. */
     static void force(Path folder) throws IOException {
         try (FileChannel open = FileChannel.open(folder)) {

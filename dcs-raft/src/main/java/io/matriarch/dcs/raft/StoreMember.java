@@ -156,7 +156,11 @@ final class StoreMember implements AutoCloseable, RatisMachine.Events {
     private Optional<RaftServer> start(Path storage, boolean known) throws IOException {
         Parameters parameters = new Parameters();
         security.ifPresent(tls -> GrpcConfigKeys.TLS.setConf(parameters, tls));
-        ControlService.addTo(parameters, newest, this::requestRecovery);
+        GrpcConfigKeys.Server.setServicesCustomizer(
+                parameters,
+                (services, types) ->
+                        services.addService(ControlService.of(newest, this::requestRecovery))
+                                .intercept(new VoteInterceptor(this::syncVote)));
         RaftServer.Builder builder = RaftServer.newBuilder();
         if (known) {
             builder.setGroup(group.with(settings.members()));
@@ -179,6 +183,12 @@ final class StoreMember implements AutoCloseable, RatisMachine.Events {
         }
         server.start();
         return Optional.of(server);
+    }
+
+    private void syncVote() {
+        RaftServer.Division member =
+                division().orElseThrow(() -> new IllegalStateException(self + " has stopped"));
+        ((RatisMachine) member.getStateMachine()).syncVote();
     }
 
     /** Chooses the group, and returns whether this member has data of that group. */
