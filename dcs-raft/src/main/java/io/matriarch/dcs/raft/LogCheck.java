@@ -14,20 +14,10 @@ import java.util.stream.Stream;
 
 /**
  * Tells a torn write at the end of the Raft log from the loss of acknowledged entries. Changes no
- * file. Ratis does not make this distinction: it refuses a wrong checksum even in the last entry,
- * but accepts a closed segment that is too short, and deletes a segment whose header is zeros.
+ * file. Decision 0046 has the reasons for the rules.
  */
 final class LogCheck {
     private static final Pattern NAME = Pattern.compile("log_(?:inprogress_(\\d+)|(\\d+)-(\\d+))");
-
-    /** Something that must be removed before Ratis opens the log. */
-    sealed interface Finding {}
-
-    /**
-     * A log that ends before the snapshot does, as after a crash while the member received the
-     * snapshot. Ratis opens such a log, but cannot append to it.
-     */
-    record ObsoleteLog(List<Path> files, long snapshotIndex) implements Finding {}
 
     /**
      * The remains of an interrupted write.
@@ -35,7 +25,7 @@ final class LogCheck {
      * @param offset where they begin; 0 if the header is torn
      * @param index the first entry that the log lacks
      */
-    record TornTail(Path file, int offset, long index) implements Finding {}
+    record TornTail(Path file, int offset, long index) {}
 
     /**
      * @param last empty for the open segment
@@ -45,14 +35,12 @@ final class LogCheck {
     private LogCheck() {}
 
     /**
-     * @param snapshotIndex the last entry in the snapshot, if there is a snapshot
-     * @param votersIndex the entry that {@code raft-meta.conf} was copied from, or -1
+     * @param committed an entry that the log is known to have reached, or -1
      * @throws DamagedFileException if acknowledged entries may be missing
      */
-    static Optional<Finding> run(Path directory, OptionalLong snapshotIndex, long votersIndex)
-            throws IOException {
+    static Optional<TornTail> run(Path directory, long committed) throws IOException {
         List<Segment> segments = segments(directory);
-        Optional<Finding> torn = Optional.empty();
+        Optional<TornTail> torn = Optional.empty();
         OptionalLong next = OptionalLong.empty();
         Path lastFile = directory;
         for (Segment segment : segments) {
@@ -70,17 +58,9 @@ final class LogCheck {
             torn = check(segment, content, segment.equals(segments.get(segments.size() - 1)));
             next = OptionalLong.of(segment.last().orElse(content.nextIndex() - 1) + 1);
         }
-        // Ratis copies an entry to raft-meta.conf after its commit. Only the receiver of a snapshot
-        // can have the copy before the entry.
-        boolean mustHaveVoters = snapshotIndex.isEmpty() || torn.isPresent();
-        if (mustHaveVoters
-                && votersIndex > Math.max(next.orElse(0) - 1, snapshotIndex.orElse(-1))) {
+        if (next.orElse(0) <= committed) {
             throw new DamagedFileException(
-                    lastFile, "the log ends before the committed entry " + votersIndex);
-        }
-        if (next.isPresent() && next.getAsLong() <= snapshotIndex.orElse(-1)) {
-            List<Path> files = segments.stream().map(Segment::file).toList();
-            return Optional.of(new ObsoleteLog(files, snapshotIndex.getAsLong()));
+                    lastFile, "the log ends before the committed entry " + committed);
         }
         return torn;
     }
@@ -89,7 +69,7 @@ final class LogCheck {
         return content.tail() == Tail.CLEAN && content.nextIndex() == segment.first();
     }
 
-    private static Optional<Finding> check(Segment segment, SegmentContent content, boolean newest)
+    private static Optional<TornTail> check(Segment segment, SegmentContent content, boolean newest)
             throws DamagedFileException {
         String unreadable =
                 "entry %s at byte %s is unreadable"
@@ -110,9 +90,7 @@ final class LogCheck {
             case TORN ->
                     Optional.of(
                             new TornTail(segment.file(), content.length(), content.nextIndex()));
-            case MORE_ENTRIES ->
-                    throw new DamagedFileException(
-                            segment.file(), unreadable + ", and valid entries follow");
+            case DAMAGED -> throw new DamagedFileException(segment.file(), unreadable);
         };
     }
 

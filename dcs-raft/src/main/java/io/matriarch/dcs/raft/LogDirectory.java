@@ -31,6 +31,17 @@ final class LogDirectory {
         synced = Optional.of(listing);
     }
 
+    /**
+     * For the start. A killed process can leave entries that are only in the page cache, and Ratis
+     * acknowledges whatever it has read.
+     */
+    synchronized void syncWithFiles() throws IOException {
+        for (Path file : list().files()) {
+            SnapshotFiles.force(file);
+        }
+        sync();
+    }
+
     /** For each write of the log, where a second fsync would add to the latency. */
     synchronized void syncIfChanged() throws IOException {
         if (!synced.equals(Optional.of(list()))) {

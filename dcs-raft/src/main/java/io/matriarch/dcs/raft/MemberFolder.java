@@ -171,7 +171,8 @@ final class MemberFolder {
                 || file.getParent().getFileName().toString().equals(SNAPSHOTS);
     }
 
-    private static void remove(Path data) throws IOException {
+    /** Deletes a directory with its content, if it exists. */
+    static void remove(Path data) throws IOException {
         if (!Files.isDirectory(data)) {
             return;
         }

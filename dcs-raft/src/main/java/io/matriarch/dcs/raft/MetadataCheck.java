@@ -41,9 +41,13 @@ final class MetadataCheck {
      * Returns the index of the entry that last listed the voters, or -1 if none was committed yet.
      * Ratis ignores the file if it is damaged, and can then take the configured partners as voters.
      */
-    static long votersIndex(Path directory) throws IOException {
+    static long votersIndex(Path directory, boolean hasSnapshot) throws IOException {
         Path file = directory.resolve(VOTERS);
         if (Files.notExists(file)) {
+            if (hasSnapshot) {
+                // The log may no longer have the entry.
+                throw new DamagedFileException(file, "the file is missing");
+            }
             return -1;
         }
         String reason = "it does not list the voters";

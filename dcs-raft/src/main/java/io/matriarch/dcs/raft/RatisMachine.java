@@ -66,7 +66,7 @@ final class RatisMachine extends BaseStateMachine {
     /** Ratis may just have created these directories. */
     private void syncAtStart(RaftStorageDirectory storage) throws IOException {
         logDirectory = new LogDirectory(storage.getCurrentDir().toPath());
-        logDirectory.sync();
+        logDirectory.syncWithFiles();
         SnapshotFiles.force(storage.getRoot().toPath());
         SnapshotFiles.force(storage.getRoot().toPath().getParent());
     }

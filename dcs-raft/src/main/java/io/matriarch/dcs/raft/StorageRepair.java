@@ -1,7 +1,5 @@
 package io.matriarch.dcs.raft;
 
-import io.matriarch.dcs.raft.LogCheck.Finding;
-import io.matriarch.dcs.raft.LogCheck.ObsoleteLog;
 import io.matriarch.dcs.raft.LogCheck.TornTail;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
@@ -11,7 +9,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.util.SizeInBytes;
 import org.slf4j.Logger;
@@ -28,19 +25,18 @@ import org.slf4j.LoggerFactory;
 final class StorageRepair {
     private static final Logger LOG = LoggerFactory.getLogger(StorageRepair.class);
 
-    /** Holds everything that a repair has removed. It is never read. */
-    private static final String COPIES = "damaged";
-
     private final RaftSettings settings;
     private final Address self;
     private final Path folder;
     private final Wire wire;
+    private final DamagedCopies copies;
 
     StorageRepair(RaftSettings settings, Path folder, Wire wire) {
         this.settings = settings;
         this.self = settings.self().orElseThrow();
         this.folder = folder;
         this.wire = wire;
+        this.copies = new DamagedCopies(folder);
     }
 
     /**
@@ -55,7 +51,7 @@ final class StorageRepair {
             repairLocally(data);
         } catch (DamagedFileException damage) {
             requireQuorum(contacts, data, damage);
-            Path copy = moveAside(data);
+            Path copy = copies.move(data);
             LOG.warn(
                     "Raft member {} moved its data to \"{}\" and will copy the data from the other"
                             + " voters, because {}; check the disk",
@@ -76,45 +72,21 @@ final class StorageRepair {
                         .build()) {
             // Takes Ratis's lock, so the log of a running process is never cut.
             storage.initialize();
-            OptionalLong snapshotIndex =
+            long snapshotIndex =
                     new SnapshotFiles()
-                            .open(storage).stream()
-                                    .mapToLong(saved -> saved.last().getIndex())
-                                    .findAny();
-            Optional<Finding> finding =
-                    LogCheck.run(current, snapshotIndex, MetadataCheck.votersIndex(current));
-            if (finding.isEmpty()) {
-                return;
+                            .open(storage)
+                            .map(saved -> saved.last().getIndex())
+                            .orElse(-1L);
+            long votersIndex = MetadataCheck.votersIndex(current, snapshotIndex >= 0);
+            Optional<TornTail> torn = LogCheck.run(current, Math.max(snapshotIndex, votersIndex));
+            if (torn.isPresent()) {
+                cut(torn.get());
             }
-            if (finding.get() instanceof TornTail tail) {
-                cut(tail);
-            } else if (finding.get() instanceof ObsoleteLog log) {
-                discard(log);
-            }
-        }
-    }
-
-    private void discard(ObsoleteLog log) throws IOException {
-        for (Path file : log.files()) {
-            Path copy = moveAside(file);
-            LOG.warn(
-                    "Raft member {} moved \"{}\" to \"{}\", because its log ends before its snapshot"
-                            + " of entry {}; it continues from the snapshot",
-                    self,
-                    file,
-                    copy,
-                    log.snapshotIndex());
         }
     }
 
     private void cut(TornTail tail) throws IOException {
-        Path copy = unusedCopyOf(tail.file());
-        // On a full disk, every retry reuses this name.
-        Path partial = copy.resolveSibling("copy.tmp");
-        SnapshotFiles.write(partial, Files.readAllBytes(tail.file()));
-        Files.move(partial, copy);
-        SnapshotFiles.force(copy.getParent());
-        SnapshotFiles.force(folder);
+        Path copy = copies.copy(tail.file());
         if (tail.offset() == 0) {
             Files.delete(tail.file());
             SnapshotFiles.force(tail.file().getParent());
@@ -152,24 +124,6 @@ final class StorageRepair {
                     "%s; this member rejoins when the other voters have a quorum (%s); start them, or if they cannot form a majority, %s"
                             .formatted(damage.getMessage(), ErrorText.of(e), remedy),
                     e);
-        }
-    }
-
-    private Path moveAside(Path original) throws IOException {
-        Path copy = Files.move(original, unusedCopyOf(original));
-        SnapshotFiles.force(copy.getParent());
-        SnapshotFiles.force(folder);
-        SnapshotFiles.force(original.getParent());
-        return copy;
-    }
-
-    private Path unusedCopyOf(Path original) throws IOException {
-        Path copies = Files.createDirectories(folder.resolve(COPIES));
-        for (int number = 1; ; number++) {
-            Path copy = copies.resolve(original.getFileName() + "." + number);
-            if (!Files.exists(copy)) {
-                return copy;
-            }
         }
     }
 }

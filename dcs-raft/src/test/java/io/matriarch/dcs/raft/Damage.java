@@ -16,8 +16,8 @@ enum Damage {
     TAIL_ZERO_FILLED(
             Target.OPEN,
             bytes -> Arrays.copyOf(Arrays.copyOf(bytes, end(bytes) - 5), bytes.length + 4096)),
-    TAIL_BAD_CHECKSUM(Target.OPEN, bytes -> flip(bytes, end(bytes) - 1)),
-    TAIL_GARBAGE_AFTER_ZEROS(
+    LAST_ENTRY_BAD_CHECKSUM(Target.OPEN, bytes -> flip(bytes, end(bytes) - 1)),
+    GARBAGE_AFTER_ZEROS(
             Target.OPEN,
             bytes -> flip(Arrays.copyOf(bytes, bytes.length + 600), bytes.length + 512)),
     MIDDLE_BAD_CHECKSUM(Target.OPEN, bytes -> flip(bytes, 20)),

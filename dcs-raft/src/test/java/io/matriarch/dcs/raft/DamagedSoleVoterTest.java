@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
 import org.junit.jupiter.api.AfterAll;
@@ -73,7 +74,7 @@ class DamagedSoleVoterTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "Raft", "Raft\0\0\0\0\0\0", "Rxxxxxxxxx"})
+    @ValueSource(strings = {"", "Raft", "Raft\0\0\0\0\0\0"})
     void aNewSegmentWithATornHeaderIsRemoved(String content) throws IOException {
         Path open = Damage.Target.OPEN.in(data);
         long first = Long.parseLong(open.getFileName().toString().replaceAll("\\D", ""));
@@ -112,19 +113,28 @@ class DamagedSoleVoterTest {
         assertThat(file).hasBinaryContent(damaged);
     }
 
-    /** A clean stop writes a snapshot of the last entry. */
-    @ParameterizedTest
-    @EnumSource(names = {"TAIL_CUT_SHORT", "TAIL_BAD_CHECKSUM"})
-    void aLogThatEndsBeforeTheSnapshotIsSetAside(Damage damage) throws IOException {
+    /** A clean stop writes a snapshot of the last entry, so that entry had been synced. */
+    @Test
+    void aLogThatEndsBeforeTheSnapshotIsNotTorn() throws IOException {
         cluster.start(0);
         cluster.put("first");
         cluster.stop(0);
-        Path file = damage.applyTo(data);
+        Path file = Damage.Target.OPEN.in(data);
+        Files.write(file, Arrays.copyOf(Files.readAllBytes(file), (int) Files.size(file) - 50));
+        assertRefused(file);
+    }
 
-        cluster.start(0);
+    @Test
+    void aMissingOpenSegmentIsNoticed() throws IOException {
+        Files.delete(Damage.Target.OPEN.in(data));
+        assertRefused(Damage.Target.CLOSED.in(data));
+    }
 
-        assertThat(cluster.keys()).containsExactlyInAnyOrderElementsOf(KEYS);
-        assertThat(cluster.folder(0).resolve("damaged/" + file.getFileName() + ".1")).exists();
+    @Test
+    void aMissingListOfVotersIsNoticed() throws IOException {
+        Path voters = Damage.Target.VOTERS.in(data);
+        Files.delete(voters);
+        assertRefused(voters);
     }
 
     @Test

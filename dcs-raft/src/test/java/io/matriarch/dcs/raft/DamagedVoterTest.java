@@ -55,14 +55,14 @@ class DamagedVoterTest {
     @Test
     void aVoterWithATornTailCountsAgain() throws IOException {
         cluster.crash(0);
-        Damage.TAIL_BAD_CHECKSUM.applyTo(cluster.groupDirectory(0));
+        Damage.TAIL_ZERO_FILLED.applyTo(cluster.groupDirectory(0));
         cluster.start(0);
         cluster.awaitLog(0, "embedded Raft started");
         assertCountsAgain();
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"MIDDLE_BAD_LENGTH", "VOTE_EMPTY", "SNAPSHOT_CUT_SHORT"})
+    @EnumSource(names = {"LAST_ENTRY_BAD_CHECKSUM", "VOTE_EMPTY", "SNAPSHOT_CUT_SHORT"})
     void aDamagedVoterCopiesTheDataFromTheOthers(Damage damage) throws IOException {
         cluster.takeSnapshot(0);
         cluster.crash(0);

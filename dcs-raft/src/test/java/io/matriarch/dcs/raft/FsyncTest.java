@@ -37,6 +37,7 @@ class FsyncTest {
                         "sendMessage", ".*/current",
                         "changeToLeader", ".*/current",
                         "flushIfNecessary", ".*/current",
+                        "syncAtStart", ".*/log_inprogress_\\d+",
                         "pause", ".*/tmp/.*/snapshot[._\\d]+",
                         "reinitialize", ".*/" + GroupIdentity.ORIGINAL);
         assertThat(pathByCaller.keySet())
