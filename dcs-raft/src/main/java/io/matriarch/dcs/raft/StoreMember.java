@@ -156,7 +156,11 @@ final class StoreMember implements AutoCloseable, RatisMachine.Events {
     private Optional<RaftServer> start(Path storage, boolean known) throws IOException {
         Parameters parameters = new Parameters();
         security.ifPresent(tls -> GrpcConfigKeys.TLS.setConf(parameters, tls));
-        ControlService.addTo(parameters, newest, this::requestRecovery);
+        GrpcConfigKeys.Server.setServicesCustomizer(
+                parameters,
+                (services, types) ->
+                        services.addService(ControlService.of(newest, this::requestRecovery))
+                                .intercept(new VoteInterceptor(this::syncVote)));
         RaftServer.Builder builder = RaftServer.newBuilder();
         if (known) {
             builder.setGroup(group.with(settings.members()));
@@ -181,12 +185,21 @@ final class StoreMember implements AutoCloseable, RatisMachine.Events {
         return Optional.of(server);
     }
 
+    private void syncVote() {
+        RaftServer.Division member =
+                division().orElseThrow(() -> new IllegalStateException(self + " has stopped"));
+        ((RatisMachine) member.getStateMachine()).syncVote();
+    }
+
     /** Chooses the group, and returns whether this member has data of that group. */
     private boolean prepareFolder() throws IOException {
         group = MemberFolder.group(folder);
         newest.offer(group);
         monitor.leaveIfReplaced(folder);
         group = MemberFolder.group(folder);
+        if (MemberFolder.hasData(folder)) {
+            new StorageRepair(settings, folder, wire).run(monitor.contacts());
+        }
         return MemberFolder.prepare(folder);
     }
 
