@@ -36,7 +36,7 @@ public final class WalCommand {
     }
 
     /** The same with a time limit. A command that is cancelled or too slow has the code -1. */
-    static Commands.Result run(
+    public static Commands.Result run(
             Instance instance,
             String command,
             Path file,
@@ -47,6 +47,8 @@ public final class WalCommand {
         Path data = instance.dataPath().toAbsolutePath();
         // As PostgreSQL names it: a space in the path of the directory breaks no command.
         String line = fill(command, data.relativize(file.toAbsolutePath()).toString(), name);
+        // Commands for other files may run at the same time, and must not be ended with this one.
+        String signature = file.toAbsolutePath().toString();
         Commands.Result result =
                 instance.commands()
                         .run(
@@ -55,12 +57,12 @@ public final class WalCommand {
                                         "-c",
                                         "cd \"$0\" || exit\n" + line,
                                         data.toString()),
-                                Map.of(VARIABLE, data.toString()),
+                                Map.of(VARIABLE, signature),
                                 limit,
                                 cancellation);
         if (result.code() < 0) {
             // The shell does not pass the signal on to its children.
-            new SignedProcesses(VARIABLE + "=" + data).end();
+            new SignedProcesses(VARIABLE + "=" + signature).end();
         }
         return result;
     }
