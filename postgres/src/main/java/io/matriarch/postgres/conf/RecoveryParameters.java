@@ -76,6 +76,10 @@ public final class RecoveryParameters {
             config.site()
                     .flatMap(OtherSite::applyDelay)
                     .ifPresent(delay -> values.put("recovery_min_apply_delay", delay));
+        } else {
+            RestoreCommand.restricted(config)
+                    .map(RestoreCommand::withoutHistoryFiles)
+                    .ifPresent(command -> values.put(RestoreCommand.SETTING, command));
         }
         return values;
     }

@@ -20,9 +20,13 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Makes the server a standby of somebody, or of nobody: by reload where that is enough. */
 public final class Follower {
+    private static final Logger log = LoggerFactory.getLogger(Follower.class);
+
     /** From this version on primary_conninfo and primary_slot_name are read at a reload. */
     private static final int RELOADABLE_SINCE = 13;
 
@@ -33,6 +37,7 @@ public final class Follower {
     private final Stopper stopper;
     private final Reloader reloader;
     private final ShutdownSegment shutdownSegment;
+    private final HistoryRestorer history;
 
     public Follower(
             Instance instance,
@@ -48,6 +53,7 @@ public final class Follower {
         this.stopper = stopper;
         this.reloader = reloader;
         this.shutdownSegment = new ShutdownSegment(instance, new StoppedSettings(instance, files));
+        this.history = new HistoryRestorer(instance, new ArchivedHistory(instance, "start"));
     }
 
     /** By postgresql.conf. */
@@ -131,10 +137,23 @@ public final class Follower {
                 return new ActionResult.Cancelled();
             }
         }
+        restoreHistory(cancellation);
         ActionResult result =
                 starter.start(role, Recovery.standbyOf(upstream), timeout, cancellation);
         called(event, role, result);
         return result;
+    }
+
+    /** Without the history, recovery would replay archived WAL past the cluster's switchpoints. */
+    private void restoreHistory(Cancellation cancellation) {
+        try {
+            history.restore(cancellation);
+        } catch (IOException e) {
+            log.warn(
+                    "could not restore the timeline history from the WAL archive: {}; retrying"
+                            + " after PostgreSQL has started",
+                    ErrorText.of(e));
+        }
     }
 
     /**

@@ -43,6 +43,7 @@ public final class Promoter {
     private final PromoteRequest request;
     private final Headway headway;
     private final TimelinePlaceholders placeholders;
+    private final TimelineSkipper skipper;
 
     /**
      * Also takes back the request of an earlier daemon. A server that may have heard it counts as
@@ -61,6 +62,7 @@ public final class Promoter {
         this.request = new PromoteRequest(instance);
         this.headway = new Headway(instance, reloader);
         this.placeholders = new TimelinePlaceholders(instance);
+        this.skipper = new TimelineSkipper(instance, placeholders);
         request.withdraw();
         if (request.concernsRunningServer() && !request.isDone()) {
             instance.become(Role.PROMOTED);
@@ -114,7 +116,10 @@ public final class Promoter {
         try {
             if (!request.isDone()) {
                 new PausedReplay(instance).beforePromotion();
-                placeholders.skipThrough(highestTimeline);
+                skipper.skipUsed(highestTimeline, cancellation);
+                if (cancellation.cancelled()) {
+                    return new ActionResult.Cancelled();
+                }
                 request.make(postmaster.get());
             }
         } catch (IOException e) {

@@ -4,12 +4,11 @@ import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes a promotion skip timeline numbers that other members have used.
+ * Makes a promotion skip timeline numbers that other members or the WAL archive have used.
  *
  * <p>PostgreSQL takes the first number that has no history file. A placeholder is a history file
  * with only a comment. It stays after the promotion, because a WAL receiver requests the file of
@@ -36,11 +35,6 @@ public final class TimelinePlaceholders {
      * prevent the promotion: members also tell timelines apart by their switchpoints.
      */
     public void skipThrough(int highest) {
-        if (readsArchive()) {
-            // PostgreSQL itself skips the numbers in the archive. Any other gap would end a
-            // recovery from that archive early.
-            return;
-        }
         int current = ControlFile.head(instance).map(ControlFile.Head::timeline).orElse(highest);
         if (highest <= current) {
             return;
@@ -56,10 +50,7 @@ public final class TimelinePlaceholders {
         }
         try {
             for (int timeline = current + 1; timeline <= highest; timeline++) {
-                Path file = HistoryFile.of(instance.dataPath(), timeline);
-                if (!Files.exists(file)) {
-                    // PostgreSQL syncs the directory when it writes the real history file.
-                    instance.files().write(file, TEXT);
+                if (write(timeline)) {
                     log.info("skipping timeline {}, which another member may have used", timeline);
                 }
             }
@@ -69,6 +60,17 @@ public final class TimelinePlaceholders {
                             + " number that another member has used",
                     ErrorText.of(e));
         }
+    }
+
+    /** Writes one placeholder. Returns false if that number has a history file already. */
+    public boolean write(int timeline) throws IOException {
+        Path file = HistoryFile.of(instance.dataPath(), timeline);
+        if (Files.exists(file)) {
+            return false;
+        }
+        // The directory is synced with the real history file that follows.
+        instance.files().write(file, TEXT);
+        return true;
     }
 
     /**
@@ -89,10 +91,5 @@ public final class TimelinePlaceholders {
         } catch (IOException e) {
             log.warn("could not check for unused placeholder history files: {}", ErrorText.of(e));
         }
-    }
-
-    private boolean readsArchive() {
-        return Stream.of(instance.config().recoveryConf(), instance.config().parameters())
-                .anyMatch(settings -> !settings.getOrDefault("restore_command", "").isBlank());
     }
 }

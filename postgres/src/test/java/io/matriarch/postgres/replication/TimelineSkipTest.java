@@ -22,6 +22,7 @@ import io.matriarch.postgres.server.HistoryFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
@@ -37,7 +38,7 @@ class TimelineSkipTest {
     @Test
     void aMemberThatReadsAnArchiveLeavesNoGapInIt() throws Exception {
         try (Node a = new Node(base, "a")) {
-            a.parameters.put("restore_command", "false");
+            a.recoveryConf = Map.of("restore_command", "false");
             a.reopen();
             a.mustRun(new PostgresAction.Bootstrap());
             stop(a, StopMode.FAST);

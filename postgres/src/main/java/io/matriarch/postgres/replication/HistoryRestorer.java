@@ -1,0 +1,129 @@
+package io.matriarch.postgres.replication;
+
+import io.matriarch.engine.model.HistoryLine;
+import io.matriarch.engine.model.Role;
+import io.matriarch.postgres.conf.RestoreCommand;
+import io.matriarch.postgres.os.Cancellation;
+import io.matriarch.postgres.os.ServerProcess;
+import io.matriarch.postgres.server.ControlFile;
+import io.matriarch.postgres.server.HistoryFile;
+import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.TimelinePlaceholders;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Copies the history of the cluster's own timelines from the WAL archive to {@code pg_wal}. A
+ * standby cannot do that itself: see {@link RestoreCommand}.
+ */
+final class HistoryRestorer {
+    private static final Logger log = LoggerFactory.getLogger(HistoryRestorer.class);
+
+    private final Instance instance;
+    private final ArchivedHistory archive;
+
+    HistoryRestorer(Instance instance, ArchivedHistory archive) {
+        this.instance = instance;
+        this.archive = archive;
+    }
+
+    /**
+     * Restores the newest own timeline that the archive has, unless {@code pg_wal} has it already.
+     *
+     * @return the own timeline numbers under which the archive has another history
+     */
+    List<Integer> restore(Cancellation cancellation) throws IOException {
+        Optional<String> command = RestoreCommand.restricted(instance.config());
+        Optional<OwnTimelines> own = command.flatMap(any -> ownTimelines());
+        if (own.isEmpty()) {
+            return List.of();
+        }
+        Optional<ServerProcess> server = instance.lastSeen();
+        Role role = instance.role();
+        List<Integer> rejected = new ArrayList<>();
+        for (int timeline : own.get().newestFirst()) {
+            if (Files.exists(file(timeline))) {
+                break;
+            }
+            Optional<String> text = archive.read(command.get(), timeline, cancellation);
+            // A promotion or a rewind may have begun while the command ran.
+            if (cancellation.cancelled()
+                    || !server.equals(instance.lastSeen())
+                    || role != instance.role()) {
+                break;
+            }
+            if (text.isPresent()) {
+                if (own.get().accepts(timeline, parse(timeline, text.get()))) {
+                    install(own.get().local(), timeline, text.get());
+                    break;
+                }
+                rejected.add(timeline);
+            }
+        }
+        return rejected;
+    }
+
+    /** Empty if pg_control cannot be read. */
+    Optional<OwnTimelines> ownTimelines() {
+        return ControlFile.head(instance)
+                .map(
+                        head ->
+                                OwnTimelines.of(
+                                        head.timeline(),
+                                        head.systemId(),
+                                        instance.view(),
+                                        instance.termFile().inherited()));
+    }
+
+    private static List<HistoryLine> parse(int timeline, String text) throws IOException {
+        try {
+            return HistoryFile.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw new IOException("the history file of timeline " + timeline + " is damaged", e);
+        }
+    }
+
+    /**
+     * Recovery finds a timeline only if every number before it has a file. The newest file is
+     * written last, so an interrupted call is repeated.
+     */
+    private void install(int local, int newest, String text) throws IOException {
+        List<Integer> ancestors =
+                HistoryFile.parse(text).stream().map(HistoryLine::timeline).toList();
+        for (int timeline = Math.max(2, local); timeline < newest; timeline++) {
+            if (ancestors.contains(timeline)) {
+                write(timeline, historyOfAncestor(text, timeline));
+            } else if (timeline > local) {
+                new TimelinePlaceholders(instance).write(timeline);
+            }
+        }
+        write(newest, text);
+        log.info("restored the history file of timeline {} from the WAL archive", newest);
+    }
+
+    /** A history file begins with a copy of its parent's file. */
+    private static String historyOfAncestor(String text, int ancestor) {
+        return text.lines()
+                        .takeWhile(line -> !line.startsWith(ancestor + "\t"))
+                        .collect(Collectors.joining("\n"))
+                        .stripTrailing()
+                + "\n";
+    }
+
+    private void write(int timeline, String text) throws IOException {
+        if (!Files.exists(file(timeline))) {
+            instance.files().writeDurably(file(timeline), text);
+        }
+    }
+
+    private Path file(int timeline) {
+        return HistoryFile.of(instance.dataPath(), timeline);
+    }
+}

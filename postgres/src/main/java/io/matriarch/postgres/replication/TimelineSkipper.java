@@ -1,0 +1,70 @@
+package io.matriarch.postgres.replication;
+
+import io.matriarch.postgres.conf.RestoreCommand;
+import io.matriarch.postgres.os.Cancellation;
+import io.matriarch.postgres.server.ControlFile;
+import io.matriarch.postgres.server.HistoryFile;
+import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.TimelinePlaceholders;
+import io.matriarch.spi.ErrorText;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Finds the timeline numbers that a promotion must not use, and writes their placeholders. */
+final class TimelineSkipper {
+    private static final Logger log = LoggerFactory.getLogger(TimelineSkipper.class);
+
+    private final Instance instance;
+    private final TimelinePlaceholders placeholders;
+    private final ArchivedHistory archive;
+
+    TimelineSkipper(Instance instance, TimelinePlaceholders placeholders) {
+        this.instance = instance;
+        this.placeholders = placeholders;
+        this.archive = new ArchivedHistory(instance, "promotion");
+    }
+
+    /**
+     * With a WAL archive, skips only the numbers in it: any other gap would end a recovery from
+     * that archive early. Otherwise skips the numbers up to the highest one that a member has used.
+     * A failure is logged, and does not prevent the promotion.
+     */
+    void skipUsed(int highestOfMembers, Cancellation cancellation) {
+        Optional<String> command = RestoreCommand.of(instance.config());
+        if (command.isEmpty()) {
+            placeholders.skipThrough(highestOfMembers);
+            return;
+        }
+        try {
+            skipArchived(command.get(), cancellation);
+        } catch (IOException e) {
+            log.warn(
+                    "could not skip the timeline numbers in the WAL archive: {}; the new timeline"
+                            + " may get a number that the archive already has",
+                    ErrorText.of(e));
+        }
+    }
+
+    private void skipArchived(String command, Cancellation cancellation) throws IOException {
+        int current =
+                ControlFile.head(instance)
+                        .orElseThrow(() -> new IOException("could not read pg_control"))
+                        .timeline();
+        for (int timeline = current + 1; ; timeline++) {
+            if (!Files.exists(HistoryFile.of(instance.dataPath(), timeline))) {
+                if (archive.read(command, timeline, cancellation).isEmpty()) {
+                    return;
+                }
+                placeholders.write(timeline);
+                log.warn(
+                        "skipping timeline {}, which is in the WAL archive but not in this member's"
+                                + " history; check whether a restored copy of the cluster writes to"
+                                + " the same archive",
+                        timeline);
+            }
+        }
+    }
+}
