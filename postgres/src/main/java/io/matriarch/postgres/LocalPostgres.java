@@ -44,6 +44,7 @@ import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.Commands;
 import io.matriarch.postgres.os.Exits;
 import io.matriarch.postgres.os.Lanes;
+import io.matriarch.postgres.replication.ArchiveMonitor;
 import io.matriarch.postgres.server.Callbacks;
 import io.matriarch.postgres.server.DynamicCache;
 import io.matriarch.postgres.server.FailsafeNotes;
@@ -112,6 +113,7 @@ public final class LocalPostgres implements PostgresPort {
     private final HealthProbes probes;
     private final Diagnostics diagnostics;
     private final Applier applier;
+    private final ArchiveMonitor archive;
     private final SlotCopies slotCopies;
     private final Callbacks callbacks;
     private final LeaseNote note;
@@ -195,6 +197,7 @@ public final class LocalPostgres implements PostgresPort {
                         new SlotKeeper(instance, lanes.readers(), slotCopies, slotTroubles),
                         () -> !running.isEmpty(),
                         () -> tell("the standby is streaming"));
+        this.archive = new ArchiveMonitor(instance, lanes.readers());
         this.fencing =
                 new Fencing(instance, launcher, stopper, callbacks, lanes, scheduler, running);
         this.deadman = new Deadman(instance, fencing, lanes, () -> !running.isEmpty());
@@ -481,6 +484,7 @@ public final class LocalPostgres implements PostgresPort {
         instance.saw(view, settings.pause());
         guardian.configure(settings);
         applier.apply(settings, view);
+        archive.check();
     }
 
     @Override
@@ -599,6 +603,7 @@ public final class LocalPostgres implements PostgresPort {
     public void close() {
         running.forEach(Cancellation::cancel);
         applier.close();
+        archive.close();
         actions.close();
         // Whoever hears of an end does the rest on a lane.
         exits.close();
