@@ -3,11 +3,14 @@ package io.matriarch.postgres;
 import io.matriarch.engine.config.dynamic.DynamicConfig;
 import io.matriarch.engine.model.ClusterStatus;
 import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.SyncState;
+import io.matriarch.postgres.server.HistoryFile;
 import io.matriarch.spi.Snapshot;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +23,7 @@ public final class Cluster {
     private final TreeMap<String, Member> members = new TreeMap<>();
     private final List<String> retained = new ArrayList<>();
     private Optional<Node> leader;
+    private Optional<List<HistoryLine>> history = Optional.empty();
 
     public Cluster(Node leader) {
         leads(leader);
@@ -62,6 +66,14 @@ public final class Cluster {
                         });
     }
 
+    /** The leader publishes its timeline and its history file, as Patroni would. */
+    public void publishTimeline() throws IOException {
+        Node primary = leader.orElseThrow();
+        int timeline = Standbys.status(primary).timeline();
+        members.put(primary.name, Node.member(primary.name, primary.url(), Role.PRIMARY, timeline));
+        history = Optional.of(HistoryFile.read(primary.data(), timeline, primary.name));
+    }
+
     public void apply(Node node, Map<String, Object> document) {
         node.postgres.apply(
                 DynamicConfig.settings(new TreeMap<>(document)).settings(), Optional.of(view()));
@@ -78,7 +90,7 @@ public final class Cluster {
                 Optional.empty(),
                 SyncState.NONE,
                 Optional.empty(),
-                Optional.empty(),
+                history,
                 new ClusterStatus(Lsn.ZERO, positions, retained),
                 Map.of(),
                 Snapshot.empty(0));

@@ -322,6 +322,10 @@ public final class Node implements AutoCloseable {
     }
 
     public static Member member(String name, String url, Role role) {
+        return member(name, url, role, 0);
+    }
+
+    public static Member member(String name, String url, Role role, int timeline) {
         return new Member(
                 name,
                 Optional.of(url),
@@ -334,7 +338,7 @@ public final class Node implements AutoCloseable {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                0,
+                timeline,
                 true,
                 Map.of(),
                 Optional.empty(),
