@@ -2,6 +2,7 @@ package io.matriarch.postgres.bootstrap;
 
 import io.matriarch.engine.config.BootstrapConfig;
 import io.matriarch.postgres.conf.Recovery;
+import io.matriarch.postgres.conf.RestoreCommand;
 import io.matriarch.postgres.conf.StoppedSettings;
 import io.matriarch.postgres.server.Instance;
 import java.io.IOException;
@@ -123,6 +124,8 @@ final class RestoreSettings {
         }
         wanted.keySet().removeIf(name -> !TARGETS.contains(name) && !OTHERS.contains(name));
         wanted.values().removeIf(String::isEmpty);
+        // A backup of a standby contains its command, which would hide all later timelines.
+        wanted.computeIfPresent(COMMAND, (name, command) -> RestoreCommand.withoutPrefix(command));
         // Nobody is there who would look at a server that pauses, and the cluster waits for it.
         wanted.put(ACTION, "promote");
         return Optional.of(Recovery.fromArchive(wanted));

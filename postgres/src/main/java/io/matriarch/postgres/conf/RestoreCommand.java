@@ -18,12 +18,15 @@ public final class RestoreCommand {
     /** The configured command. If it was copied from a standby, the prefix is removed. */
     public static Optional<String> of(PostgresConfig config) {
         return Optional.ofNullable(config.recoveryConf().get(SETTING))
-                .map(
-                        command ->
-                                command.startsWith(NO_HISTORY_FILES)
-                                        ? command.substring(NO_HISTORY_FILES.length())
-                                        : command)
+                .map(RestoreCommand::withoutPrefix)
                 .filter(command -> !command.isBlank());
+    }
+
+    /** The operator's part of a command that may come from a standby's configuration. */
+    public static String withoutPrefix(String command) {
+        return command.startsWith(NO_HISTORY_FILES)
+                ? command.substring(NO_HISTORY_FILES.length())
+                : command;
     }
 
     /**

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,6 +20,12 @@ final class ArchivedHistory {
 
     /** As in PostgreSQL, a higher exit code means a signal or a command that could not be run. */
     private static final int LAST_NOT_FOUND_CODE = 125;
+
+    /**
+     * A switchpoint, or the comment of a placeholder. Some commands succeed for a missing file, and
+     * leave an empty file or an error page. A promotion would then skip numbers without end.
+     */
+    private static final Pattern FIRST_LINE = Pattern.compile("\\s*([0-9]+\\s+[0-9A-F]+/|#)");
 
     private final Instance instance;
     private final String temporaryName;
@@ -59,7 +66,8 @@ final class ArchivedHistory {
                 log.debug("restore_command did not find {}: {}", name, result.lastLine());
                 return Optional.empty();
             }
-            return Optional.of(HistoryFile.text(temporary));
+            return Optional.of(HistoryFile.text(temporary))
+                    .filter(text -> FIRST_LINE.matcher(text).lookingAt());
         } finally {
             Files.deleteIfExists(temporary);
         }

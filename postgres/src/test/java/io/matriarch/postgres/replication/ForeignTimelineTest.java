@@ -183,6 +183,46 @@ class ForeignTimelineTest {
                 .hasSameBinaryContentAs(HistoryFile.of(primary.data(), 2));
     }
 
+    /** The backup contains the standby's restore_command, with its prefix. */
+    @Test
+    void aCustomBootstrapFromTheBackupOfAStandbyCrossesTimelines() throws Exception {
+        Node backup = standby("backup");
+        stop(backup, StopMode.FAST);
+        promoteAgain();
+        commitAndArchive("second");
+        Node restored = node("restored");
+        restored.method =
+                Map.of(
+                        "command",
+                        "cp -a " + backup.data() + " " + restored.data(),
+                        "no_params",
+                        true,
+                        "keep_existing_recovery_conf",
+                        true);
+
+        restored.mustRun(new PostgresAction.Bootstrap());
+
+        assertThat(rows(restored)).isEqualTo("second");
+    }
+
+    /** The workaround in docs/backups.md. */
+    @Test
+    void aManualPromotionSkipsTheNumberOfAPlaceholder() throws Exception {
+        Node stranger = standby("stranger");
+        Node standby = standby("standby");
+        commit("before", stranger, standby);
+        promote(stranger);
+
+        Path placeholder = HistoryFile.of(standby.data(), 2);
+        Files.writeString(placeholder, "# Matriarch skipped this timeline number.\n");
+        Files.setOwner(placeholder, Files.getOwner(standby.data()));
+        standby.sql("SELECT pg_promote()");
+
+        assertThat(standby.sql("SELECT pg_walfile_name(pg_current_wal_lsn())"))
+                .startsWith("00000003");
+        assertThat(rows(standby)).isEqualTo("before");
+    }
+
     private Node node(String name) throws IOException {
         Node node = new Node(base, name);
         nodes.add(node);

@@ -51,6 +51,21 @@ class TimelineSkipTest {
     }
 
     @Test
+    void aCommandThatSucceedsForMissingFilesSkipsNoNumber() throws Exception {
+        try (Node a = new Node(base, "a")) {
+            a.recoveryConf = Map.of("restore_command", "cat ../missing/%f | cat > %p");
+            a.reopen();
+            a.mustRun(new PostgresAction.Bootstrap());
+            stop(a, StopMode.FAST);
+            start(a, Optional.empty());
+
+            a.mustRun(new PostgresAction.Promote(1));
+
+            assertThat(wal(a).branch().timeline()).isEqualTo(2);
+        }
+    }
+
+    @Test
     @Tag("long")
     void allMembersCanJoinATimelineWithSkippedNumbers() throws Exception {
         try (Node a = new Node(base, "a");
