@@ -53,7 +53,8 @@ class TimelineSkipTest {
     @Test
     void aCommandThatSucceedsForMissingFilesSkipsNoNumber() throws Exception {
         try (Node a = new Node(base, "a")) {
-            a.recoveryConf = Map.of("restore_command", "cat ../missing/%f | cat > %p");
+            // Only for history files: an empty WAL segment would end the promotion.
+            a.recoveryConf = Map.of("restore_command", "echo %f | grep -q history && : > %p");
             a.reopen();
             a.mustRun(new PostgresAction.Bootstrap());
             stop(a, StopMode.FAST);
