@@ -22,6 +22,7 @@ import io.matriarch.postgres.server.HistoryFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
@@ -37,13 +38,29 @@ class TimelineSkipTest {
     @Test
     void aMemberThatReadsAnArchiveLeavesNoGapInIt() throws Exception {
         try (Node a = new Node(base, "a")) {
-            a.parameters.put("restore_command", "false");
+            a.recoveryConf = Map.of("restore_command", "false");
             a.reopen();
             a.mustRun(new PostgresAction.Bootstrap());
             stop(a, StopMode.FAST);
             start(a, Optional.empty());
 
             a.mustRun(new PostgresAction.Promote(3));
+
+            assertThat(wal(a).branch().timeline()).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void aCommandThatSucceedsForMissingFilesSkipsNoNumber() throws Exception {
+        try (Node a = new Node(base, "a")) {
+            // Only for history files: an empty WAL segment would end the promotion.
+            a.recoveryConf = Map.of("restore_command", "echo %f | grep -q history && : > %p");
+            a.reopen();
+            a.mustRun(new PostgresAction.Bootstrap());
+            stop(a, StopMode.FAST);
+            start(a, Optional.empty());
+
+            a.mustRun(new PostgresAction.Promote(1));
 
             assertThat(wal(a).branch().timeline()).isEqualTo(2);
         }
