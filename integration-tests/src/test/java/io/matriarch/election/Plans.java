@@ -51,6 +51,10 @@ public final class Plans {
         return replace(plan, member::equals, "  pgpass:", "  " + line + "\n  pgpass:");
     }
 
+    static LabPlan withTag(LabPlan plan, String member, String tag) {
+        return replace(plan, member::equals, "tags: {", "tags: {" + tag + ", ");
+    }
+
     static LabPlan withNofailover(LabPlan plan, String member) {
         return replace(plan, member::equals, "nofailover: false", "nofailover: true");
     }

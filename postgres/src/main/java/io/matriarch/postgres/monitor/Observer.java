@@ -1,5 +1,6 @@
 package io.matriarch.postgres.monitor;
 
+import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.port.ControlData;
@@ -19,6 +20,7 @@ import io.matriarch.postgres.server.Instance;
 import io.matriarch.postgres.server.PostmasterFile;
 import io.matriarch.postgres.server.PromoteRequest;
 import io.matriarch.postgres.sql.Sql;
+import java.nio.file.Files;
 import java.sql.SQLException;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -138,9 +140,7 @@ public final class Observer {
         return new LocalState(
                 look.kind(),
                 look.problem().isEmpty() ? instance.problem() : look.problem(),
-                ControlFile.head(instance)
-                        .filter(head -> look.kind() != LocalState.DataDirectory.EMPTY)
-                        .map(ControlFile.Head::systemId),
+                systemId(look, alive),
                 alive,
                 instance.state(),
                 instance.role(),
@@ -156,6 +156,26 @@ public final class Observer {
                 status.filter(PostgresStatus::inRecovery)
                         .map(this::receiverTimes)
                         .orElse(WalReceiverTimes.UNKNOWN));
+    }
+
+    /**
+     * A pg_control without PG_VERSION is only the rest of a database. A running primary is stopped
+     * if this stays empty, so it must not depend on pg_controldata then.
+     */
+    private Optional<String> systemId(DataDirectory.Look look, boolean alive) {
+        if (look.kind() == LocalState.DataDirectory.EMPTY
+                || Files.notExists(instance.dataPath().resolve("PG_VERSION"))) {
+            return Optional.empty();
+        }
+        return ControlFile.head(instance)
+                .map(ControlFile.Head::systemId)
+                .or(() -> alive ? clusterIdInControlFile() : Optional.empty());
+    }
+
+    private Optional<String> clusterIdInControlFile() {
+        return instance.view()
+                .flatMap(ClusterView::systemId)
+                .filter(id -> ControlFile.beginsWith(instance, id));
     }
 
     private WalReceiverTimes receiverTimes(PostgresStatus standby) {

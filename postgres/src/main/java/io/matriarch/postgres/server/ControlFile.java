@@ -70,6 +70,13 @@ public final class ControlFile {
         return head(instance).filter(head -> head.state() == state).isPresent();
     }
 
+    /** Whether the file begins with this system identifier, whatever its format and checksum. */
+    public static boolean beginsWith(Instance instance, String systemId) {
+        return firstBytes(instance.dataPath())
+                .filter(bytes -> Long.toUnsignedString(bytes.getLong(0)).equals(systemId))
+                .isPresent();
+    }
+
     private static Optional<ByteBuffer> firstBytes(Path dataDirectory) {
         ByteBuffer buffer = ByteBuffer.allocate(HEAD).order(ByteOrder.nativeOrder());
         try (FileChannel file =

@@ -1,5 +1,6 @@
 package io.matriarch.postgres.slots;
 
+import io.matriarch.engine.model.Cascade;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.SlotName;
@@ -125,9 +126,8 @@ final class StandbySlots {
         for (int hops = 0; hops < view.members().size(); hops++) {
             Optional<String> next =
                     Optional.ofNullable(view.members().get(top))
-                            .flatMap(member -> member.tags().replicatefrom())
-                            .filter(view.members()::containsKey)
-                            .filter(name -> !view.isLeader(name));
+                            .flatMap(member -> Cascade.upstream(view, member))
+                            .map(Member::name);
             if (next.isEmpty()) {
                 return top;
             }

@@ -1,5 +1,6 @@
 package io.matriarch.postgres.slots;
 
+import io.matriarch.engine.model.Cascade;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Member;
@@ -58,19 +59,27 @@ final class WantedSlots {
             }
             Optional<String> from = member.tags().replicatefrom();
             boolean fromMe = from.filter(me::equals).isPresent();
-            boolean attached = attached(member, from, fromMe);
-            if (!retention ? attached : !nofailover || fromMe) {
+            boolean attached = attached(member, fromMe);
+            boolean mayReturn = fromMe && !view.isLeader(member.name());
+            if (retention ? !nofailover || fromMe : attached || mayReturn) {
                 String slot = SlotName.of(member.name());
                 slots.put(slot, physical(attached, position(member, slot, from)));
             }
         }
     }
 
-    private boolean attached(Member member, Optional<String> from, boolean fromMe) {
-        if (!leader) {
-            return fromMe && !view.isLeader(member.name());
+    /**
+     * The leader holds WAL for a replica as soon as its upstream fails. The upstream does so until
+     * the replica has left, because the replica first waits for it.
+     */
+    private boolean attached(Member member, boolean fromMe) {
+        if (leader) {
+            return fromMe || Cascade.upstream(view, member).isEmpty();
         }
-        return fromMe || from.filter(view.members()::containsKey).isEmpty();
+        return fromMe
+                && !view.isLeader(member.name())
+                && !Cascade.isInCycle(view, member.name(), member.tags())
+                && !Cascade.isBypassed(view.members().getOrDefault(me, Member.named(me)), member);
     }
 
     private Lsn position(Member member, String slot, Optional<String> from) {

@@ -16,12 +16,16 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** 4xx: what lies in the data directory, and whether it belongs to this cluster. */
 final class DataRules {
     private DataRules() {}
 
     private static final Duration SOON = Duration.ofSeconds(1);
+
+    /** A read of pg_control can fail for a moment although the data is intact. */
+    private static final Duration SYSTEM_ID_GRACE = Duration.ofSeconds(5);
 
     private static final String NO_INITIALIZE =
             "No initialize key in DCS and PostgreSQL is running as replica, aborting start";
@@ -31,7 +35,7 @@ final class DataRules {
     static final List<Rule> LOST = List.of(
         rule(399, "Another member with the same name holds the lease: wait until it expires",
             Situation::isLeaseOfNamesake, DataRules::awaitNamesake),
-        rule(400, "The data directory of a running primary is gone: stop PostgreSQL immediately",
+        rule(400, "The data directory of a running primary is gone, or has had no valid system identifier for 5 s: stop PostgreSQL immediately",
             DataRules::writesWithoutData, DataRules::fenceWithoutData),
         rule(401, "The leader's data directory is not accessible: release the lease",
             s -> directory(s, DataDirectory.UNREADABLE) && s.named(),
@@ -58,6 +62,8 @@ final class DataRules {
             DataRules::canCopyWithoutLeader, DataRules::startCopyWithoutLeader),
         rule(417, "The data directory is empty and there is no source to clone from: wait",
             s -> directory(s, DataDirectory.EMPTY), DataRules::awaitLeader),
+        rule(420, "The leader's data directory has had no valid system identifier for 5 s: release the lease",
+            s -> hasLostData(s) && s.named() && !s.mayTakeWrites(), DataRules::releaseAfterLoss),
         rule(421, "The data directory has no valid system identifier: do not use it",
             s -> s.local().systemId().isEmpty(), DataRules::tellOfInvalidSystemId),
         rule(423, "In maintenance mode, the leader's data directory belongs to another cluster: release the lease",
@@ -102,11 +108,26 @@ final class DataRules {
     }
 
     private static boolean writesWithoutData(Situation s) {
-        return !s.paused() && !directory(s, DataDirectory.PRESENT) && s.mayTakeWrites();
+        return !s.paused()
+                && (!directory(s, DataDirectory.PRESENT) || hasLostData(s))
+                && s.mayTakeWrites();
+    }
+
+    /** The directory has files, but no database. An action may still be creating one. */
+    static boolean lacksSystemId(Situation s) {
+        return directory(s, DataDirectory.PRESENT)
+                && s.local().systemId().isEmpty()
+                && s.action().isEmpty();
+    }
+
+    private static boolean hasLostData(Situation s) {
+        OptionalLong since = s.memory().grace().noSystemIdSince();
+        return since.isPresent() && !s.isWithin(since, SYSTEM_ID_GRACE);
     }
 
     private static Move fenceWithoutData(Situation s) {
-        return Move.say(s, "stopping PostgreSQL because its data directory is gone")
+        String state = hasLostData(s) ? "has no valid system identifier" : "is gone";
+        return Move.say(s, "stopping PostgreSQL because its data directory " + state)
                 .then(new Effect.Fence(StopMode.IMMEDIATE, SafetyRules.IMMEDIATE_BUDGET));
     }
 
@@ -126,6 +147,12 @@ final class DataRules {
         return Move.say(s, "releasing the leader key because the data directory is empty")
                 .onSuccess("released leader key voluntarily as data dir empty and currently leader")
                 .then(giveUp(s));
+    }
+
+    private static Move releaseAfterLoss(Situation s) {
+        String why = " the leader key because the data directory has no valid system identifier";
+        Move release = Move.say(s, "releasing" + why).onSuccess("released" + why).then(giveUp(s));
+        return s.leading() ? SynchronousRules.beforeRelease(s).orElse(release) : release;
     }
 
     private static Move claimInitialize(Situation s) {
@@ -180,11 +207,12 @@ final class DataRules {
     }
 
     private static Move tellOfInvalidSystemId(Situation s) {
-        return Move.say(
+        Move move = Move.say(
                 s,
                 "data dir for the cluster is not empty, but system ID is invalid;"
                         + " check postgresql.data_dir and postgresql.bin_dir, and run"
                         + " pg_controldata");
+        return s.named() && !hasLostData(s) ? move.lookAgainAfter(SOON) : move;
     }
 
     private static Move releaseAsForeign(Situation s) {

@@ -62,11 +62,11 @@ final class LockedRules {
             LockedRules::isDueForNewCopy, LockedRules::copyAnew),
         rule(837, "The standby follows the wrong upstream: change it",
             s -> strays(s) && !Retries.waits(s, follow(s)),
-            s -> secondary(s).then(new Effect.Start(follow(s)))),
+            LockedRules::changeUpstream),
         rule(838, "The standby's upstream could not be changed: wait before the next attempt",
             LockedRules::strays, s -> settled(s, Retries.story(s)).lookAgainAfter(SOON)),
         rule(839, "The standby follows the leader: no action",
-            s -> true, LockedRules::secondary));
+            s -> true, s -> secondary(s).lookAgainAfter(CascadeFallback.nextCycle(s))));
     // spotless:on
 
     private static boolean holdsAfterFailedPromotion(Situation s) {
@@ -186,6 +186,14 @@ final class LockedRules {
         return s.me().tags().nostream()
                 ? s.local().upstream().isPresent()
                 : upstream(s).isPresent() && !sameServer(s.local().upstream(), upstream(s));
+    }
+
+    private static Move changeUpstream(Situation s) {
+        return upstream(s)
+                .flatMap(next -> CascadeFallback.explain(s, next))
+                .map(why -> settled(s, why))
+                .orElseGet(() -> secondary(s))
+                .then(new Effect.Start(follow(s)));
     }
 
     private static PostgresAction follow(Situation s) {
@@ -347,12 +355,7 @@ final class LockedRules {
 
     /** Whose WAL this member has, also if it gets that from an archive. */
     static Optional<Upstream> origin(Situation s) {
-        Optional<Member> preferred =
-                s.me().tags()
-                        .replicatefrom()
-                        .filter(name -> !name.equals(s.me().name()))
-                        .flatMap(name -> s.view().map(v -> v.members().get(name)));
-        return preferred
+        return CascadeFallback.upstream(s)
                 .or(s::leaderMember)
                 .or(() -> Failsafe.leader(s))
                 .filter(m -> !m.name().equals(s.me().name()))

@@ -3,6 +3,7 @@ package io.matriarch.engine.decide.rules;
 import io.matriarch.engine.decide.state.BootstrapMemory;
 import io.matriarch.engine.decide.state.BootstrapMemory.Initializing;
 import io.matriarch.engine.decide.state.ElectionMemory;
+import io.matriarch.engine.decide.state.GraceMemory;
 import io.matriarch.engine.decide.state.LeaderMemory;
 import io.matriarch.engine.decide.state.LeaderMemory.Reached;
 import io.matriarch.engine.decide.state.LeaderMemory.Tenure;
@@ -49,7 +50,15 @@ final class Notices {
                                         it.leaseWatch().update(s),
                                         it.arrivals().look(s)))
                 .withSynchrony(synchrony(s))
-                .withFollowed(followed(s));
+                .withFollowed(followed(s))
+                .withGrace(grace(s));
+    }
+
+    private static GraceMemory grace(Situation s) {
+        GraceMemory last = s.memory().grace();
+        return new GraceMemory(
+                s.since(last.upstreamStalledSince(), CascadeFallback.isStalled(s)),
+                s.since(last.noSystemIdSince(), DataRules.lacksSystemId(s)));
     }
 
     private static LeaderMemory leader(Situation s, Initializing initializing) {

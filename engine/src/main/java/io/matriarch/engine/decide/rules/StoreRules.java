@@ -123,6 +123,7 @@ final class StoreRules {
                 && !s.paused()
                 && !s.local().postmasterAlive()
                 && s.local().dataDirectory() == LocalState.DataDirectory.PRESENT
+                && s.local().systemId().isPresent()
                 && s.memory().actions().ledOrFollowed()
                 && s.memory().bootstrap().initializing() == BootstrapMemory.Initializing.NO
                 && s.memory().rewind().divergence() != RewindMemory.Divergence.YES

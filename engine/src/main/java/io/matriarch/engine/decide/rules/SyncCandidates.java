@@ -1,6 +1,7 @@
 package io.matriarch.engine.decide.rules;
 
 import io.matriarch.engine.decide.state.Situation;
+import io.matriarch.engine.model.Cascade;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.Settings.Synchronous;
@@ -98,16 +99,11 @@ public final class SyncCandidates {
                 : Optional.empty();
     }
 
-    /** A standby of a standby that streams from here counts through it. */
+    /** The standby for which this one is about to leave the leader. */
     private Optional<String> cascadesFrom(Member member) {
-        return member.tags()
-                .replicatefrom()
-                .filter(name -> !name.equals(s.me().name()) && !name.equals(member.name()))
-                .filter(
-                        name ->
-                                streaming.stream()
-                                        .anyMatch(other -> other.name().equalsIgnoreCase(name)))
-                .filter(name -> member(name).filter(Member::isRunning).isPresent());
+        return Cascade.upstream(s.cluster(), member)
+                .filter(upstream -> Cascade.hasCaughtUp(upstream, member))
+                .map(Member::name);
     }
 
     /** The best standby's position, or the own one if there is only one. */

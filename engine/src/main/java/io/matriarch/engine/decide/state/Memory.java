@@ -23,6 +23,7 @@ import java.util.function.UnaryOperator;
  * @param synchrony the state of synchronous replication
  * @param agreement the last acknowledgement of a leader in failsafe mode
  * @param followed the primary cluster that this cluster followed, until a member accepts writes
+ * @param grace the faults that are tolerated for a short time
  */
 public record Memory(
         BootstrapMemory bootstrap,
@@ -34,7 +35,8 @@ public record Memory(
         HealthMemory health,
         Synchrony synchrony,
         Optional<Agreement> agreement,
-        Optional<Followed> followed) {
+        Optional<Followed> followed,
+        GraceMemory grace) {
 
     /** The state of a daemon that has just started. */
     public static final Memory START =
@@ -48,7 +50,7 @@ public record Memory(
                     HealthMemory.START,
                     Synchrony.START,
                     Optional.empty(),
-                    Optional.empty());
+ Optional.empty(), GraceMemory.START);
 
     /**
      * The primary cluster of a standby cluster.
@@ -83,7 +85,7 @@ public record Memory(
                 health,
                 synchrony,
                 agreement,
-                followed);
+                followed, grace);
     }
 
     public Memory withActions(UnaryOperator<ActionMemory> change) {
@@ -97,13 +99,13 @@ public record Memory(
                 health,
                 synchrony,
                 agreement,
-                followed);
+                followed, grace);
     }
 
     public Memory withRewind(RewindMemory value) {
         return new Memory(
                 bootstrap, actions, value, leader, terms, election, health, synchrony, agreement,
-                followed);
+                followed, grace);
     }
 
     public Memory withLeader(UnaryOperator<LeaderMemory> change) {
@@ -117,7 +119,7 @@ public record Memory(
                 health,
                 synchrony,
                 agreement,
-                followed);
+                followed, grace);
     }
 
     public Memory withTerms(UnaryOperator<TermMemory> change) {
@@ -131,7 +133,7 @@ public record Memory(
                 health,
                 synchrony,
                 agreement,
-                followed);
+                followed, grace);
     }
 
     public Memory withElection(UnaryOperator<ElectionMemory> change) {
@@ -145,31 +147,35 @@ public record Memory(
                 health,
                 synchrony,
                 agreement,
-                followed);
+                followed, grace);
     }
 
     public Memory withHealth(HealthMemory value) {
         return new Memory(
                 bootstrap, actions, rewind, leader, terms, election, value, synchrony, agreement,
-                followed);
+                followed, grace);
     }
 
     public Memory withSynchrony(Synchrony value) {
         return new Memory(
                 bootstrap, actions, rewind, leader, terms, election, health, value, agreement,
-                followed);
+                followed, grace);
     }
 
     public Memory withAgreement(Optional<Agreement> value) {
         return new Memory(
                 bootstrap, actions, rewind, leader, terms, election, health, synchrony, value,
-                followed);
+                followed, grace);
     }
 
     public Memory withFollowed(Optional<Followed> value) {
         return new Memory(
                 bootstrap, actions, rewind, leader, terms, election, health, synchrony, agreement,
-                value);
+                value, grace);
+    }
+
+    public Memory withGrace(GraceMemory value) {
+        return new Memory(bootstrap, actions, rewind, leader, terms, election, health, synchrony, agreement, followed, value);
     }
 
     /** Forgets the term and the writes of the last lease, because another member may have led. */

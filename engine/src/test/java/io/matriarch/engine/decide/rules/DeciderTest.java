@@ -71,7 +71,7 @@ class DeciderTest {
 
     @Test
     void aCopyOfTheLeaderStreamsFromWhomItsTagNames() {
-        Situations tagged = member().local(empty()).ledBy("b").tagged("replicatefrom", "c");
+        Situations tagged = member().local(empty()).ledBy("b").tagged("replicatefrom", "c").streaming("c", 1000);
         Effect.Start start = (Effect.Start) tagged.decide().effects().get(0);
         PostgresAction.Clone copy = (PostgresAction.Clone) start.action();
         assertThat(copy.source().name()).isEqualTo("b");

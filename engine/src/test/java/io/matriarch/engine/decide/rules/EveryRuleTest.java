@@ -260,6 +260,7 @@ class EveryRuleTest {
                         WishesTest.restarts(),
                         WishesTest.races(),
                         HealthRulesTest.rows(),
+                        LostDataTest.rows(),
                         data(),
                         orders(),
                         stoppedOrSilent(),

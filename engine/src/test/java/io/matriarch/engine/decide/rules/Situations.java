@@ -560,6 +560,24 @@ public final class Situations {
         return publishing(m, m.tags(), Optional.of(new Lsn(position)), timeline, m.pause());
     }
 
+    /** The member key of a standby that streams and has so much WAL. */
+    public Situations streaming(String name, long position) {
+        Member m = members.get(name);
+        members.put(
+                name,
+                new Member(name, m.connUrl(), m.apiUrl(), m.state(), m.role(), m.version(), m.tags(),
+                        Optional.of(new Lsn(position)), m.received(), m.replayed(), Optional.of("streaming"),
+                        m.timeline(), m.checkpointAfterPromote(), m.pendingRestart(), m.scheduledRestart(),
+                        m.pause(), m.copy(), m.id(), m.term()));
+        return this;
+    }
+
+    /** The member key of a standby in this state. */
+    public Situations inState(String name, String state) {
+        members.put(name, publishing(name, state, Role.REPLICA, 1));
+        return this;
+    }
+
     /** The record of a member that has not heard of the end of maintenance mode. */
     public Situations publishingPause(String name) {
         Member m = members.get(name);

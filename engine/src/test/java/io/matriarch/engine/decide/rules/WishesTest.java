@@ -65,7 +65,7 @@ class WishesTest {
                 row(
                         837,
                         "replicatefrom: another member than the leader",
-                        member().ledBy("b").tagged("replicatefrom", "c"),
+                        member().ledBy("b").tagged("replicatefrom", "c").streaming("c", 1000),
                         Effect.Start.class),
                 row(
                         839,
