@@ -261,6 +261,7 @@ class EveryRuleTest {
                         WishesTest.races(),
                         HealthRulesTest.rows(),
                         FloorRulesTest.rows(),
+                        LostDataTest.rows(),
                         data(),
                         orders(),
                         stoppedOrSilent(),
