@@ -45,11 +45,14 @@ public final class Floors {
                                                                 Optional.empty())));
     }
 
-    /** The floor with which a term begins. A manual failover lowers it to what the leader has. */
+    /**
+     * The floor with which a term begins. A manual failover below the floor resets it. The leader's
+     * own position would not do: it can lie within a record that the promotion discards.
+     */
     static Optional<Lsn> first(Situation s, Branch branch) {
         Lsn share = s.myWal().flatMap(branch::shareOf).orElse(Lsn.ZERO);
         Lsn floor = s.recorded().floorOn(branch).orElse(Lsn.ZERO);
-        return Optional.of(floor.min(share)).filter(any -> applies(s));
+        return Optional.of(floor.after(share) ? Lsn.ZERO : floor).filter(any -> applies(s));
     }
 
     /** The leader's floor after this observation. */

@@ -106,11 +106,11 @@ class FloorRulesTest {
     }
 
     @Test
-    void aManualFailoverLowersTheFloor() {
+    void aManualFailoverBelowTheFloorResetsIt() {
         Situations winner = synchronous().standby(700).ledBy("a").leaseProvenBefore(Duration.ZERO);
 
         assertThat(published(winner.floor(floor(3, 600)).now())).contains(600L);
-        assertThat(published(winner.floor(floor(3, 900)).now())).contains(700L);
+        assertThat(published(winner.floor(floor(3, 900)).now())).contains(0L);
     }
 
     static Stream<Arguments> rows() {
