@@ -240,7 +240,10 @@ final class SampleStates {
                         new Term.Timelines(BRANCH, 2, Optional.of(BRANCH)),
                         new SyncState(Optional.of("a"), List.of("b"), 0),
                         new TreeSet<>(List.of("a", "b")),
-                        new TreeMap<>(Map.of("a", identity)));
+                        new TreeMap<>(Map.of("a", identity)),
+                        Optional.of("/service/demo"),
+                        Duration.ofSeconds(30),
+                        Optional.of(Lsn.ZERO));
         return new ElectionReport(
                 "id", Optional.of(term), Optional.empty(), true, false, false, false);
     }
