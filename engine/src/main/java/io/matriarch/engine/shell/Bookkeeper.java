@@ -1,7 +1,7 @@
 package io.matriarch.engine.shell;
 
 import io.matriarch.engine.codec.ClusterCodec;
-import io.matriarch.engine.decide.rules.Floors;
+import io.matriarch.engine.decide.rules.ElectionReports;
 import io.matriarch.engine.decide.state.RunningAction;
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.model.ClusterStatus;
@@ -301,7 +301,7 @@ final class Bookkeeper {
                         retained.names(),
                         followedSite(),
                         0,
-                        Floors.published(s));
+                        ElectionReports.floor(s));
         return new LeaderUpdate(Optional.of(ClusterCodec.status(status)), failsafe.update());
     }
 

@@ -3,7 +3,7 @@ package io.matriarch.engine.shell;
 import io.matriarch.engine.codec.ClusterCodec;
 import io.matriarch.engine.decide.rules.Decision;
 import io.matriarch.engine.decide.rules.Effect;
-import io.matriarch.engine.decide.rules.Handovers;
+import io.matriarch.engine.decide.rules.ElectionReports;
 import io.matriarch.engine.decide.state.Memory;
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.decide.state.Synchrony;
@@ -347,7 +347,7 @@ final class Executor {
 
     private void release(Optional<Lsn> position, Situation s, Runnable onSuccess) {
         leases.release(
-                Handovers.lastStatus(s, position).map(ClusterCodec::status),
+                ElectionReports.lastStatus(s, position).map(ClusterCodec::status),
                 answer -> {
                     if (answer.answer().isEmpty()) {
                         LOG.warn(

@@ -4,10 +4,14 @@ import io.matriarch.engine.decide.election.RecordedState;
 import io.matriarch.engine.decide.state.Order;
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.model.Branch;
+import io.matriarch.engine.model.ClusterStatus;
 import io.matriarch.engine.model.ElectionReport;
+import io.matriarch.engine.model.Floor;
+import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.port.LocalState;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /** What this member tells other members and health checks about its part in an election. */
@@ -29,6 +33,16 @@ public final class ElectionReports {
                 LockedRules.diverged(s) || isOnAbandonedBranch(s),
                 isRecovering(s),
                 s.memory().terms().path());
+    }
+
+    /** The floor to publish with a renewal; empty unless this member leads in synchronous mode. */
+    public static Optional<Floor> floor(Situation s) {
+        return Floors.published(s);
+    }
+
+    /** The status to publish with a release of the lease, if any. */
+    public static Optional<ClusterStatus> lastStatus(Situation s, Optional<Lsn> position) {
+        return Handovers.lastStatus(s, position);
     }
 
     /** Whether this member can be expected to report its WAL position without an operator. */

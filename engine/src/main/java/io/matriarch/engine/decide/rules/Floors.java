@@ -12,7 +12,7 @@ import java.util.Comparator;
 import java.util.Optional;
 
 /** Measures the {@link Floor} on a leader, and compares the local WAL with it. */
-public final class Floors {
+final class Floors {
     /** Every size of a WAL page is a multiple of this. */
     private static final int SMALLEST_PAGE = 1024;
 
@@ -23,7 +23,7 @@ public final class Floors {
     }
 
     /** What this member publishes with a renewal; empty unless it leads in synchronous mode. */
-    public static Optional<Floor> published(Situation s) {
+    static Optional<Floor> published(Situation s) {
         return s.term()
                 .filter(term -> s.hasOwnTerm())
                 .flatMap(

@@ -11,7 +11,7 @@ import io.matriarch.engine.model.Term;
 import java.util.Optional;
 
 /** What a member checks and publishes when it gives the lease up. */
-public final class Handovers {
+final class Handovers {
     private Handovers() {}
 
     /**
@@ -56,7 +56,7 @@ public final class Handovers {
      *
      * @param position known after a clean shutdown
      */
-    public static Optional<ClusterStatus> lastStatus(Situation s, Optional<Lsn> position) {
+    static Optional<ClusterStatus> lastStatus(Situation s, Optional<Lsn> position) {
         Optional<Term> ended =
                 s.term().filter(term -> s.isThisMember(term.leader()) && !s.mayTakeWrites());
         if (position.isEmpty() && ended.isEmpty()) {
