@@ -441,7 +441,9 @@ final class LeaseKeeper {
 
     /** Passes the deadline of a valid lease on again, without waiting for the next renewal. */
     void rearm() {
-        if (belief.proven(scheduler.nanos())) {
+        if (belief.held()
+                && belief.lease().isPresent()
+                && scheduler.nanos() - belief.writesEndAt() < 0) {
             armDeadman();
         }
     }
