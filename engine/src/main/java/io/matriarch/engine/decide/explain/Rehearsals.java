@@ -115,9 +115,24 @@ public final class Rehearsals {
                                 + candidate
                                 + " would acquire the leader lease and be promoted",
                         missing(prospects),
-                        loss(prospects),
+                        lossWithoutLeader(candidate, missing(prospects)),
                         prospects)
                 : refused(candidate + " would not acquire the leader lease", prospects);
+    }
+
+    /** The former leader can have written more than it published. */
+    private String lossWithoutLeader(String candidate, OptionalLong missing) {
+        String amount =
+                "the WAL that the candidate has not received, at least %d bytes; the former leader may have written more"
+                        .formatted(missing.orElse(0));
+        return Foresight.prospects(here, here.cluster().requesting(Optional.empty()), List.of())
+                .stream()
+                .filter(prospect -> prospect.name().equals(candidate))
+                .flatMap(prospect -> prospect.reasons().stream())
+                .filter(reason -> reason.kind() == Reason.Kind.SYNCHRONOUS)
+                .findFirst()
+                .map(reason -> amount + ", including acknowledged commits: " + reason.sentence())
+                .orElse(amount);
     }
 
     private static Rehearsal refused(String why, List<Prospect> prospects) {

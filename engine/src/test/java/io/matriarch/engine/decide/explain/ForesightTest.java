@@ -282,6 +282,22 @@ class ForesightTest {
     }
 
     @Test
+    void withoutALeaderThePublishedPositionIsOnlyALowerBoundOfTheLoss() {
+        Situations unlisted =
+                Situations.member()
+                        .standby(END)
+                        .optime(END)
+                        .configured("synchronous_mode", true)
+                        .published("b", 0, "c")
+                        .formerlyLedBy("b")
+                        .silentPeer("b")
+                        .silentPeer("c");
+
+        assertThat(rehearse(unlisted, null, "a").loss())
+                .contains("at least 0 bytes", "acknowledged commits", "not a synchronous standby");
+    }
+
+    @Test
     void aFailoverTellsWhatItMayLose() {
         Rehearsal led = rehearse(leading().peer("c", false, END - 500, Map.of()), null, "c");
         assertThat(led.possible()).isTrue();
