@@ -3,9 +3,11 @@ package io.matriarch.cli.maintenance;
 import io.matriarch.cli.client.ApiAnswer;
 import io.matriarch.cli.client.ApiException;
 import io.matriarch.cli.client.MemberApi;
+import io.matriarch.engine.codec.ClusterCodec;
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.config.value.GucNumber;
 import io.matriarch.engine.model.Member;
+import io.matriarch.engine.model.PeerStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -58,6 +60,11 @@ record MemberStatus(Map<String, Object> fields, Optional<String> failure) {
 
     boolean isStreaming() {
         return "streaming".equals(fields.get("replication_state"));
+    }
+
+    /** What keeps the member from leading, as the election reads it from this response. */
+    Optional<PeerStatus.Impediment> impediment() {
+        return ClusterCodec.peerStatus(Json.compact(fields)).flatMap(PeerStatus::impediment);
     }
 
     /** Changes with every start of PostgreSQL. */

@@ -1,8 +1,10 @@
 package io.matriarch.cli.maintenance;
 
 import io.matriarch.cli.client.ClusterPicture;
+import io.matriarch.engine.model.Cascade;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Member;
+import io.matriarch.engine.model.PeerStatus;
 import io.matriarch.engine.model.Settings.SynchronousMode;
 import io.matriarch.engine.model.SlotName;
 import java.util.Comparator;
@@ -128,20 +130,18 @@ final class RestartOrder {
         return title + " @ " + health.status(name).startTime();
     }
 
+    /** Whether the switchover is worth waiting for. The leader decides when it is requested. */
     private boolean canTakeOver(Member replica) {
-        return !replica.tags().nofailover()
+        return health.status(replica.name())
+                        .impediment()
+                        .filter(PeerStatus.Impediment::lasts)
+                        .isEmpty()
                 && !replica.tags().nostream()
                 && (!synchronous || canBeSynchronous(replica));
     }
 
     private boolean canBeSynchronous(Member replica) {
-        boolean cascading =
-                replica.tags()
-                        .replicatefrom()
-                        .filter(source -> !source.equals(replica.name()))
-                        .filter(source -> view.members().containsKey(source))
-                        .filter(source -> !view.isLeader(source))
-                        .isPresent();
+        boolean cascading = Cascade.usableUpstream(view, replica).isPresent();
         return view.sync().isVoter(replica.name())
                 || !cascading && !replica.tags().nosync() && !replica.tags().nostream();
     }

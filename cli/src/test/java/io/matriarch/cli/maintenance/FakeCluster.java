@@ -44,6 +44,8 @@ final class FakeCluster implements MemberApi, AutoCloseable {
         int starts = 1;
         boolean applied = true;
         boolean failsToStart;
+        boolean watchdogFailed;
+        Map<String, Object> tags = Map.of();
         int accessStatus = 200;
 
         Server pending(String parameter, int running, int configured) {
@@ -97,9 +99,10 @@ final class FakeCluster implements MemberApi, AutoCloseable {
 
     void tags(String name, String json) {
         servers.putIfAbsent(name, new Server());
+        server(name).tags = Json.object(json.replace('\'', '"'));
         put(
                 "members/" + name,
-                "{'api_url':'http://localhost/patroni','state':'running','matriarch_id':'%s','tags':%s}"
+                "{'api_url':'http://localhost/patroni','conn_url':'postgres://localhost/postgres','state':'running','replication_state':'streaming','matriarch_id':'%s','tags':%s}"
                         .formatted(name, json));
     }
 
@@ -176,6 +179,8 @@ final class FakeCluster implements MemberApi, AutoCloseable {
         status.put("state", server.state);
         status.put("postmaster_start_time", "start " + server.starts);
         status.put("server_version", 150018);
+        status.put("watchdog_failed", server.watchdogFailed);
+        status.put("tags", server.tags);
         status.put("pending_restart", !server.pending.isEmpty());
         status.put("pending_restart_reason", server.pending);
         if (name.equals(leader)) {

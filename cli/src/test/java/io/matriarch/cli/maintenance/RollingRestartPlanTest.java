@@ -94,6 +94,13 @@ class RollingRestartPlanTest {
     }
 
     @Test
+    void aReplicaThatTheElectionWouldRefuseIsNoCandidate() throws Exception {
+        cluster.server("pg2").watchdogFailed = true;
+        cluster.server("pg3").watchdogFailed = true;
+        assertRuns(false, "restart pg2", "restart pg3", "restart pg1");
+    }
+
+    @Test
     void aLateMemberIsWaitedFor() throws Exception {
         FakeCluster.Server late = cluster.server("pg3");
         Runnable apply = () -> late.pending("max_connections", 100, 200).applied = true;

@@ -42,6 +42,11 @@ public final class Cascade {
         return configured(view, replica.name(), replica.tags()).filter(Cascade::receivesWal);
     }
 
+    /** The upstream, if the replica streams from it or is about to leave the leader for it. */
+    public static Optional<Member> usableUpstream(ClusterView view, Member replica) {
+        return upstream(view, replica).filter(upstream -> hasCaughtUp(upstream, replica));
+    }
+
     /** A member with the {@code nostream} tag is meant to get its WAL from an archive. */
     public static boolean receivesWal(Member standby) {
         return standby.isRunning() && (standby.tags().nostream() || isStreaming(standby));

@@ -45,7 +45,12 @@ public record PeerStatus(
         /** It cannot enforce a setting that protects data, such as a required watchdog. */
         UNPROTECTED,
         /** It stays out of an election while another member can lead. */
-        ABSTAINS
+        ABSTAINS;
+
+        /** Whether only an operator can remove it. */
+        public boolean lasts() {
+            return this == NOFAILOVER || this == UNPROTECTED;
+        }
     }
 
     public PeerStatus {

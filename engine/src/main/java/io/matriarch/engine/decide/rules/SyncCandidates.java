@@ -86,7 +86,7 @@ public final class SyncCandidates {
         if (standby.reached().isZero()) {
             return Optional.of("has not reported its WAL position");
         }
-        Optional<String> upstream = cascadesFrom(member);
+        Optional<String> upstream = Cascade.usableUpstream(s.cluster(), member).map(Member::name);
         if (upstream.isPresent()) {
             return Optional.of("is configured to replicate from " + upstream.get());
         }
@@ -97,13 +97,6 @@ public final class SyncCandidates {
         return s.memory().synchrony().isSilent(standby.name(), settings.patience(), s.localAt())
                 ? Optional.of("has stopped confirming WAL")
                 : Optional.empty();
-    }
-
-    /** The standby for which this one is about to leave the leader. */
-    private Optional<String> cascadesFrom(Member member) {
-        return Cascade.upstream(s.cluster(), member)
-                .filter(upstream -> Cascade.hasCaughtUp(upstream, member))
-                .map(Member::name);
     }
 
     /** The best standby's position, or the own one if there is only one. */
