@@ -245,6 +245,14 @@ final class SampleStates {
                         Duration.ofSeconds(30),
                         Optional.of(Lsn.ZERO));
         return new ElectionReport(
-                "id", Optional.of(term), Optional.empty(), true, false, false, false);
+                "id",
+                Optional.of(term),
+                Optional.empty(),
+                true,
+                false,
+                false,
+                false,
+                false,
+                Optional.empty());
     }
 }

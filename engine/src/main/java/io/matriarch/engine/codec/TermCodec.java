@@ -83,6 +83,7 @@ public final class TermCodec {
         values.put("term", floor.term());
         values.put("branch", values(floor.position().branch()));
         values.put("lsn", floor.position().end().bytes());
+        values.put("listed_lsn", floor.listed().bytes());
         floor.end().ifPresent(end -> values.put("final_lsn", end.position().bytes()));
         floor.end().ifPresent(end -> values.put("final_sync_version", end.syncVersion().token()));
         return values;
@@ -180,7 +181,11 @@ public final class TermCodec {
                         .flatMap(at -> syncVersion.map(version -> new Floor.End(at, version)));
         return Optional.of(
                 new Floor(
-                        systemId.get(), term.get(), new WalPosition(branch.get(), lsn.get()), end));
+                        systemId.get(),
+                        term.get(),
+                        new WalPosition(branch.get(), lsn.get()),
+                        lsn(fields, "listed_lsn").orElse(Lsn.ZERO),
+                        end));
     }
 
     /** A floor is zero until the leader has observed its standbys. */

@@ -26,16 +26,9 @@ public record ElectionReport(
         boolean recovering,
         Optional<String> path) {
 
-    /** The report of an older release. */
-    public ElectionReport(
-            String id,
-            Optional<Term> term,
-            Optional<WalPosition> wal,
-            boolean hasData,
-            boolean mayWrite,
-            boolean abstains,
-            boolean diverged) {
-        this(id, term, wal, hasData, mayWrite, abstains, diverged, false, Optional.empty());
+    /** The release that added the path also introduced the final position. */
+    public boolean knowsFinalPosition() {
+        return path.isPresent();
     }
 
     /** The same with a newer observation of the local PostgreSQL. */

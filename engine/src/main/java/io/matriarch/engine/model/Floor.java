@@ -9,9 +9,11 @@ import java.util.Optional;
  *
  * @param term the number of the leader's term
  * @param position the end of a WAL record that enough standbys have flushed to acknowledge a commit
+ * @param listed a position that every listed standby has flushed; at most {@code position}
  * @param end present after a clean handover
  */
-public record Floor(String systemId, long term, WalPosition position, Optional<End> end) {
+public record Floor(
+        String systemId, long term, WalPosition position, Lsn listed, Optional<End> end) {
 
     /**
      * The final position of a term. A member that has this much WAL has every commit.
@@ -23,6 +25,6 @@ public record Floor(String systemId, long term, WalPosition position, Optional<E
 
     /** The same floor with or without a final position. */
     public Floor with(Optional<End> next) {
-        return new Floor(systemId, term, position, next);
+        return new Floor(systemId, term, position, listed, next);
     }
 }

@@ -65,30 +65,6 @@ public record Term(
         members = Collections.unmodifiableSortedMap(new TreeMap<>(members));
     }
 
-    /** A term without a path, a lease length or a floor. */
-    public Term(
-            String systemId,
-            long number,
-            long revision,
-            String leader,
-            Timelines timelines,
-            SyncState sync,
-            SortedSet<String> failsafe,
-            SortedMap<String, Identity> members) {
-        this(
-                systemId,
-                number,
-                revision,
-                leader,
-                timelines,
-                sync,
-                failsafe,
-                members,
-                Optional.empty(),
-                Duration.ZERO,
-                Optional.empty());
-    }
-
     /**
      * Compares by highest timeline, then by number and revision. None of them ever decreases. The
      * timeline comes first because the DCS keeps it, so it increases even if a leader knew no

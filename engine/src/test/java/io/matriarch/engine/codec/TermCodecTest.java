@@ -66,7 +66,10 @@ class TermCodecTest {
                                             Optional.of("id-a"), "http://a", "postgres://a"),
                                     "b",
                                     new Term.Identity(
-                                            Optional.empty(), "http://b", "postgres://b"))));
+                                            Optional.empty(), "http://b", "postgres://b"))),
+                    Optional.empty(),
+                    Duration.ZERO,
+                    Optional.empty());
 
     @Test
     void readsAndWritesTheStoredFormat() {
@@ -116,7 +119,9 @@ class TermCodecTest {
                         true,
                         false,
                         true,
-                        false);
+                        false,
+                        false,
+                        Optional.empty());
         String response =
                 Json.compact(
                         Map.of(

@@ -52,7 +52,18 @@ public final class SampleTerms {
         }
         Optional<Branch> inDcs = Optional.of(branch.tip()).filter(tip -> tip.timeline() > 1);
         Term.Timelines timelines = new Term.Timelines(branch, branch.timeline(), inDcs);
-        return new Term(SYSTEM_ID, number, 0, leader, timelines, sync, new TreeSet<>(), members);
+        return new Term(
+                SYSTEM_ID,
+                number,
+                0,
+                leader,
+                timelines,
+                sync,
+                new TreeSet<>(),
+                members,
+                Optional.empty(),
+                Duration.ZERO,
+                Optional.empty());
     }
 
     /** The same term in a cluster with another system identifier. */
@@ -65,7 +76,10 @@ public final class SampleTerms {
                 term.timelines(),
                 term.sync(),
                 term.failsafe(),
-                term.members());
+                term.members(),
+                Optional.empty(),
+                Duration.ZERO,
+                Optional.empty());
     }
 
     /** The same term with the length of its leader's lease, and a floor. */
@@ -86,7 +100,7 @@ public final class SampleTerms {
 
     /** A floor on the first timeline. */
     public static Floor floor(long term, long position) {
-        return new Floor(SYSTEM_ID, term, wal(Branch.FIRST, position), Optional.empty());
+        return new Floor(SYSTEM_ID, term, wal(Branch.FIRST, position), Lsn.ZERO, Optional.empty());
     }
 
     /** The same term with another ID for this member. */

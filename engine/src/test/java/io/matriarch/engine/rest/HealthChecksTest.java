@@ -278,7 +278,9 @@ class HealthChecksTest {
                                 true,
                                 false,
                                 false,
-                                true));
+                                true,
+                                false,
+                                Optional.empty()));
 
         assertThat(replica.code(path)).isEqualTo(code);
     }

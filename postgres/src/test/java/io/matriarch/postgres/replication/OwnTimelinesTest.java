@@ -14,6 +14,7 @@ import io.matriarch.engine.model.Tags;
 import io.matriarch.engine.model.Term;
 import io.matriarch.postgres.server.HistoryFile;
 import io.matriarch.spi.Snapshot;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -117,7 +118,10 @@ class OwnTimelinesTest {
                 new Term.Timelines(Branch.of(timeline, lines("1@A")), timeline, Optional.empty()),
                 SyncState.NONE,
                 new TreeSet<>(),
-                new TreeMap<>());
+                new TreeMap<>(),
+                Optional.empty(),
+                Duration.ZERO,
+                Optional.empty());
     }
 
     /** A leader without a term runs Patroni, and has no ID. */

@@ -177,6 +177,16 @@ class TermFileTest {
         }
         Term.Timelines timelines = new Term.Timelines(Branch.FIRST, 1, Optional.empty());
         return new Term(
-                "7", number, 0, names[0], timelines, SyncState.NONE, new TreeSet<>(), members);
+                "7",
+                number,
+                0,
+                names[0],
+                timelines,
+                SyncState.NONE,
+                new TreeSet<>(),
+                members,
+                Optional.empty(),
+                Duration.ZERO,
+                Optional.empty());
     }
 }

@@ -53,7 +53,7 @@ public final class Election {
         Optional<Obstacle> early = obstacleBeforeRanking();
         return early.isPresent() || isChosenByOperator()
                 ? early
-                : missingMembers().or(() -> dataLoss(reachable()));
+                : missingMembers().or(() -> dataLoss(largestShare()));
     }
 
     private boolean isChosenByOperator() {
@@ -168,7 +168,7 @@ public final class Election {
     }
 
     /** The most that any responding member has of the current branch. */
-    private Lsn reachable() {
+    private Lsn largestShare() {
         return share(catchUpSources().findFirst().orElse(me));
     }
 
@@ -216,10 +216,12 @@ public final class Election {
                 .isPresent()) {
             return Optional.empty();
         }
-        return ballot.syncSets().stream()
-                .flatMap(set -> missingQuorum(set, position).stream())
-                .findFirst()
-                .or(() -> belowFloor(position));
+        Optional<Obstacle> noQuorum =
+                ballot.syncSets().stream()
+                        .flatMap(set -> missingQuorum(set, position).stream())
+                        .findFirst();
+        Optional<Obstacle> belowFloor = belowFloor(position);
+        return isSetBack(me) ? belowFloor.or(() -> noQuorum) : noQuorum.or(() -> belowFloor);
     }
 
     /** Under a leader that published no floor, the lag is the only check of the position. */
@@ -234,7 +236,7 @@ public final class Election {
     private Optional<Obstacle> lag(Lsn position) {
         // The candidates of a switchover were checked before the leader stepped down.
         Lsn published = ballot.request().isEmpty() ? ballot.policy().leaderPosition() : Lsn.ZERO;
-        Lsn end = reachable().max(published);
+        Lsn end = largestShare().max(published);
         return !ballot.policy().standbyCluster()
                         && end.minus(position) > ballot.policy().maximumLag()
                 ? Optional.of(new Obstacle.Lag(end, position))
@@ -250,7 +252,7 @@ public final class Election {
         List<Contender> covered =
                 ballot.all().stream().filter(member -> isCoveredBy(position, member)).toList();
         long standbys = covered.stream().filter(member -> isStandbyOf(set, member)).count();
-        boolean replaced = set.names(me.name()) && ballot.recorded().isReplacement(me);
+        boolean replaced = set.names(me.name()) && hasOtherData(me);
         return standbys > set.quorum() || covered.stream().anyMatch(m -> isLeaderOf(set, m))
                 ? Optional.empty()
                 : Optional.of(new Obstacle.NoQuorum(set, standbys, replaced));
@@ -268,10 +270,21 @@ public final class Election {
 
     private boolean isLeaderOf(SyncState set, Contender member) {
         return set.leader().filter(member.name()::equalsIgnoreCase).isPresent()
-                && !ballot.recorded().isReplacement(member);
+                && !hasOtherData(member);
     }
 
     private boolean isStandbyOf(SyncState set, Contender member) {
-        return set.isVoter(member.name()) && !ballot.recorded().isReplacement(member);
+        return set.isVoter(member.name()) && !hasOtherData(member);
+    }
+
+    /** The member lacks the data for which it was listed, so its position proves nothing. */
+    private boolean hasOtherData(Contender member) {
+        return ballot.recorded().isReplacement(member) || isSetBack(member);
+    }
+
+    private boolean isSetBack(Contender member) {
+        return member.responds()
+                && member.wal().isPresent()
+                && ballot.recorded().isSetBack(member.name(), current.branch(), share(member));
     }
 }

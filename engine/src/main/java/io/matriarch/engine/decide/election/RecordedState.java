@@ -32,15 +32,6 @@ public record RecordedState(
         Optional<Floor> floorKey,
         boolean hasStatus) {
 
-    /** The state of a DCS that has a status without a floor. */
-    public RecordedState(
-            Optional<Term> term,
-            Optional<Branch> history,
-            SyncState syncKey,
-            Set<String> failsafeKey) {
-        this(term, history, syncKey, failsafeKey, Optional.empty(), true);
-    }
-
     /** The state after the leader of the term has written this synchronous set. */
     public RecordedState afterWriting(SyncState set) {
         return new RecordedState(
@@ -193,5 +184,18 @@ public record RecordedState(
      */
     boolean isReplacement(Contender member) {
         return term.filter(known -> known.isReplaced(member.name(), member.id())).isPresent();
+    }
+
+    /**
+     * Whether a member that {@code /sync} names has less of the branch than the leader has seen it
+     * flush. Its data was then set back, although it has the recorded ID.
+     */
+    boolean isSetBack(String member, Branch branch, Lsn share) {
+        boolean led = syncKey.leader().filter(member::equalsIgnoreCase).isPresent();
+        return floorKey.filter(any -> syncKey.names(member))
+                .map(floor -> led ? floor.position().end() : floor.listed())
+                .flatMap(seen -> floorOn(branch).map(seen::min))
+                .filter(seen -> seen.after(share))
+                .isPresent();
     }
 }

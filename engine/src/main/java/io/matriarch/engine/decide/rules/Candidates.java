@@ -7,6 +7,7 @@ import io.matriarch.engine.decide.election.Standing;
 import io.matriarch.engine.decide.state.Answers;
 import io.matriarch.engine.decide.state.PeerAnswer;
 import io.matriarch.engine.decide.state.Situation;
+import io.matriarch.engine.model.ElectionReport;
 import io.matriarch.engine.model.FailoverRequest;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Member;
@@ -77,7 +78,7 @@ public final class Candidates {
                         .isPresent();
         return takesIt
                 ? asRequested(needed)
-                : among(reachable(), member -> obstacle(member, needed), askAgain(needed));
+                : among(notExcluded(), member -> obstacle(member, needed), askAgain(needed));
     }
 
     /**
@@ -144,12 +145,12 @@ public final class Candidates {
 
     /** The members that the leader would hand over to on request. */
     private Set<Member> eligible() {
-        Set<Member> members = reachable();
+        Set<Member> members = notExcluded();
         members.removeIf(member -> unlisted(member).isPresent());
         return members;
     }
 
-    private Set<Member> reachable() {
+    private Set<Member> notExcluded() {
         Set<Member> members = new LinkedHashSet<>(s.cluster().members().values());
         members.removeIf(
                 member -> member.name().equals(s.me().name()) || exclusion(member).isPresent());
@@ -285,15 +286,18 @@ public final class Candidates {
         }
         PeerStatus status = status(candidate).orElseThrow();
         Ballot ballot = Ballots.ofCandidate(s, name, status);
-        // Patroni and older releases know no final position, and lead only if they are listed.
-        boolean knowsTerms = status.election().isPresent();
+
         Optional<Obstacle> obstacle =
-                withFinalPosition && knowsTerms
+                withFinalPosition
+                                && status.election()
+                                        .filter(ElectionReport::knowsFinalPosition)
+                                        .isPresent()
                         ? Election.obstacleWithFinalPosition(ballot)
                         : Election.obstacle(ballot);
         Lsn share = Ballots.standing(s, status).share();
+        // Patroni and releases without terms lead only if they are listed.
         return unlisted(candidate)
-                .filter(any -> !knowsTerms)
+                .filter(any -> status.election().isEmpty())
                 .or(() -> obstacle.map(it -> ElectionReasons.of(s, name, it)))
                 .or(
                         () ->

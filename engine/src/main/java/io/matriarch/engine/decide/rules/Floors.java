@@ -5,11 +5,14 @@ import io.matriarch.engine.model.Branch;
 import io.matriarch.engine.model.Floor;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.StandbyNames;
+import io.matriarch.engine.model.Term;
 import io.matriarch.engine.model.WalPosition;
 import io.matriarch.engine.port.PostgresStatus;
+import io.matriarch.engine.port.SynchronousStandbys;
 import io.matriarch.engine.port.SynchronousStandbys.Standby;
 import java.util.Comparator;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Measures the {@link Floor} on a leader, and compares the local WAL with it. */
 final class Floors {
@@ -26,23 +29,44 @@ final class Floors {
     static Optional<Floor> published(Situation s) {
         return s.term()
                 .filter(term -> s.hasOwnTerm())
-                .flatMap(
-                        term ->
-                                s.memory()
-                                        .terms()
-                                        .own()
-                                        .floor()
-                                        .map(
-                                                lsn ->
-                                                        new Floor(
-                                                                term.systemId(),
-                                                                term.number(),
-                                                                new WalPosition(
-                                                                        term.timelines()
-                                                                                .current()
-                                                                                .tip(),
-                                                                        lsn),
-                                                                Optional.empty())));
+                .flatMap(term -> s.memory().terms().own().floor().map(lsn -> of(s, term, lsn)));
+    }
+
+    private static Floor of(Situation s, Term term, Lsn position) {
+        Lsn before = s.recorded().floorKey().map(Floor::listed).orElse(Lsn.ZERO);
+        Lsn listed = before.max(flushedByAll(s, term).orElse(Lsn.ZERO)).min(position);
+        WalPosition wal = new WalPosition(term.timelines().current().tip(), position);
+        return new Floor(term.systemId(), term.number(), wal, listed, Optional.empty());
+    }
+
+    /** How far all standbys are that are listed, or about to be. Empty if one does not stream. */
+    private static Optional<Lsn> flushedByAll(Situation s, Term term) {
+        SynchronousStandbys standbys =
+                s.local()
+                        .status()
+                        .filter(any -> s.primary())
+                        .map(PostgresStatus::synchronous)
+                        .orElse(SynchronousStandbys.NONE);
+        return Stream.concat(term.sync().voters().stream(), standbys.names().names().stream())
+                .map(name -> flushedBy(standbys, name))
+                .min(Lsn::compareTo)
+                .filter(Floors::endsRecord);
+    }
+
+    private static Lsn flushedBy(SynchronousStandbys standbys, String name) {
+        return standbys.streaming().stream()
+                .filter(standby -> standby.name().equalsIgnoreCase(name))
+                .map(Standby::flushed)
+                .min(Lsn::compareTo)
+                .orElse(Lsn.ZERO);
+    }
+
+    /**
+     * A flush that ends at a page boundary can end within a record, which no member could report
+     * after a crash.
+     */
+    private static boolean endsRecord(Lsn flushed) {
+        return flushed.bytes() % SMALLEST_PAGE != 0;
     }
 
     /**
@@ -70,10 +94,7 @@ final class Floors {
         return Optional.of(kept.max(acknowledged(status).orElse(Lsn.ZERO)));
     }
 
-    /**
-     * How far commits could have been acknowledged. A flush that ends at a page boundary can end
-     * within a record, which no member could report after a crash.
-     */
+    /** How far commits could have been acknowledged. */
     private static Optional<Lsn> acknowledged(PostgresStatus status) {
         StandbyNames names = status.synchronous().names();
         Optional<Lsn> flushed =
@@ -85,7 +106,7 @@ final class Floors {
                                 .sorted(Comparator.reverseOrder())
                                 .skip(names.count() - 1L)
                                 .findFirst();
-        return flushed.map(status.position()::min).filter(lsn -> lsn.bytes() % SMALLEST_PAGE != 0);
+        return flushed.map(status.position()::min).filter(Floors::endsRecord);
     }
 
     /** The floor that the running primary fails to reach, because its data was set back. */

@@ -42,7 +42,13 @@ class CurrentBranchTest {
     void aNewerTimelineCountsOnlyIfItLosesNothing(
             String description, Contender other, Branch expected) {
         RecordedState recorded =
-                new RecordedState(Optional.empty(), Optional.of(SECOND), SyncState.NONE, Set.of());
+                new RecordedState(
+                        Optional.empty(),
+                        Optional.of(SECOND),
+                        SyncState.NONE,
+                        Set.of(),
+                        Optional.empty(),
+                        true);
 
         assertThat(CurrentBranch.of(recorded, List.of(standby("a", SECOND, 150), other)).branch())
                 .isEqualTo(expected);

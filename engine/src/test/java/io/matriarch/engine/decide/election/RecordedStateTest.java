@@ -8,6 +8,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.matriarch.engine.model.Branch;
 import io.matriarch.engine.model.Floor;
+import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.SampleTerms;
 import io.matriarch.engine.model.SyncState;
 import io.matriarch.engine.model.Term;
@@ -26,7 +27,11 @@ class RecordedStateTest {
         Branch second = SampleTerms.branch(2, 1, 1000);
         Floor floor =
                 new Floor(
-                        SampleTerms.SYSTEM_ID, 2, SampleTerms.wal(second, 1100), Optional.empty());
+                        SampleTerms.SYSTEM_ID,
+                        2,
+                        SampleTerms.wal(second, 1100),
+                        Lsn.ZERO,
+                        Optional.empty());
         RecordedState recorded =
                 new RecordedState(
                         Optional.of(SampleTerms.term(2, "b")),
@@ -49,7 +54,12 @@ class RecordedStateTest {
 
     private static RecordedState recorded(Term term, Branch history, SyncState key) {
         return new RecordedState(
-                Optional.ofNullable(term), Optional.ofNullable(history), key, Set.of());
+                Optional.ofNullable(term),
+                Optional.ofNullable(history),
+                key,
+                Set.of(),
+                Optional.empty(),
+                true);
     }
 
     static Stream<Arguments> states() {
@@ -120,11 +130,23 @@ class RecordedStateTest {
         Optional<Term> term = Optional.of(TERM);
 
         assertThat(
-                        new RecordedState(term, Optional.of(THIRD), IN_TERM, Set.of("b"))
+                        new RecordedState(
+                                        term,
+                                        Optional.of(THIRD),
+                                        IN_TERM,
+                                        Set.of("b"),
+                                        Optional.empty(),
+                                        true)
                                 .isInFailsafeSet("a"))
                 .isFalse();
         assertThat(
-                        new RecordedState(term, Optional.of(SECOND), IN_TERM, Set.of("b"))
+                        new RecordedState(
+                                        term,
+                                        Optional.of(SECOND),
+                                        IN_TERM,
+                                        Set.of("b"),
+                                        Optional.empty(),
+                                        true)
                                 .isInFailsafeSet("a"))
                 .isTrue();
     }

@@ -180,7 +180,9 @@ final class Incident {
                                     true,
                                     status.runningAsPrimary(),
                                     false,
-                                    false);
+                                    false,
+                                    false,
+                                    Optional.empty());
                     peers.put(
                             name,
                             new PeerAnswer(

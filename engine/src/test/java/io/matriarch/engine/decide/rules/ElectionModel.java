@@ -4,6 +4,7 @@ import static io.matriarch.engine.model.SampleTerms.sync;
 import static io.matriarch.engine.model.SampleTerms.wal;
 
 import io.matriarch.engine.model.Branch;
+import io.matriarch.engine.model.Floor;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.SampleTerms;
 import io.matriarch.engine.model.Settings.SynchronousMode;
@@ -34,7 +35,8 @@ import java.util.stream.Stream;
  * <ul>
  *   <li>fencing works, so there is one leader at a time;
  *   <li>a restore of the DCS ends the leader's lease, and keeps the dynamic configuration;
- *   <li>a snapshot may cost the commits above the published floor;
+ *   <li>a snapshot may cost the commits above the published floor, if its member has what the floor
+ *       demands of it;
  *   <li>no two promotions have both the same timeline number and the same history, because not even
  *       PostgreSQL can tell such timelines apart.
  * </ul>
@@ -146,6 +148,7 @@ final class ElectionModel {
                             : ModelLeader.steps(bounds, state);
             steps.addAll(setBack(state));
             for (ModelState next : steps) {
+                assumeRecentSnapshot(next);
                 if (seen.add(next.key(numbers))) {
                     queue.add(next);
                 }
@@ -216,19 +219,28 @@ final class ElectionModel {
                 if (s.event == Event.REINIT) {
                     next.replaced = member;
                 } else {
-                    next.acknowledged =
-                            s.dcs.floor()
-                                    .map(
-                                            floor ->
-                                                    ModelWal.upTo(
-                                                            s.acknowledged.branch(),
-                                                            floor.position().end().bytes()))
-                                    .orElse(wal(Branch.FIRST, 1));
+                    next.setBack = member;
                 }
                 steps.add(next);
             }
         }
         return steps;
+    }
+
+    /** Once a member on a snapshot has what the floor demands of it, nothing shows its loss. */
+    private static void assumeRecentSnapshot(ModelState s) {
+        if (s.setBack < 0) {
+            return;
+        }
+        boolean led = s.dcs.sync().leader().equals(Optional.of(ModelState.NAMES.get(s.setBack)));
+        Lsn floor = s.dcs.floor().map(it -> it.position().end()).orElse(Lsn.ZERO);
+        Lsn demanded = led ? floor : s.dcs.floor().map(Floor::listed).orElse(Lsn.ZERO);
+        if (ModelWal.contains(s.wals[s.setBack], s.acknowledged)) {
+            s.setBack = -1;
+        } else if (!demanded.after(s.wals[s.setBack].end())) {
+            s.acknowledged = ModelWal.upTo(s.acknowledged.branch(), Math.max(1, floor.bytes()));
+            s.setBack = -1;
+        }
     }
 
     private static ModelState restore(ModelState s, ModelState.Dcs backup) {

@@ -31,6 +31,7 @@ class ElectionModelTest {
         "QUORUM, false, 0, 2, 1, 0, REINIT",
         "ON, true, 1, 0, 0, 0, REINIT",
         "QUORUM, true, 0, 2, 1, 0, SNAPSHOT",
+        "ON, false, 0, 3, 0, 0, SNAPSHOT",
         "QUORUM, true, 1, 1, 0, 0, SWITCHOVER"
     })
     void everyReachableStateIsSafeAndLive(

@@ -138,7 +138,10 @@ class ElectionRulesTest {
                 term.timelines(),
                 term.sync(),
                 term.failsafe(),
-                members);
+                members,
+                Optional.empty(),
+                Duration.ZERO,
+                Optional.empty());
     }
 
     static Stream<Arguments> pausedLeaders() {

@@ -86,6 +86,22 @@ class FloorRulesTest {
     }
 
     @Test
+    void thePositionOfAllListedStandbysStaysWhileOneIsGoneOrSetBack() {
+        StandbyNames any = StandbyNames.any(1, BOTH);
+        Situations leader = leader().published("a", 1, "b", "c").awaiting(any, "b", 900, "c", 950);
+        Floor first = Floors.published(leader.now()).orElseThrow();
+        assertThat(first.listed()).isEqualTo(new Lsn(900));
+
+        leader.floor(first);
+        assertThat(Floors.published(leader.awaiting(any, "c", 990).now()).map(Floor::listed))
+                .contains(new Lsn(900));
+        assertThat(
+                        Floors.published(leader.awaiting(any, "b", 100, "c", 990).now())
+                                .map(Floor::listed))
+                .contains(new Lsn(900));
+    }
+
+    @Test
     void thereIsNoFloorInAsynchronousMode() {
         assertThat(published(leader().configured("synchronous_mode", false).now())).isEmpty();
     }

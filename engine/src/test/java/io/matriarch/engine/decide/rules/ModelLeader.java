@@ -107,7 +107,21 @@ final class ModelLeader {
                 SampleTerms.SYSTEM_ID,
                 s.leaderTerm().number(),
                 new WalPosition(own().branch().tip(), position),
+                s.dcs.floor().map(Floor::listed).orElse(Lsn.ZERO).max(flushedByAll()).min(position),
                 Optional.empty());
+    }
+
+    private Lsn flushedByAll() {
+        return Stream.concat(s.dcs.sync().voters().stream(), s.names.names().stream())
+                .filter(ModelState.NAMES::contains)
+                .map(
+                        name ->
+                                ModelWal.common(
+                                                own().branch(),
+                                                s.wals[ModelState.NAMES.indexOf(name)])
+                                        .end())
+                .min(Lsn::compareTo)
+                .orElse(Lsn.ZERO);
     }
 
     private ModelState.Dcs withFloor(Floor floor) {

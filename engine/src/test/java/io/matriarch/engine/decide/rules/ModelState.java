@@ -55,6 +55,9 @@ final class ModelState implements Cloneable {
     /** The member that has a new ID, if any. */
     int replaced = -1;
 
+    /** The member on a snapshot, until it has reached the floor again. */
+    int setBack = -1;
+
     // The leader's state, which its crash erases.
     int leader;
     boolean primary;
@@ -123,6 +126,7 @@ final class ModelState implements Cloneable {
                     event,
                     request,
                     replaced,
+                    setBack,
                     acknowledged,
                     promotions,
                     newestNeededStamp,
@@ -157,7 +161,13 @@ final class ModelState implements Cloneable {
                                 .filter(it -> it.timeline() == wals[leader].branch().timeline())
                                 .isPresent();
         return !rewritten
-                        && new RecordedState(term, dcs.history(), dcs.sync(), Set.of())
+                        && new RecordedState(
+                                        term,
+                                        dcs.history(),
+                                        dcs.sync(),
+                                        Set.of(),
+                                        Optional.empty(),
+                                        true)
                                 .isDcsBehind()
                 ? term.flatMap(known -> known.timelines().inDcs())
                 : dcs.history().map(Branch::tip);

@@ -777,7 +777,9 @@ public final class Situations {
                         false,
                         false,
                         false,
-                        false);
+                        false,
+                        false,
+                        Optional.empty());
         PeerStatus status =
                 new PeerStatus(
                         false,
@@ -938,10 +940,24 @@ public final class Situations {
 
     /** A standby of this release responds, with the ID that the sample terms know. */
     public Situations reporting(String name, long position) {
+        return reporting(name, position, Optional.of("/service/demo"));
+    }
+
+    /** The same with this path, which release defdaa03 does not report. */
+    public Situations reporting(String name, long position, Optional<String> path) {
         Optional<WalPosition> wal = Optional.of(WalPosition.withoutHistory(1, new Lsn(position)));
         return reporting(
                 name,
-                new ElectionReport("id-" + name, Optional.empty(), wal, true, false, false, false));
+                new ElectionReport(
+                        "id-" + name,
+                        Optional.empty(),
+                        wal,
+                        true,
+                        false,
+                        false,
+                        false,
+                        false,
+                        path));
     }
 
     /** The leader key has been written this many times. */

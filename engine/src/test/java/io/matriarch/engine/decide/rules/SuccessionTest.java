@@ -76,7 +76,10 @@ class SuccessionTest {
 
         assertThat(switchover(requested.reporting("b", 1000)))
                 .hasAtLeastOneElementOfType(Effect.Start.class);
-        assertThat(switchover(requested.paused()))
+        assertThat(switchover(requested.reporting("b", 1000, Optional.empty())))
+                .as("to a release with terms, but without the final position")
+                .hasOnlyElementsOfType(Effect.ClearFailover.class);
+        assertThat(switchover(requested.reporting("b", 1000).paused()))
                 .as("in maintenance mode")
                 .hasOnlyElementsOfType(Effect.ClearFailover.class);
         assertThat(
