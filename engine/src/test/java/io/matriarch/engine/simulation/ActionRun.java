@@ -202,6 +202,7 @@ final class ActionRun {
     private void startFilled(Optional<Upstream> follow) {
         port.restoreTermFile();
         server.configure(true, follow);
+        port.historyRestorer().prepareStandby();
         launch(
                 Optional.empty(),
                 () -> {
@@ -289,6 +290,9 @@ final class ActionRun {
             return;
         }
         server.configure(standby, upstream);
+        if (standby) {
+            port.historyRestorer().prepareStandby();
+        }
         launch(Optional.of(timeout), () -> finish(SUCCEEDED));
     }
 
@@ -401,7 +405,8 @@ final class ActionRun {
         port.engage();
         progress(new ActionProgress.Promoting());
         node.observer().promotes(node);
-        server.promote(highestTimeline, () -> lane.execute(() -> finish(SUCCEEDED)));
+        int skipped = port.historyRestorer().lastSkippedTimeline(highestTimeline);
+        server.promote(skipped, () -> lane.execute(() -> finish(SUCCEEDED)));
         port.changed();
         progress(new ActionProgress.Promoted());
         server.whenDown(() -> lane.execute(() -> fail("PostgreSQL ended while it was promoted")));

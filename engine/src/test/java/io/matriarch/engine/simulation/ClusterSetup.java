@@ -13,6 +13,7 @@ import java.util.Map;
  *
  * @param writeRate bytes of WAL per second that clients write
  * @param clockDrift whether the clocks of the daemons run up to 1 % off
+ * @param walArchive whether the members archive their WAL and have a restore_command
  * @param noise the seed of all latencies and durations
  */
 record ClusterSetup(
@@ -20,6 +21,7 @@ record ClusterSetup(
         Timing config,
         long writeRate,
         boolean clockDrift,
+        boolean walArchive,
         long noise,
         List<Member> members) {
     static final long USUAL_WRITE_RATE = 40_000;
@@ -60,6 +62,9 @@ record ClusterSetup(
                             ? new Tags(Map.of("nofailover", true))
                             : Tags.NONE;
             Node node = cluster.add(member.name(), tags, config.document(false));
+            if (walArchive) {
+                node.server().useArchive(cluster.fleet().archive());
+            }
             if (options.contains(Option.PATRONI)) {
                 node.runPeer();
             }
@@ -85,6 +90,9 @@ record ClusterSetup(
         lines.add("config " + ScenarioText.settings(settings));
         lines.add("write-rate " + writeRate);
         lines.add("clock-drift " + (clockDrift ? "on" : "off"));
+        if (walArchive) {
+            lines.add("wal-archive on");
+        }
         lines.add("noise " + noise);
         members.forEach(member -> lines.add(member.toString()));
         return lines;

@@ -22,6 +22,7 @@ final class Fleet {
     private Runnable afterSettling = () -> {};
     private Optional<DataImage> baseBackup = Optional.empty();
     private Optional<Fleet> neighbor = Optional.empty();
+    private final WalArchive archive;
     private int systemIds;
     private long settledAt = -1;
 
@@ -31,6 +32,7 @@ final class Fleet {
     Fleet(World world, Network network, long bytesPerSecond) {
         this.world = world;
         this.network = network;
+        this.archive = new WalArchive(world);
         this.bytesPerSecond = bytesPerSecond;
         world.after(TICK, this::tick);
     }
@@ -84,6 +86,11 @@ final class Fleet {
 
     void storeBaseBackup(DataImage backup) {
         baseBackup = Optional.of(backup);
+    }
+
+    /** It stays empty unless servers use it. */
+    WalArchive archive() {
+        return archive;
     }
 
     Collection<Server> servers() {

@@ -38,6 +38,7 @@ final class ModelPostgres implements PostgresPort {
     private final Node node;
     private final Server server;
     private final DaemonLane lane;
+    private final ModelHistoryRestorer historyRestorer;
     private Optional<ActionRun> running = Optional.empty();
     private Optional<Proof> proof = Optional.empty();
     private boolean engaged;
@@ -60,6 +61,7 @@ final class ModelPostgres implements PostgresPort {
         this.node = node;
         this.server = node.server();
         this.lane = lane;
+        this.historyRestorer = new ModelHistoryRestorer(node);
         this.stateSince = lane.nanos();
         this.lastRole = server.isOrWasPrimary() ? Role.PRIMARY : Role.REPLICA;
         this.memberId =
@@ -67,6 +69,10 @@ final class ModelPostgres implements PostgresPort {
                         .map(Server.TermFile::memberId)
                         .orElse(node.name() + "@" + world.nanos());
         server.withdrawPromotion();
+    }
+
+    ModelHistoryRestorer historyRestorer() {
+        return historyRestorer;
     }
 
     void listen(EventListener to) {
@@ -445,6 +451,7 @@ final class ModelPostgres implements PostgresPort {
             server.commits().await(next);
         }
         view.ifPresent(seen -> server.advanceSlots(seen.status().slots()));
+        historyRestorer.apply(settings, view);
     }
 
     @Override

@@ -54,6 +54,9 @@ final class RandomSchedule {
             generator.later(0, duration, ordinary::loseDcsForMinutes);
             duration += random.between(0, 200_000);
         }
+        if (setup.walArchive()) {
+            new ArchiveFaults(cluster, generator, setup.noise()).plan(duration);
+        }
         generator.runFor(duration);
         generator.inject(FaultKinds.END);
     }

@@ -38,6 +38,11 @@ final class RandomSetup {
         return seed % 10 == 7;
     }
 
+    /** Patroni and standby clusters follow any timeline in the archive, so they get none. */
+    private boolean hasWalArchive() {
+        return !mixed && !hasSecondSite(seed) && new RandomStream(seed, "archive").chance(0.2);
+    }
+
     private boolean lacksGuardian() {
         return seed % 10 == 9;
     }
@@ -63,7 +68,7 @@ final class RandomSetup {
                         .limit(size)
                         .map(this::member)
                         .toList();
-        return new ClusterSetup(dcs, config, writeRate, random.chance(0.5), seed, members);
+        return new ClusterSetup(dcs, config, writeRate, random.chance(0.5), hasWalArchive(), seed, members);
     }
 
     private Member member(String name) {

@@ -28,6 +28,7 @@ final class ScenarioParser {
     private Timing config = config("");
     private long writeRate = ClusterSetup.USUAL_WRITE_RATE;
     private boolean clockDrift;
+    private boolean walArchive;
     private long noise = 1;
     private Duration latest = Duration.ZERO;
 
@@ -79,10 +80,11 @@ final class ScenarioParser {
             case "write-rate" ->
                     writeRate = Long.parseLong(matching("\\d{1,9}", "bytes per second", value));
             case "clock-drift" -> clockDrift = matching("on|off", "on or off", value).equals("on");
+            case "wal-archive" -> walArchive = matching("on|off", "on or off", value).equals("on");
             case "noise" -> noise = Long.parseLong(matching("\\d{1,18}", "a number", value));
             default ->
                     throw expected(
-                            "one of known-failure, dcs, config, write-rate, clock-drift, noise, member, at, after, when",
+                            "one of known-failure, dcs, config, write-rate, clock-drift, wal-archive, noise, member, at, after, when",
                             keyword);
         }
     }
@@ -120,6 +122,9 @@ final class ScenarioParser {
         step.arguments(Parameter.MEMBER).stream()
                 .filter(name -> !name.equals(Step.PRIMARY))
                 .forEach(this::requireMember);
+        if (step.kind().name().equals("promote-restored-copy") && !walArchive) {
+            throw expected("\"wal-archive on\" before this step", step.toString());
+        }
         step.arguments(Parameter.SECONDS).forEach(ScenarioText::seconds);
         ScenarioText.settings(step.arguments(Parameter.SETTINGS))
                 .forEach(ScenarioParser::requireEditable);
@@ -146,7 +151,7 @@ final class ScenarioParser {
             throw new IllegalArgumentException(
                     "expected a last step such as \"after 60s: " + FaultKinds.END + "\"");
         }
-        ClusterSetup setup = new ClusterSetup(dcs, config, writeRate, clockDrift, noise, members);
+        ClusterSetup setup = new ClusterSetup(dcs, config, writeRate, clockDrift, walArchive, noise, members);
         return new Scenario(knownFailure, setup, steps);
     }
 

@@ -89,6 +89,7 @@ final class Server {
     private boolean longRecovery;
     private boolean recoversPrimary;
     private long singleUserUntil;
+    private Optional<ArchiveRecovery> archiveRecovery = Optional.empty();
 
     Server(World world, String name, Fleet fleet) {
         this.world = world;
@@ -168,6 +169,9 @@ final class Server {
 
         /** Whom it follows cannot be written into its configuration. */
         boolean fixedUpstream;
+
+        /** A planted bug: its restore_command lacks the prefix that hides history files. */
+        boolean plainRestoreCommand;
 
         /** Nanoseconds that a health probe of its disks takes. */
         long diskLatency;
@@ -541,6 +545,7 @@ final class Server {
         systemId = Optional.of(newSystemId);
         timeline = Timeline.first();
         newest = 1;
+        archiveRecovery.ifPresent(ArchiveRecovery::forgetHistory);
         position = 0x1000000;
         control = "shut down";
         checkpoint = position;
@@ -619,6 +624,7 @@ final class Server {
         systemId = image.systemId();
         timeline = image.wal().timeline();
         newest = image.newest();
+        archiveRecovery.ifPresent(ArchiveRecovery::forgetHistory);
         position = image.wal().position();
         longRecovery = false;
         recoversPrimary = false;
@@ -718,6 +724,7 @@ final class Server {
     void launch(Runnable ready) {
         fleet.settle();
         boolean crashed = control.equals("in production") || control.equals("in crash recovery");
+        boolean recovers = !standbySignal || beginArchiveRecovery();
         phase = Phase.STARTING;
         startedAt = world.nanos();
         wasPrimary = !standbySignal;
@@ -739,7 +746,7 @@ final class Server {
             takes += noise("slow start").millis(5_000, 20_000);
         }
         takes += extraRecovery();
-        boolean fails = tempo.failsToStart;
+        boolean fails = tempo.failsToStart || !recovers;
         after(
                 takes,
                 () -> {
@@ -930,6 +937,7 @@ final class Server {
                     checkpoint = position;
                     control = "shut down";
                     fleet.drainTo(this);
+                    archiveRecovery.ifPresent(it -> it.archive().archive(WalEnd.of(this)));
                     world.trace(name, "pg_control says shut down");
                     List.copyOf(whenShutDown).forEach(Runnable::run);
                     downAfter(me, noise("exit").millis(5, 1200));
@@ -988,6 +996,58 @@ final class Server {
                 && upstream.filter(u -> u.member().equals(other.name)).isPresent();
     }
 
+    // ---- the WAL archive
+
+    /** Sets archive_command and restore_command. */
+    void useArchive(WalArchive archive) {
+        archiveRecovery = Optional.of(new ArchiveRecovery(archive));
+    }
+
+    Optional<ArchiveRecovery> archiveRecovery() {
+        return archiveRecovery;
+    }
+
+    int newestHistory() {
+        return newest;
+    }
+
+    /** The daemon puts a history file from the archive into pg_wal. */
+    void restoreHistory(Timeline archived) {
+        archiveRecovery.orElseThrow().restoreHistory(archived);
+        newest = Math.max(newest, archived.number());
+        world.trace(name, "history of timeline " + archived.number() + " restored");
+    }
+
+    /** Returns false if the latest timeline does not continue this data. */
+    private boolean beginArchiveRecovery() {
+        if (archiveRecovery.isEmpty()) {
+            return true;
+        }
+        long minimum = control.equals("shut down in recovery") ? replayed() : checkpoint;
+        Optional<WalEnd> kept = archiveRecovery.get().start(WalEnd.of(this), minimum);
+        if (kept.isEmpty()) {
+            world.trace(name, "the latest timeline is not a child of this server's history");
+        } else if (kept.get().position() < position) {
+            position = kept.get().position();
+            resumeReplay();
+            world.trace(name, "recovery leaves its timeline at " + position);
+        }
+        return kept.isPresent();
+    }
+
+    /** Recovery reads the archive when it has replayed all local WAL and does not stream. */
+    private void replayArchive(ArchiveRecovery recovery) {
+        if (connectedAt.isEmpty() && heldUp.isEmpty()) {
+            WalEnd end = recovery.replay(WalEnd.of(this));
+            if (end.timeline() != timeline) {
+                world.trace(name, "follows timeline " + end.timeline().number() + " in the archive");
+            }
+            timeline = end.timeline();
+            position = end.position();
+            newest = Math.max(newest, timeline.number());
+        }
+    }
+
     // ---- replication
 
     /** Brings the position up to now. */
@@ -1004,7 +1064,11 @@ final class Server {
             return; // Connections stay, and no WAL reaches the disk.
         } else if (phase == Phase.PRIMARY) {
             position += (long) (fleet.bytesPerSecond() * (elapsed / 1e9));
+            if (!bootstrapping) {
+                archiveRecovery.ifPresent(it -> it.archive().archiveIfDue(WalEnd.of(this)));
+            }
         } else if (phase == Phase.STANDBY) {
+            archiveRecovery.ifPresent(this::replayArchive);
             receive(now, elapsed);
         }
     }

@@ -1,0 +1,65 @@
+package io.matriarch.engine.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.engine.port.PostgresPort;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/** Members use the simulated archive, and the checks notice if they follow a foreign timeline. */
+class WalArchiveTest {
+    private static final Path SCENARIOS = Path.of("src/test/resources/scenarios");
+
+    private static final Cluster.Wrapping PLAIN_RESTORE_COMMAND =
+            new Cluster.Wrapping() {
+                @Override
+                public PostgresPort postgres(Node node, PostgresPort port) {
+                    node.server().tempo().plainRestoreCommand = true;
+                    return port;
+                }
+            };
+
+    @BeforeAll
+    static void silenceTheEngine() {
+        Quiet.engine();
+    }
+
+    @Test
+    void aStandbyThatReadsHistoryFilesFromTheArchiveLosesCommits() throws IOException {
+        Scenario scenario =
+                Scenario.read(
+                        SCENARIOS.resolve(
+                                "restore-test-archives-its-timeline-before-a-power-loss.scenario"));
+
+        Simulation.Result result = Simulation.of(scenario, 1, PLAIN_RESTORE_COMMAND).run();
+
+        assertThat(result.violation().map(Violation::invariant)).contains("S3");
+    }
+
+    @Test
+    void aStandbyThatCannotStreamFollowsItsOwnClusterPastAForeignTimeline() {
+        String text =
+                """
+                wal-archive on
+                member a
+                member b start=2s
+                member c start=2s nofailover
+                at 40s: promote-restored-copy
+                at 50s: partition b c for 70s
+                at 50s: partition a c for 70s
+                at 55s: switchover a b
+                at 120s: end-faults
+                """;
+        Scenario scenario = ScenarioParser.parse("test", text);
+
+        Simulation.Result result =
+                Simulation.of(scenario, Integer.MAX_VALUE, Cluster.Wrapping.NONE).run();
+
+        assertThat(result.violation()).isEmpty();
+        assertThat(result.trace())
+                .anyMatch(line -> line.endsWith("c  follows timeline 3 in the archive"))
+                .noneMatch(line -> line.contains("follows timeline 2"));
+    }
+}
