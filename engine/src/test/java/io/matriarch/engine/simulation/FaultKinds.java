@@ -126,7 +126,9 @@ final class FaultKinds {
         return List.of(
                 of("take-base-backup MEMBER", c -> c.faults().takeBaseBackup(c.node())),
                 of("reinit-from-backup MEMBER", c -> Faults.reinitialize(c.node(), false)),
-                of("promote-restored-copy", c -> c.cluster().fleet().archive().promoteRestoredCopy()),
+                of(
+                        "promote-restored-copy",
+                        c -> c.cluster().fleet().archive().promoteRestoredCopy()),
                 of("take-snapshot MEMBER", c -> c.faults().takeSnapshot(c.node())),
                 of("start-snapshot-elsewhere MEMBER", c -> c.faults().startCopy(c.node()))
                         .endedBy(c -> c.faults().stopCopies()),

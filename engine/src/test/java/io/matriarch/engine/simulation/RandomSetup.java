@@ -68,7 +68,8 @@ final class RandomSetup {
                         .limit(size)
                         .map(this::member)
                         .toList();
-        return new ClusterSetup(dcs, config, writeRate, random.chance(0.5), hasWalArchive(), seed, members);
+        return new ClusterSetup(
+                dcs, config, writeRate, random.chance(0.5), hasWalArchive(), seed, members);
     }
 
     private Member member(String name) {

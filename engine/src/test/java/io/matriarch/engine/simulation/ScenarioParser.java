@@ -151,7 +151,8 @@ final class ScenarioParser {
             throw new IllegalArgumentException(
                     "expected a last step such as \"after 60s: " + FaultKinds.END + "\"");
         }
-        ClusterSetup setup = new ClusterSetup(dcs, config, writeRate, clockDrift, walArchive, noise, members);
+        ClusterSetup setup =
+                new ClusterSetup(dcs, config, writeRate, clockDrift, walArchive, noise, members);
         return new Scenario(knownFailure, setup, steps);
     }
 

@@ -1040,7 +1040,8 @@ final class Server {
         if (connectedAt.isEmpty() && heldUp.isEmpty()) {
             WalEnd end = recovery.replay(WalEnd.of(this));
             if (end.timeline() != timeline) {
-                world.trace(name, "follows timeline " + end.timeline().number() + " in the archive");
+                world.trace(
+                        name, "follows timeline " + end.timeline().number() + " in the archive");
             }
             timeline = end.timeline();
             position = end.position();

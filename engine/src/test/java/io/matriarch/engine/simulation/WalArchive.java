@@ -77,7 +77,11 @@ final class WalArchive {
         return timelines.values().stream()
                 .filter(end -> target.descendsFrom(end.timeline()))
                 .filter(end -> end.position() > end.timeline().begins())
-                .mapToLong(end -> Math.min(end.position(), target.extentOf(end.timeline(), Long.MAX_VALUE)))
+                .mapToLong(
+                        end ->
+                                Math.min(
+                                        end.position(),
+                                        target.extentOf(end.timeline(), Long.MAX_VALUE)))
                 .max()
                 .orElse(0);
     }

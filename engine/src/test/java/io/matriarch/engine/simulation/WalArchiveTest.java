@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Members use the simulated archive, and the checks notice if they follow a foreign timeline. */
 class WalArchiveTest {
@@ -26,16 +28,18 @@ class WalArchiveTest {
         Quiet.engine();
     }
 
-    @Test
-    void aStandbyThatReadsHistoryFilesFromTheArchiveLosesCommits() throws IOException {
-        Scenario scenario =
-                Scenario.read(
-                        SCENARIOS.resolve(
-                                "restore-test-archives-its-timeline-before-a-power-loss.scenario"));
+    /** If the floor is past the fork, the election refuses the standbys and no member leads. */
+    @ParameterizedTest
+    @CsvSource({
+        "restore-test-forks-after-the-floor, S3",
+        "restore-test-archives-its-timeline-before-a-power-loss, P10"
+    })
+    void aPlainRestoreCommandViolatesACheck(String name, String check) throws IOException {
+        Scenario scenario = Scenario.read(SCENARIOS.resolve(name + ".scenario"));
 
         Simulation.Result result = Simulation.of(scenario, 1, PLAIN_RESTORE_COMMAND).run();
 
-        assertThat(result.violation().map(Violation::invariant)).contains("S3");
+        assertThat(result.violation().map(Violation::invariant)).contains(check);
     }
 
     @Test
