@@ -1,6 +1,7 @@
 package io.matriarch.engine.simulation;
 
 import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.OwnTimelines;
 import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.model.Term;
 import java.util.Optional;

@@ -1,6 +1,7 @@
 package io.matriarch.postgres.replication;
 
 import io.matriarch.engine.model.HistoryLine;
+import io.matriarch.engine.model.OwnTimelines;
 import io.matriarch.engine.model.Role;
 import io.matriarch.postgres.conf.RestoreCommand;
 import io.matriarch.postgres.os.Cancellation;

@@ -8,6 +8,7 @@ import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Member;
+import io.matriarch.engine.model.OwnTimelines;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.SyncState;
 import io.matriarch.engine.model.Tags;

@@ -1,11 +1,5 @@
-package io.matriarch.postgres.replication;
+package io.matriarch.engine.model;
 
-import io.matriarch.engine.model.Branch;
-import io.matriarch.engine.model.ClusterView;
-import io.matriarch.engine.model.HistoryLine;
-import io.matriarch.engine.model.Member;
-import io.matriarch.engine.model.Role;
-import io.matriarch.engine.model.Term;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -17,10 +11,10 @@ import java.util.stream.Stream;
  * @param local the timeline of the last checkpoint in the data directory
  * @param recorded the branch of the cluster's last recorded promotion
  */
-record OwnTimelines(int local, Branch recorded) {
+public record OwnTimelines(int local, Branch recorded) {
 
     /** Takes the newest term, unless the {@code /history} key shows a later promotion. */
-    static OwnTimelines of(
+    public static OwnTimelines of(
             int local, String systemId, Optional<ClusterView> dcs, Optional<Term> saved) {
         Optional<ClusterView> view =
                 dcs.filter(seen -> seen.systemId().orElse(systemId).equals(systemId));
@@ -57,7 +51,7 @@ record OwnTimelines(int local, Branch recorded) {
      * local one is listed only if its start is recorded, because its file cannot be checked
      * otherwise.
      */
-    List<Integer> newestFirst() {
+    public List<Integer> newestFirst() {
         Stream<Integer> checkable =
                 Stream.concat(
                                 recorded.switchpoints().stream().map(Branch.Switchpoint::timeline),
@@ -70,7 +64,7 @@ record OwnTimelines(int local, Branch recorded) {
     }
 
     /** Whether a history file with these lines is the cluster's own file of that timeline. */
-    boolean accepts(int timeline, List<HistoryLine> lines) {
+    public boolean accepts(int timeline, List<HistoryLine> lines) {
         if (lines.isEmpty() || !newestFirst().contains(timeline)) {
             return false;
         }
