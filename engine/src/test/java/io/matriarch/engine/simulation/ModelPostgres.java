@@ -92,7 +92,10 @@ final class ModelPostgres implements PostgresPort {
         node.observer().feeds(node, lane.trueTime(writesEndAt));
         server.noteLease(OptionalLong.of(lane.trueTime(writesEndAt)));
         proof = Optional.of(new Proof(at + (writesEndAt - at) / 8, writesEndAt));
-        if (engaged || server.isBeingPromoted() || server.phase() == Server.Phase.PRIMARY) {
+        if (engaged
+                || server.isBeingPromoted()
+                || server.phase() == Server.Phase.PRIMARY
+                || server.isStartingAsPrimary()) {
             engage();
         }
     }

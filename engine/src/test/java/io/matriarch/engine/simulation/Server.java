@@ -1012,6 +1012,10 @@ final class Server {
     }
 
     /** The daemon puts a history file from the archive into pg_wal. */
+    boolean isStartingAsPrimary() {
+        return phase == Phase.STARTING && wasPrimary;
+    }
+
     void restoreHistory(Timeline archived) {
         archiveRecovery.orElseThrow().restoreHistory(archived);
         newest = Math.max(newest, archived.number());
