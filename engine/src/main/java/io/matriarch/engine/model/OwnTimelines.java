@@ -9,13 +9,18 @@ import java.util.stream.Stream;
  * Decides which history files in the WAL archive belong to this cluster.
  *
  * @param local the timeline of the last checkpoint in the data directory
+ * @param checkpoint the position of that checkpoint
  * @param recorded the branch of the cluster's last recorded promotion
  */
-public record OwnTimelines(int local, Branch recorded) {
+public record OwnTimelines(int local, Lsn checkpoint, Branch recorded) {
 
     /** Takes the newest term, unless the {@code /history} key shows a later promotion. */
     public static OwnTimelines of(
-            int local, String systemId, Optional<ClusterView> dcs, Optional<Term> saved) {
+            int local,
+            Lsn checkpoint,
+            String systemId,
+            Optional<ClusterView> dcs,
+            Optional<Term> saved) {
         Optional<ClusterView> view =
                 dcs.filter(seen -> seen.systemId().orElse(systemId).equals(systemId));
         Stream<Term> published =
@@ -30,6 +35,7 @@ public record OwnTimelines(int local, Branch recorded) {
                         .orElse(Branch.FIRST);
         return new OwnTimelines(
                 local,
+                checkpoint,
                 view.flatMap(OwnTimelines::inHistoryKey)
                         .filter(branch -> branch.timeline() > inTerm.timeline())
                         .orElse(inTerm));
@@ -57,10 +63,19 @@ public record OwnTimelines(int local, Branch recorded) {
                                 recorded.switchpoints().stream().map(Branch.Switchpoint::timeline),
                                 Stream.of(recorded.timeline()))
                         .skip(1);
-        return Stream.concat(checkable.filter(timeline -> timeline > local), Stream.of(local))
+        return Stream.concat(
+                        checkable.filter(timeline -> timeline > local && !hasDiverged()),
+                        Stream.of(local))
                 .filter(timeline -> timeline > 1)
                 .sorted(Comparator.reverseOrder())
                 .toList();
+    }
+
+    /** PostgreSQL does not start with a history that lacks its last checkpoint. */
+    private boolean hasDiverged() {
+        WalPosition afterCheckpoint =
+                WalPosition.withoutHistory(local, new Lsn(checkpoint.bytes() + 1));
+        return recorded.shareOf(afterCheckpoint).filter(share -> share.after(checkpoint)).isEmpty();
     }
 
     /** Whether a history file with these lines is the cluster's own file of that timeline. */

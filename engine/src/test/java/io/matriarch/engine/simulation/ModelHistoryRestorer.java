@@ -1,6 +1,7 @@
 package io.matriarch.engine.simulation;
 
 import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.OwnTimelines;
 import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.model.Term;
@@ -48,7 +49,12 @@ final class ModelHistoryRestorer {
     private void restoreHistory(ArchiveRecovery recovery) {
         Timeline local = server.timeline();
         OwnTimelines own =
-                OwnTimelines.of(local.number(), server.systemId().orElseThrow(), view, inherited);
+                OwnTimelines.of(
+                        local.number(),
+                        new Lsn(server.checkpoint()),
+                        server.systemId().orElseThrow(),
+                        view,
+                        inherited);
         own.newestFirst().stream()
                 .filter(number -> number > recovery.newestLocal(local).number())
                 .flatMap(number -> recovery.archive().history(number).stream())

@@ -78,6 +78,7 @@ final class HistoryRestorer {
                         head ->
                                 OwnTimelines.of(
                                         head.timeline(),
+                                        head.checkpoint(),
                                         head.systemId(),
                                         instance.view(),
                                         instance.termFile().inherited()));

@@ -57,7 +57,7 @@ class OwnTimelinesTest {
             int archived,
             String lines,
             boolean accepted) {
-        OwnTimelines own = new OwnTimelines(local, Branch.of(recorded, lines(history)));
+        OwnTimelines own = new OwnTimelines(local, Lsn.ZERO, Branch.of(recorded, lines(history)));
 
         assertThat(own.accepts(archived, lines(lines))).isEqualTo(accepted);
     }
@@ -66,8 +66,8 @@ class OwnTimelinesTest {
     void listsTheTimelinesFromTheRecordedOneDownToTheLocalOne() {
         Branch recorded = Branch.of(6, lines("1@A 2@B 3@C 5@D"));
 
-        assertThat(new OwnTimelines(3, recorded).newestFirst()).containsExactly(6, 5, 3);
-        assertThat(new OwnTimelines(1, Branch.FIRST).newestFirst()).isEmpty();
+        assertThat(new OwnTimelines(3, Lsn.ZERO, recorded).newestFirst()).containsExactly(6, 5, 3);
+        assertThat(new OwnTimelines(1, Lsn.ZERO, Branch.FIRST).newestFirst()).isEmpty();
     }
 
     @ParameterizedTest(name = "{0}")
@@ -93,8 +93,21 @@ class OwnTimelinesTest {
                         Optional.ofNullable(history).map(OwnTimelinesTest::lines));
         Optional<Term> term = Optional.ofNullable(saved).map(it -> term(SYSTEM, it));
 
-        assertThat(OwnTimelines.of(1, SYSTEM, Optional.of(view), term).recorded().timeline())
+        assertThat(
+                        OwnTimelines.of(1, Lsn.ZERO, SYSTEM, Optional.of(view), term)
+                                .recorded()
+                                .timeline())
                 .isEqualTo(result);
+    }
+
+    @Test
+    void aMemberWithACheckpointAfterTheSwitchpointGetsNoLaterHistory() {
+        Branch recorded = Branch.of(3, lines("1@A 2@C"));
+
+        assertThat(new OwnTimelines(2, Lsn.parse("0/B"), recorded).newestFirst())
+                .containsExactly(3, 2);
+        assertThat(new OwnTimelines(2, Lsn.parse("0/C"), recorded).newestFirst())
+                .containsExactly(2);
     }
 
     @Test
@@ -102,7 +115,7 @@ class OwnTimelinesTest {
         Optional<Term> term = Optional.of(term(OTHER_SYSTEM, 2));
         ClusterView view = view(OTHER_SYSTEM, leader(2, term), Optional.of(lines("1@A")));
 
-        assertThat(OwnTimelines.of(1, SYSTEM, Optional.of(view), term).recorded())
+        assertThat(OwnTimelines.of(1, Lsn.ZERO, SYSTEM, Optional.of(view), term).recorded())
                 .isEqualTo(Branch.FIRST);
     }
 
