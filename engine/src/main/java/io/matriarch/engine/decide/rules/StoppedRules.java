@@ -247,10 +247,16 @@ final class StoppedRules {
         return s.now() - s.local().stateSince() < HANDOVER_PATIENCE.toNanos();
     }
 
+    /** The wait is over if a new leader has come and gone. */
     private static boolean handingOver(Situation s) {
-        return handover(s)
-                .filter(h -> h.released() && s.now() - h.startedAt() < HANDOVER_PATIENCE.toNanos())
-                .isPresent();
+        return s.oldView().filter(view -> !view.isLeader(s.me().name())).isEmpty()
+                && handover(s)
+                        .filter(
+                                h ->
+                                        h.released()
+                                                && s.now() - h.startedAt()
+                                                        < HANDOVER_PATIENCE.toNanos())
+                        .isPresent();
     }
 
     static boolean mayComeBack(Situation s) {
