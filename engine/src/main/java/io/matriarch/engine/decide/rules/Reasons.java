@@ -92,8 +92,11 @@ public final class Reasons {
                         + missing
                         + " bytes behind the leader, and maximum_lag_on_failover is "
                         + s.settings().maximumLagOnFailover(),
-                "wait until it has caught up, or accept the data loss: "
-                        + command("edit-config", " -s maximum_lag_on_failover=" + missing));
+                hasLeader()
+                        ? "wait until it has caught up, or accept the data loss: "
+                                + command("edit-config", " -s maximum_lag_on_failover=" + missing)
+                        : "start a member that has more WAL, or accept the data loss: "
+                                + failover());
     }
 
     /** It lacks some of what must not be lost at all. */
@@ -156,16 +159,19 @@ public final class Reasons {
                         + timeline
                         + ", but the cluster is on timeline "
                         + clusters,
-                "if it does not start streaming, reinitialize it: "
-                        + command("reinit", " " + member));
+                hasLeader()
+                        ? "if it does not start streaming, reinitialize it: "
+                                + command("reinit", " " + member)
+                        : "start a member that is on timeline %d, or accept the data loss: %s"
+                                .formatted(clusters, failover()));
     }
 
     Reason asynchronous(String words, String listing, int standbys) {
         // Only a leader can list more standbys.
-        boolean led = s.lastView().filter(view -> !view.isUnlocked()).isPresent();
+
         int count = s.settings().synchronous().nodeCount();
         String remedy =
-                !led
+                !hasLeader()
                         ? "start the last leader or a listed standby"
                         : standbys < count
                                 ? "wait until the leader lists it"
@@ -191,7 +197,7 @@ public final class Reasons {
 
     Reason belowFloor(Lsn floor, Lsn position) {
         return lacksCommits(
-                "the WAL of %s ends at %s, but commits were acknowledged up to %s, so its data is from a backup or a snapshot"
+                "the WAL of %s ends at %s, but commits were acknowledged up to %s"
                         .formatted(member, position, floor));
     }
 
@@ -387,5 +393,10 @@ public final class Reasons {
                         + member
                         + " the leader: "
                         + command("switchover", " --candidate " + member));
+    }
+
+    /** Whether the real cluster has a leader, also while its loss is simulated. */
+    private boolean hasLeader() {
+        return s.lastView().filter(view -> !view.isUnlocked()).isPresent();
     }
 }

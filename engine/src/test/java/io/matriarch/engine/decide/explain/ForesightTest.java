@@ -298,6 +298,15 @@ class ForesightTest {
     }
 
     @Test
+    void withoutALeaderNoMemberIsToldToCatchUp() {
+        Situations leaderless =
+                Situations.member().standby(1000).optime(END).formerlyLedBy("b").silentPeer("b");
+
+        assertThat(prospect(explain(leaderless), "a").reasons().get(0).remedy())
+                .startsWith("start a member that has more WAL");
+    }
+
+    @Test
     void aFailoverTellsWhatItMayLose() {
         Rehearsal led = rehearse(leading().peer("c", false, END - 500, Map.of()), null, "c");
         assertThat(led.possible()).isTrue();
