@@ -54,6 +54,12 @@ public final class Plans {
         return replace(plan, member::equals, "  pgpass:", "  " + line + "\n  pgpass:");
     }
 
+    /** Adds a PostgreSQL parameter to the file of one member. */
+    static LabPlan withParameter(LabPlan plan, String member, String line) {
+        String existing = "    unix_socket_directories:";
+        return replace(plan, member::equals, existing, "    " + line + "\n" + existing);
+    }
+
     static LabPlan withTag(LabPlan plan, String member, String tag) {
         return replace(plan, member::equals, "tags: {", "tags: {" + tag + ", ");
     }

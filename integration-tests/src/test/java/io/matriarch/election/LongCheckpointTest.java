@@ -1,0 +1,146 @@
+package io.matriarch.election;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.matriarch.lab.LabPlan;
+import io.matriarch.lab.Signals;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** {@link BusyCheckpointerTest} with a checkpointer that really writes, and is not frozen. */
+@Tag("real")
+@Tag("long")
+class LongCheckpointTest {
+    /** Almost 1 GB. With one row in each, they need little WAL. */
+    private static final int PAGES = 120_000;
+
+    private static final String AWAIT_STANDBY =
+            """
+            do $$ begin
+                while not exists (select from pg_stat_replication) loop
+                    perform pg_sleep(0.002), pg_stat_clear_snapshot();
+                end loop;
+            end $$
+            """;
+
+    @RegisterExtension final TestCluster cluster = TestCluster.failingFast();
+
+    @Test
+    void commitsWaitWheneverAStandbyIsListed() throws Exception {
+        Node former = cluster.start(plan());
+        Node promoted = cluster.awaitSynchronous(former, cluster.others(former));
+        dirtyBuffers(former, promoted);
+
+        Future<?> switchover = inBackground(() -> switchOver(former, promoted));
+        quickly("the promotion").until(promoted::isPrimary);
+        long promotedAt = System.nanoTime();
+        Future<Duration> checkpoint = inBackground(() -> checkpointWhenAStandbyConnects(promoted));
+        quickly("the setting")
+                .until(() -> promoted.value("show synchronous_standby_names").contains("node1"));
+        boolean overlapped = !checkpoint.isDone();
+
+        quickly("the /sync key").until(() -> isListed(former));
+        Duration unlisted = Duration.ofNanos(System.nanoTime() - promotedAt);
+        do {
+            assertThat(commitWaits(promoted)).as("a commit waits for the listed standby").isTrue();
+        } while (!checkpoint.isDone() && isListed(former));
+
+        switchover.get();
+        System.out.printf(
+                "PostgreSQL %s: the checkpoint took %d ms; a standby was listed %d ms after the promotion%n",
+                promoted.value("show server_version"),
+                checkpoint.get().toMillis(),
+                unlisted.toMillis());
+        assumeTrue(overlapped, "the checkpoint had ended before the setting changed");
+    }
+
+    /** Only node2 has room for all pages. */
+    private static LabPlan plan() {
+        LabPlan plan = Plans.withTtl(Plans.synchronous().withMembers(2), 20);
+        return Plans.withParameter(plan, "node2", "shared_buffers: 1100MB");
+    }
+
+    private void dirtyBuffers(Node primary, Node standby) throws SQLException {
+        primary.execute("create table pages (filler text) with (fillfactor = 10)");
+        primary.execute(
+                "insert into pages select repeat('x', 400) from generate_series(1, %d)"
+                        .formatted(PAGES));
+        cluster.await(
+                "the replay",
+                () -> standby.value("select exists (select from pages)").equals("t"));
+    }
+
+    private boolean switchOver(Node from, Node to) throws Exception {
+        cluster.switchover(from, to);
+        return true;
+    }
+
+    /**
+     * The daemon delays its own checkpoint. This one, as of a backup, hurries the first checkpoint
+     * at the worst moment.
+     */
+    private static Duration checkpointWhenAStandbyConnects(Node primary) throws SQLException {
+        try (Connection connection = primary.connect();
+                Statement statement = connection.createStatement()) {
+            statement.execute(AWAIT_STANDBY);
+            long start = System.nanoTime();
+            statement.execute("checkpoint");
+            return Duration.ofNanos(System.nanoTime() - start);
+        }
+    }
+
+    /** Whether a commit is still unacknowledged while the standby receives nothing. */
+    private static boolean commitWaits(Node primary) throws Exception {
+        long sender = Long.parseLong(primary.value("select pid from pg_stat_replication"));
+        Signals.freeze(sender);
+        try {
+            Future<String> commit =
+                    inBackground(
+                            () ->
+                                    primary.value(
+                                            "insert into commits values (random()) returning id"));
+            String waiting =
+                    "select pid from pg_stat_activity where wait_event = 'SyncRep' and query like 'insert%'";
+            quickly("the commit")
+                    .until(() -> commit.isDone() || !primary.column(waiting).isEmpty());
+            return !commit.isDone();
+        } finally {
+            Signals.thaw(sender);
+        }
+    }
+
+    private boolean isListed(Node standby) throws Exception {
+        return new ObjectMapper()
+                .readTree(cluster.dcs().get("sync"))
+                .path("sync_standby")
+                .asText("")
+                .equals(standby.name());
+    }
+
+    private static <T> Future<T> inBackground(Callable<T> task) {
+        FutureTask<T> future = new FutureTask<>(task);
+        Thread thread = new Thread(future);
+        thread.setDaemon(true);
+        thread.start();
+        return future;
+    }
+
+    private static ConditionFactory quickly(String what) {
+        return await(what)
+                .atMost(Duration.ofMinutes(1))
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(30));
+    }
+}
