@@ -23,9 +23,16 @@ import java.util.stream.Stream;
  * <p>A restore of the DCS can be detected only by a member that has read the newest state. This
  * class calls that member the informed member. From the restore until a leader has renewed its
  * lease, the informed member gets no fault, and there is no partition and no other restore.
+ *
+ * <p>A reinitialization must not destroy the last copy of a commit. It is postponed until the
+ * member that acknowledged the latest commit holds the leader key, and a standby accepts the
+ * request.
  */
 final class FaultInjector {
     private static final int SEARCH_ROUNDS = 3;
+
+    /** Seconds after the end of the schedule, for a reinitialization that is still postponed. */
+    private static final int OVERTIME = 120;
 
     /** Ends a fault. */
     private interface Repair {
@@ -40,6 +47,7 @@ final class FaultInjector {
     private final Hosts hosts;
     private final Consumer<String> log;
     private final List<Active> active = new ArrayList<>();
+    private Optional<Fault> postponedReinit = Optional.empty();
     private Optional<Restore> restore = Optional.empty();
 
     FaultInjector(Hosts hosts, Consumer<String> log) {
@@ -50,19 +58,29 @@ final class FaultInjector {
     /** The schedule's clock stands still while a fault is being started or ended. */
     void run(FaultSchedule schedule) throws Exception {
         try {
-            for (int second = 0; second <= schedule.end(); second++) {
+            for (int second = 0; second <= schedule.end() || isBusy(); second++) {
                 int now = second;
+                if (postponedReinit.isPresent() && now > schedule.end() + OVERTIME) {
+                    throw new AssertionError("no standby could be reinitialized from the backup");
+                }
                 end(fault -> fault.end() <= now);
                 for (Fault fault : schedule.faults()) {
                     if (fault.start() == now) {
                         log.accept(fault.describe() + ": " + begin(fault));
                     }
                 }
+                if (postponedReinit.isPresent()) {
+                    tryReinit(postponedReinit.get(), now);
+                }
                 TimeUnit.SECONDS.sleep(1);
             }
         } finally {
             end(fault -> true);
         }
+    }
+
+    private boolean isBusy() {
+        return postponedReinit.isPresent() || !active.isEmpty();
     }
 
     private void end(Predicate<Fault> due) throws Exception {
@@ -77,19 +95,48 @@ final class FaultInjector {
 
     /** Returns what was done, for the log. */
     private String begin(Fault fault) throws Exception {
-        restore = restore.filter(last -> !hasLeaderRenewedSince(last.nanoTime()));
+        forgetSettledRestore();
         switch (fault.kind()) {
             case BACK_UP_DCS:
                 hosts.backUpDcs();
                 return "done";
             case DELETE_LEADER_KEY:
                 return hosts.deleteLeaderKey() ? "done" : "there was no key";
+            case REINIT_FROM_OLD_BACKUP:
+                postponedReinit = Optional.of(fault);
+                return "as soon as a standby accepts it";
             case RESTORE_DCS:
                 return restore.isPresent()
                         ? "skipped, the last restore is too recent"
                         : restoreDcs();
             default:
                 return beginOn(resolve(fault.target()), fault);
+        }
+    }
+
+    private void forgetSettledRestore() {
+        restore = restore.filter(last -> !hasLeaderRenewedSince(last.nanoTime()));
+    }
+
+    /** Tries the fault's own target first, and then the other standby. */
+    private void tryReinit(Fault fault, int now) throws IOException, InterruptedException {
+        forgetSettledRestore();
+        Target other =
+                fault.target() == Target.FIRST_STANDBY
+                        ? Target.SECOND_STANDBY
+                        : Target.FIRST_STANDBY;
+        for (Target target : List.of(fault.target(), other)) {
+            String member = resolve(target);
+            if (restore.isEmpty()
+                    && !isDown(member)
+                    && hosts.key("leader").equals(resolve(Target.PRIMARY))
+                    && hosts.beginRestore(member)) {
+                Fault begun = new Fault(now, fault.kind(), target, fault.seconds());
+                active.add(new Active(begun, member, () -> hosts.finishRestore(member)));
+                postponedReinit = Optional.empty();
+                log.accept(begun.describe() + ": " + member);
+                return;
+            }
         }
     }
 
@@ -100,8 +147,8 @@ final class FaultInjector {
                     + restore.get().informedMember()
                     + " must stay reachable after the restore";
         }
-        if (!partition && isKilledOrFrozen(member)) {
-            return "skipped, " + member + " is already killed or frozen";
+        if (!partition && isDown(member)) {
+            return "skipped, " + member + " is already killed, frozen or being restored";
         }
         Repair repair = inject(member, fault.kind());
         if (fault.kind().lasts()) {
@@ -182,7 +229,7 @@ final class FaultInjector {
         };
     }
 
-    private boolean isKilledOrFrozen(String member) {
+    private boolean isDown(String member) {
         return active.stream()
                 .anyMatch(
                         each -> each.member().equals(member) && !each.fault().kind().isPartition());
@@ -226,7 +273,7 @@ final class FaultInjector {
         for (int poll = 0; poll < 4 * (Plans.LOOP_WAIT + 2); poll++) {
             TimeUnit.MILLISECONDS.sleep(250);
             for (String member : hosts.members()) {
-                if (!isKilledOrFrozen(member) && hosts.dcsLastSeen(member) > after) {
+                if (!isDown(member) && hosts.dcsLastSeen(member) > after) {
                     return Optional.of(member);
                 }
             }

@@ -25,6 +25,11 @@ record FaultSchedule(String title, List<Fault> faults) {
         ISOLATE(2),
         CUT_FROM_DCS(1),
         CUT_FROM_MEMBERS(2),
+        /**
+         * A standby is reinitialized from a backup that is older than all commits. The fault lasts
+         * as long as the restore, and waits until a standby accepts it.
+         */
+        REINIT_FROM_OLD_BACKUP(2),
         DELETE_LEADER_KEY(2),
         BACK_UP_DCS(1),
         /** The DCS is restored from the latest backup. */
@@ -80,7 +85,7 @@ record FaultSchedule(String title, List<Fault> faults) {
 
     /**
      * The same seed and duration always give the same schedule. Faults come in bursts, with enough
-     * time in between for the cluster to acknowledge new commits. The first five bursts contain
+     * time in between for the cluster to acknowledge new commits. The first four bursts contain
      * every kind of fault, and begin within three minutes.
      */
     static FaultSchedule random(long seed, Duration duration) {
@@ -96,13 +101,14 @@ record FaultSchedule(String title, List<Fault> faults) {
         Collections.shuffle(missing, random);
         int now = 2;
         while (now < duration.toSeconds()) {
-            for (int left = 2 + random.nextInt(3); left > 0; left--) {
+            int least = missing.isEmpty() ? 2 : 3;
+            for (int left = Math.max(least, 2 + random.nextInt(3)); left > 0; left--) {
                 Kind kind =
                         missing.isEmpty()
                                 ? kinds.get(random.nextInt(kinds.size()))
                                 : missing.remove(0);
                 Target target =
-                        random.nextBoolean()
+                        kind != Kind.REINIT_FROM_OLD_BACKUP && random.nextBoolean()
                                 ? Target.PRIMARY
                                 : Target.values()[1 + random.nextInt(2)];
                 // Some faults are shorter than the lease, and some are longer.

@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
@@ -26,6 +27,7 @@ import java.util.stream.Stream;
 final class Hosts {
     private static final String KEYS = MemberFile.NAMESPACE + MemberFile.SCOPE + "/";
     private static final Duration STARTUP = Duration.ofMinutes(2);
+    private static final Duration RESTORE_START = Duration.ofSeconds(10);
 
     /** One direction between two hosts. */
     private record Link(String from, String to) {}
@@ -39,13 +41,14 @@ final class Hosts {
     private final Map<Link, Integer> cuts = new HashMap<>();
 
     private Process etcd;
+    private OldBackup backup;
 
     Hosts(NetworkCluster cluster) {
         this.cluster = cluster;
         this.network = cluster.network();
     }
 
-    /** Starts a healthy cluster that acknowledges commits. */
+    /** Starts a healthy cluster that acknowledges commits, and backs up its primary. */
     void start() throws Exception {
         etcd = cluster.startEtcd();
         for (String member : members()) {
@@ -53,6 +56,13 @@ final class Hosts {
         }
         String primary = awaitHealthy(STARTUP);
         query(primary, CommitWriter.CREATE_TABLE);
+        backup =
+                OldBackup.take(
+                        cluster.directory(),
+                        cluster.postgresBinaries(),
+                        network.address(primary) + ":" + NetworkCluster.POSTGRES,
+                        NetworkCluster.PASSWORD,
+                        cluster::runOnHub);
         for (String member : members()) {
             String address = network.address(member) + ":" + NetworkCluster.POSTGRES;
             writers.put(
@@ -146,11 +156,43 @@ final class Hosts {
 
     /** When the member's daemon last read the DCS, in seconds since the epoch; 0 if unknown. */
     long dcsLastSeen(String member) throws IOException {
-        String url = "http://" + network.address(member) + ":" + NetworkCluster.REST + "/patroni";
-        String status = cluster.ask(member, List.of("curl", "--silent", "--max-time", "2", url));
+        String status = request(member, "/patroni");
         return status.endsWith("}")
                 ? new ObjectMapper().readTree(status).path("dcs_last_seen").asLong()
                 : 0;
+    }
+
+    /**
+     * Reinitializes a member from the backup, which has none of the commits. The restore lasts
+     * until {@link #finishRestore}.
+     *
+     * @return false if the member has refused, or has not begun the restore in time
+     */
+    boolean beginRestore(String member) throws IOException, InterruptedException {
+        backup.hold(member);
+        String response =
+                request(member, "/reinitialize", "--data", "{}", "--write-out", "%{http_code}");
+        long deadline = System.nanoTime() + RESTORE_START.toNanos();
+        while (response.endsWith("200") && System.nanoTime() - deadline < 0) {
+            if (backup.hasStarted(member)) {
+                return true;
+            }
+            TimeUnit.MILLISECONDS.sleep(100);
+        }
+        backup.release(member);
+        return false;
+    }
+
+    void finishRestore(String member) throws IOException {
+        backup.release(member);
+    }
+
+    /** Sends a request to the member's REST API from its own host. */
+    private String request(String member, String path, String... options) {
+        List<String> command = new ArrayList<>(List.of("curl", "--silent", "--max-time", "2"));
+        command.addAll(List.of(options));
+        command.add("http://" + network.address(member) + ":" + NetworkCluster.REST + path);
+        return cluster.ask(member, command);
     }
 
     void startDaemon(String member) throws IOException {

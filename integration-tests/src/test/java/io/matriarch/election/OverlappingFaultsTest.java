@@ -97,6 +97,7 @@ class OverlappingFaultsTest {
                         plan,
                         "use_pg_rewind: true",
                         "use_pg_rewind: true\n      remove_data_directory_on_rewind_failure: true");
+        plan = OldBackup.restoredBy(plan, NetworkCluster.MEMBERS);
         List<String> events = new ArrayList<>();
         try (NetworkCluster cluster = NetworkCluster.open(plan)) {
             try {

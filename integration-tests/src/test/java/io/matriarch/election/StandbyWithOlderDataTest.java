@@ -7,6 +7,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -18,16 +19,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("real")
 @Tag("long")
 class StandbyWithOlderDataTest {
-    /** The restore takes until the test creates the file "finish-restore". */
-    private static final String RESTORE =
-            """
-            set -e
-            cd "$(dirname "$0")"
-            touch restore-started
-            until [ -e finish-restore ]; do sleep 0.1; done
-            cp -a backup/. node2
-            """;
-
     @RegisterExtension final TestCluster cluster = TestCluster.failingFast();
 
     private Node primary;
@@ -35,27 +26,22 @@ class StandbyWithOlderDataTest {
 
     @Test
     void aStandbyThatWasReinitializedFromAnOldBackupIsNotPromoted() throws Throwable {
-        // The script does not exist yet, so the first clone is a base backup.
-        String methods =
-                """
-                create_replica_methods: [backup, basebackup]
-                  backup: {command: sh %s/restore.sh, no_params: true}"""
-                        .formatted(TestCluster.DIRECTORY);
-        start(Plans.withPostgresql(strict(), "node2", methods));
-        cluster.run(
-                cluster.lab().binaries().postgres().resolve("pg_basebackup").toString(),
-                "--dbname=postgresql://replicator:%s@%s"
-                        .formatted(cluster.lab().password(), primary.address()),
-                "--checkpoint=fast",
-                "--pgdata=" + file("backup"));
-        Files.writeString(file("restore.sh"), RESTORE);
+        start(OldBackup.restoredBy(strict(), List.of("node2")));
+        OldBackup backup =
+                OldBackup.take(
+                        cluster.lab().directory(),
+                        cluster.lab().binaries().postgres(),
+                        primary.address(),
+                        cluster.lab().password(),
+                        cluster::run);
         primary.commitRows("acknowledged");
 
+        backup.hold(standby.name());
         HttpResponse<String> response = standby.request("POST", "/reinitialize", "{}");
         assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
-        cluster.await("the restore", () -> Files.exists(file("restore-started")));
+        cluster.await("the restore", () -> backup.hasStarted(standby.name()));
         primary.kill();
-        Files.createFile(file("finish-restore"));
+        backup.release(standby.name());
 
         assertClusterWaitsForTheFormerLeader();
     }

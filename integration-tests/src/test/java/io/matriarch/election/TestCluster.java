@@ -3,6 +3,7 @@ package io.matriarch.election;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.matriarch.faults.NetworkCluster;
 import io.matriarch.faults.OldPlugin;
 import io.matriarch.faults.Product;
 import io.matriarch.lab.ClusterPicture;
@@ -33,7 +34,7 @@ public final class TestCluster implements AfterEachCallback {
     public static final int ROWS = 100;
 
     /** Stands for the cluster's directory in a configuration file. */
-    static final String DIRECTORY = "@DIRECTORY@";
+    static final String DIRECTORY = NetworkCluster.DIRECTORY;
 
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final Duration POLL = Duration.ofMillis(300);

@@ -30,7 +30,10 @@ import org.opentest4j.TestAbortedException;
 
 /** Members, each on a host of its own, their store, and a writer beside each member. */
 public final class NetworkCluster implements AutoCloseable {
-    static final List<String> MEMBERS = List.of("node1", "node2", "node3");
+    public static final List<String> MEMBERS = List.of("node1", "node2", "node3");
+
+    /** Stands for the cluster's directory in a configuration file. */
+    public static final String DIRECTORY = "@DIRECTORY@";
 
     /** The host of the voter without data. */
     static final String WITNESS = "witness";
@@ -188,6 +191,19 @@ public final class NetworkCluster implements AutoCloseable {
         return scratch.directory();
     }
 
+    /** The directory of PostgreSQL's programs. */
+    public Path postgresBinaries() {
+        return binaries.postgres();
+    }
+
+    /** Runs a command on the hub as the user of the members, and checks that it succeeds. */
+    public void runOnHub(String... command) throws IOException, InterruptedException {
+        if (run(Network.HUB, List.of(command), "commands.log").waitFor() != 0) {
+            throw new IOException(
+                    "could not run %s: %s".formatted(command[0], scratch.tail("commands.log", 30)));
+        }
+    }
+
     private List<String> daemon(Path file) {
         return peer.map(p -> p.daemon(file))
                 .orElseGet(() -> List.of(launcher.toString(), "run", file.toString()));
@@ -257,7 +273,7 @@ public final class NetworkCluster implements AutoCloseable {
                                 PASSWORD)
                         .replace("127.0.0.1/32", Network.net())
                         .replace("127.0.0.1:", network.address(member) + ":");
-        return plan.customize().apply(member, yaml);
+        return plan.customize().apply(member, yaml).replace(DIRECTORY, directory().toString());
     }
 
     /** What the cluster's tool prints on a member's host, which has the member's file. */
