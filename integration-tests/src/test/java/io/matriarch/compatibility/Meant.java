@@ -1,17 +1,23 @@
 package io.matriarch.compatibility;
 
+import java.util.List;
 import java.util.regex.Pattern;
 
 /**
  * A difference from the peer that is meant.
  *
- * @param state the only one in which it may show; empty = in any
+ * @param states the only ones in which it may show; empty = in any
  * @param items names of the rows that it may show in
  * @param facts the differing facts, as {@link Differences} writes them
  * @param reason what the page says of it
  */
 record Meant(
-        Kind kind, Section section, String state, Pattern items, Pattern facts, String reason) {
+        Kind kind,
+        Section section,
+        List<String> states,
+        Pattern items,
+        Pattern facts,
+        String reason) {
     /** In place of the facts: it shows in none of the states that are compared. */
     static final String ELSEWHERE = "";
 
@@ -52,16 +58,17 @@ record Meant(
     }
 
     private static Meant of(Kind kind, Section section, String items, String facts, String reason) {
-        return new Meant(kind, section, "", Pattern.compile(items), Pattern.compile(facts), reason);
+        return new Meant(
+                kind, section, List.of(), Pattern.compile(items), Pattern.compile(facts), reason);
     }
 
-    /** The same, that may show in one state only. */
-    Meant in(String only) {
-        return new Meant(kind, section, only, items, facts, reason);
+    /** The same, that may show in these states only. */
+    Meant in(String... only) {
+        return new Meant(kind, section, List.of(only), items, facts, reason);
     }
 
     boolean explains(String seenIn, Item item, String difference) {
-        return (state.isEmpty() || state.equals(seenIn))
+        return (states.isEmpty() || states.contains(seenIn))
                 && concerns(item)
                 && facts.matcher(difference).matches();
     }

@@ -242,6 +242,12 @@ final class MeantDifferences {
                                             + " promotion")
                             .in("standby cluster"),
                     better(
+                                    Section.STORE,
+                                    "status",
+                                    "\\+ status matriarch_floor\\..* = .*",
+                                    "in synchronous mode, it also has `matriarch_floor`")
+                            .in("synchronous_mode on", "synchronous_mode quorum"),
+                    better(
                             Section.STORE,
                             "members/NAME",
                             "\\+ .* matriarch_(version|id|term).* = .*",
