@@ -147,6 +147,13 @@ class RollingRestartTest {
         }
         cluster.lab().awaitWhole(Course.PATIENCE);
         cluster.awaitSynchronous(first, List.of(cluster.node("node2")));
+        // Until node3 streams, node4 follows the leader, and could be listed and promoted.
+        String downstream = "select application_name from pg_stat_replication";
+        cluster.await(
+                "node4 to follow node3 and to leave the synchronous set",
+                () ->
+                        cluster.node("node3").column(downstream).contains("node4")
+                                && cluster.node("node4").status("/async") == 200);
         first.execute("create table commits (id text primary key)");
 
         try (Workload load = Workload.start(cluster)) {
