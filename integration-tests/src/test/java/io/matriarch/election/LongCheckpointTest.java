@@ -78,8 +78,7 @@ class LongCheckpointTest {
                 "insert into pages select repeat('x', 400) from generate_series(1, %d)"
                         .formatted(PAGES));
         cluster.await(
-                "the replay",
-                () -> standby.value("select exists (select from pages)").equals("t"));
+                "the replay", () -> standby.value("select exists (select from pages)").equals("t"));
     }
 
     private boolean switchOver(Node from, Node to) throws Exception {
