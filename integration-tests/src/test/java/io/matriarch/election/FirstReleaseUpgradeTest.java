@@ -1,0 +1,7 @@
+package io.matriarch.election;
+
+class FirstReleaseUpgradeTest extends ReleaseUpgradeCases {
+    FirstReleaseUpgradeTest() {
+        super(OldRelease.FIRST);
+    }
+}

@@ -1,0 +1,7 @@
+package io.matriarch.election;
+
+class SecondReleaseUpgradeTest extends ReleaseUpgradeCases {
+    SecondReleaseUpgradeTest() {
+        super(OldRelease.SECOND);
+    }
+}

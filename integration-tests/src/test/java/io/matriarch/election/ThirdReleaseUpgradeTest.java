@@ -1,0 +1,7 @@
+package io.matriarch.election;
+
+class ThirdReleaseUpgradeTest extends ReleaseUpgradeCases {
+    ThirdReleaseUpgradeTest() {
+        super(OldRelease.THIRD);
+    }
+}
