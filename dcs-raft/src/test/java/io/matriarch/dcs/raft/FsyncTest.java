@@ -71,7 +71,9 @@ class FsyncTest {
         cluster.awaitLog(2, "embedded Raft started");
         cluster.awaitKey(2, "missed");
 
-        // The directory of a member that has received a snapshot passes the checks at the start.
+        // Once its log reaches past the snapshot, the directory passes the checks at the start.
+        cluster.put("later");
+        cluster.awaitKey(2, "later");
         cluster.stop(2);
         cluster.start(2);
         cluster.awaitLog(2, "embedded Raft started");
