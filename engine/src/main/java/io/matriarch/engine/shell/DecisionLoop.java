@@ -279,9 +279,15 @@ final class DecisionLoop implements Parts.Loop {
                 ending.isPresent());
     }
 
-    /** Before the first look at PostgreSQL the configuration that was kept with it decides. */
+    /**
+     * Before the first observation of PostgreSQL, the saved configuration decides. An outdated
+     * observation counts as that of a primary, because a promotion may have ended since.
+     */
     private boolean paused() {
-        return parts.locals.current().isEmpty() ? settings().pause() : situation().paused();
+        if (parts.locals.current().isEmpty()) {
+            return settings().pause();
+        }
+        return parts.locals.settled() ? situation().paused() : situation().isPauseAnnounced();
     }
 
     @Override
@@ -370,7 +376,7 @@ final class DecisionLoop implements Parts.Loop {
         }
         boolean dangerous = !parts.locals.settled();
         LeaseBelief belief = parts.leases.belief();
-        if (!s.paused()
+        if (!paused()
                 && dangerous
                 && belief.lease().isPresent()
                 && scheduler.nanos() - belief.stopAt() >= 0) {

@@ -80,7 +80,12 @@ public record Situation(
      * that it may outlive its lease.
      */
     public boolean paused() {
-        return settings.pause() && (!mayTakeWrites() || isPauseKnown());
+        return isPauseAnnounced() || settings.pause() && !mayTakeWrites();
+    }
+
+    /** Maintenance mode holds whatever the state of PostgreSQL is. */
+    public boolean isPauseAnnounced() {
+        return settings.pause() && isPauseKnown();
     }
 
     /** Without a record in the store, or without a store, the settings are all there is. */
