@@ -57,10 +57,11 @@ public final class ElectionReports {
                         || s.fencing()
                         || s.memory().leader().handover().isPresent()
                         || refusesDaemon;
+        boolean underWay = s.action().isPresent() || s.local().postmasterAlive();
+        boolean willStart = s.view().isPresent() && !s.paused();
         return s.myWal().isEmpty()
                 && s.local().systemId().isPresent()
-                && s.view().isPresent()
-                && !s.paused()
+                && (underWay || willStart)
                 && !s.ordered(Order.Shutdown.class)
                 && !failed;
     }

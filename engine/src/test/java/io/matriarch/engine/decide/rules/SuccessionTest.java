@@ -271,6 +271,14 @@ class SuccessionTest {
                 .noneMatch(SuccessionTest::isRecovering);
     }
 
+    @Test
+    void aRecoveryThatHasBegunGoesOnWithoutTheDcsAndInMaintenanceMode() {
+        PostgresAction recovery = new PostgresAction.CrashRecovery();
+
+        assertThat(List.of(crashed().storeDown(), crashed().paused()))
+                .allMatch(it -> isRecovering(it.doing(recovery, Optional.empty())));
+    }
+
     private static Situations crashed() {
         return member().local(Situations.stopped(Role.PRIMARY, false, "in production"));
     }
