@@ -230,7 +230,21 @@ final class Terms {
                 && s.leaderMember().filter(m -> !m.isBlank() && m.id().isEmpty()).isPresent()
                 && s.local().systemId().isPresent()
                 && s.cluster().systemId().or(s.local()::systemId).equals(s.local().systemId())
-                && !(s.recorded().isDcsBehind() && s.cluster().history().isPresent());
+                && !(s.recorded().isDcsBehind() && s.cluster().history().isPresent())
+                && !mayBeRestored(s.leaderMember().orElseThrow());
+    }
+
+    /**
+     * The key of a primary on an earlier timeline may come from a backup of the DCS. It counts only
+     * once this member streams on that timeline.
+     */
+    private boolean mayBeRestored(Member leader) {
+        int known = memory.newest().map(term -> term.timelines().current().timeline()).orElse(0);
+        boolean streams = s.myTimeline() == leader.timeline() && !LockedRules.receivesNothing(s);
+        return Notices.isPrimary(leader)
+                && leader.timeline() > 0
+                && leader.timeline() < known
+                && !streams;
     }
 
     /** All members must arrive at the same facts, or they would revise the term in turns. */
