@@ -40,6 +40,12 @@ public record Contender(
         return wal.map(position -> position.branch().timeline()).orElse(0);
     }
 
+    /** The same member at another WAL position. */
+    public Contender withWal(WalPosition position) {
+        return new Contender(
+                name, id, source, Optional.of(position), replayed, primary, willing, priority);
+    }
+
     boolean responds() {
         return source != Source.MEMBER_KEY;
     }

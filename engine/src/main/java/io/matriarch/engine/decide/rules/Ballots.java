@@ -98,6 +98,7 @@ public final class Ballots {
         Optional<FailoverRequest> request = s.cluster().failover().filter(r -> r.forces(name));
         List<Contender> others = new ArrayList<>(of(s, request).others());
         others.removeIf(other -> other.name().equals(name));
+        others.replaceAll(other -> withFlushedWal(s, other));
         if (s.running() && !s.mayTakeWrites()) {
             others.add(me(s));
         }
@@ -107,13 +108,29 @@ public final class Ballots {
                         .map(s.recorded()::afterWriting)
                         .orElseGet(s::recorded);
         return new Ballot(
-                responding(s, name, status, true),
+                withFlushedWal(s, responding(s, name, status, true)),
                 others,
                 recorded,
                 policy(s),
                 request,
                 Set.of(),
                 Set.of());
+    }
+
+    /**
+     * On a running primary, the floor can be newer than a response. The flush positions in {@code
+     * pg_stat_replication} are not, because the floor is measured there.
+     */
+    private static Contender withFlushedWal(Situation s, Contender member) {
+        return member.wal()
+                .filter(wal -> s.primary() && member.timeline() == s.myTimeline())
+                .map(
+                        wal ->
+                                new WalPosition(
+                                        wal.branch(),
+                                        wal.end().max(Floors.flushedBy(s, member.name()))))
+                .map(member::withWal)
+                .orElse(member);
     }
 
     private static Ballot.Policy policy(Situation s) {

@@ -41,20 +41,23 @@ final class Floors {
 
     /** How far all standbys are that are listed, or about to be. Empty if one does not stream. */
     private static Optional<Lsn> flushedByAll(Situation s, Term term) {
-        SynchronousStandbys standbys =
-                s.local()
-                        .status()
-                        .filter(any -> s.primary())
-                        .map(PostgresStatus::synchronous)
-                        .orElse(SynchronousStandbys.NONE);
-        return Stream.concat(term.sync().voters().stream(), standbys.names().names().stream())
-                .map(name -> flushedBy(standbys, name))
+        return Stream.concat(term.sync().voters().stream(), standbys(s).names().names().stream())
+                .map(name -> flushedBy(s, name))
                 .min(Lsn::compareTo)
                 .filter(Floors::endsRecord);
     }
 
-    private static Lsn flushedBy(SynchronousStandbys standbys, String name) {
-        return standbys.streaming().stream()
+    private static SynchronousStandbys standbys(Situation s) {
+        return s.local()
+                .status()
+                .filter(any -> s.primary())
+                .map(PostgresStatus::synchronous)
+                .orElse(SynchronousStandbys.NONE);
+    }
+
+    /** How far the local primary has seen this standby flush; zero unless it streams. */
+    static Lsn flushedBy(Situation s, String name) {
+        return standbys(s).streaming().stream()
                 .filter(standby -> standby.name().equalsIgnoreCase(name))
                 .map(Standby::flushed)
                 .min(Lsn::compareTo)

@@ -206,6 +206,24 @@ class FloorRulesTest {
         assertThat(unlisted.floor(endingUnder("earlier")).decide().effects()).isEmpty();
     }
 
+    @Test
+    void aResponseThatIsOlderThanTheFloorDoesNotPreventASwitchover() {
+        StandbyNames names = StandbyNames.all(List.of("b"));
+        Situations leader =
+                leader().paused()
+                        .requested(Optional.of("a"), Optional.of("b"))
+                        .reporting("b", 800)
+                        .silentPeer("c");
+        leader.floor(Floors.published(leader.awaiting(names, "b", 900).now()).orElseThrow());
+
+        assertThat(Candidates.forHandover(leader.now()).asRequested(Optional.empty()))
+                .isEqualTo(new Check.Yes());
+        assertThat(
+                        Candidates.forHandover(leader.awaiting(names).now())
+                                .asRequested(Optional.empty()))
+                .isInstanceOf(Check.No.class);
+    }
+
     private static Floor endingUnder(String syncVersion) {
         return floor(3, 900)
                 .with(Optional.of(new Floor.End(new Lsn(1000), new Version(syncVersion))));
