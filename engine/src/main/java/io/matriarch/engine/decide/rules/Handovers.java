@@ -25,7 +25,12 @@ final class Handovers {
         }
         return position(s)
                 .map(all -> successorHas(s, all))
-                .orElseGet(() -> Check.No.because("the shutdown was not clean"));
+                .orElseGet(
+                        () ->
+                                Check.No.because(
+                                        s.local().standbyConfigured()
+                                                ? "this member had not been promoted yet"
+                                                : "the shutdown was not clean"));
     }
 
     /** A daemon that ends takes any successor, whomever a request may name. */
