@@ -32,13 +32,13 @@ record PackageLayout(String name, List<String> layers, Set<String> entryTypes) {
                             "Ctl"),
                     of(
                             "engine.decide",
-                            "election state rules explain problems",
+                            "election state rules loop explain problems",
                             """
-                            Chronicle Consent Decider Decision Effect ElectionReports Failsafe
-                            Foresight LeaseBelief Memory Order PeerAnswer Rehearsals Restarts
-                            RunningAction ServerAnswer Situation SlotRestart SyncCandidates
-                            Synchrony BootstrapMemory ElectionMemory LeaderMemory TermMemory
-                            PlannedStop ProblemFacts ProblemTracker Problems
+                            Chronicle Consent Decision Effect ElectionReports Event Failsafe
+                            Foresight HaLoop Handovers LeaderMemory LeaseBelief Maintenance Memory
+                            Order PeerAnswer ProblemFacts ProblemTracker Problems Rehearsals
+                            RequestMemory RunningAction Safety ServerAnswer Situation
+                            StandbyCluster Step SyncCandidates TermMemory Upkeep
                             """),
                     of(
                             "engine.config",

@@ -137,4 +137,9 @@ public record Member(
     public boolean hasOnlyPort() {
         return apiUrl.filter(url -> url.startsWith("tcp://")).isPresent();
     }
+
+    /** Whether the member key has the role of a primary. */
+    public boolean isPrimary() {
+        return role.equals(Optional.of(Role.PRIMARY));
+    }
 }

@@ -5,6 +5,10 @@ import java.util.function.Consumer;
 
 /** The connection poolers, as the HA loop uses them. No call blocks. */
 public interface PoolerPort {
+
+    /** Whether there is a pooler to pause. */
+    boolean isConfigured();
+
     /**
      * Runs a checkpoint on the local primary, pauses all poolers, and waits until their open
      * transactions have ended.

@@ -7,27 +7,32 @@ import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.PostgresPort;
 import io.matriarch.engine.port.Scheduler;
 import java.util.Optional;
+import java.util.function.BiConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** At most one long action on PostgreSQL at a time. Lives on the decision lane. */
+/** Runs at most one long action on PostgreSQL at a time. */
 final class ActionSlot {
-    /** Hears what comes of actions. */
-    interface Listener {
-        void progressed(PostgresAction action, ActionProgress progress);
 
-        void finished(PostgresAction action, ActionResult result);
-    }
+    private static final Logger LOG = LoggerFactory.getLogger(HaMember.class);
 
     private final Scheduler scheduler;
     private final PostgresPort postgres;
-    private final Listener listener;
+    private final Runnable onProgress;
+    private final BiConsumer<PostgresAction, ActionResult> onEnd;
 
     private Optional<RunningAction> running = Optional.empty();
     private PostgresPort.Running handle = () -> {};
 
-    ActionSlot(Scheduler scheduler, PostgresPort postgres, Listener listener) {
+    ActionSlot(
+            Scheduler scheduler,
+            PostgresPort postgres,
+            Runnable onProgress,
+            BiConsumer<PostgresAction, ActionResult> onEnd) {
         this.scheduler = scheduler;
         this.postgres = postgres;
-        this.listener = listener;
+        this.onProgress = onProgress;
+        this.onEnd = onEnd;
     }
 
     Optional<RunningAction> running() {
@@ -47,45 +52,44 @@ final class ActionSlot {
                 Optional.of(
                         new RunningAction(
                                 action, scheduler.nanos(), epoch, Optional.empty(), false));
-        handle = postgres.start(action, new One(action, onSuccess));
+        handle = postgres.start(action, new Listener(action, onSuccess));
     }
 
     void cancel() {
-        running =
-                running.map(
-                        r ->
-                                new RunningAction(
-                                        r.action(), r.startedAt(), r.epoch(), r.progress(), true));
+        running = running.map(it -> updated(it, it.progress(), true));
         handle.cancel();
     }
 
-    private final class One implements PostgresPort.ActionListener {
+    private static RunningAction updated(
+            RunningAction it, Optional<ActionProgress> progress, boolean cancelled) {
+        return new RunningAction(it.action(), it.startedAt(), it.epoch(), progress, cancelled);
+    }
+
+    private final class Listener implements PostgresPort.ActionListener {
         private final PostgresAction action;
         private final Runnable onSuccess;
 
-        One(PostgresAction action, Runnable onSuccess) {
+        Listener(PostgresAction action, Runnable onSuccess) {
             this.action = action;
             this.onSuccess = onSuccess;
         }
 
         @Override
         public void progress(ActionProgress progress) {
-            running =
-                    running.map(
-                            r ->
-                                    new RunningAction(
-                                            r.action(),
-                                            r.startedAt(),
-                                            r.epoch(),
-                                            Optional.of(progress),
-                                            r.cancelled()));
-            listener.progressed(action, progress);
+            running = running.map(it -> updated(it, Optional.of(progress), it.cancelled()));
+            LOG.debug("{}: {}", action.title(), progress);
+            onProgress.run();
         }
 
         @Override
         public void finished(ActionResult result) {
             running = Optional.empty();
-            listener.finished(action, result);
+            if (result.succeeded() || result instanceof ActionResult.Divergence) {
+                LOG.info("{}: {}", action.title(), result.describe());
+            } else {
+                LOG.warn("{}: {}", action.title(), result.describe());
+            }
+            onEnd.accept(action, result);
             if (result.succeeded()) {
                 onSuccess.run();
             }

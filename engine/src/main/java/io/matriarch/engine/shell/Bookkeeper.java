@@ -2,6 +2,8 @@ package io.matriarch.engine.shell;
 
 import io.matriarch.engine.codec.ClusterCodec;
 import io.matriarch.engine.decide.rules.ElectionReports;
+import io.matriarch.engine.decide.rules.StandbyCluster;
+import io.matriarch.engine.decide.rules.Upkeep;
 import io.matriarch.engine.decide.state.RunningAction;
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.model.ClusterStatus;
@@ -9,17 +11,10 @@ import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Member;
-import io.matriarch.engine.model.MemberState;
-import io.matriarch.engine.model.Role;
-import io.matriarch.engine.model.ScheduledRestart;
-import io.matriarch.engine.model.Settings.SynchronousMode;
 import io.matriarch.engine.model.SlotName;
-import io.matriarch.engine.model.Tags;
-import io.matriarch.engine.model.Term;
 import io.matriarch.engine.port.FailsafeQuestion;
 import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.MemberOptions;
-import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.PostgresPort;
 import io.matriarch.engine.port.PostgresStatus;
 import io.matriarch.engine.port.Scheduler;
@@ -31,7 +26,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
@@ -41,15 +35,11 @@ import java.util.function.Consumer;
  * lane.
  */
 final class Bookkeeper {
-    private static final Duration HANDOVER = Duration.ofSeconds(1);
 
     /** How long the checkpoint after a promotion waits for the first synchronous standby. */
     private static final Duration CHECKPOINT_DELAY = Duration.ofSeconds(5);
 
     private static final Duration RETRY = Duration.ofSeconds(1);
-
-    private static final Set<MemberState> WITH_POSITION =
-            Set.of(MemberState.RUNNING, MemberState.RESTARTING, MemberState.STARTING);
 
     /** What a decision left behind, and whether the member ends with it. */
     record Entry(
@@ -57,8 +47,6 @@ final class Bookkeeper {
             boolean leading,
             boolean leaseLeftToExpire,
             Optional<RunningAction> action,
-            Optional<ScheduledRestart> scheduledRestart,
-            boolean leaving,
             boolean ending) {}
 
     private final Scheduler scheduler;
@@ -135,11 +123,11 @@ final class Bookkeeper {
         if (timeline != newestTimeline) {
             newestTimeline = timeline;
             newestTimelineSeenAt = s.now();
-            if (awaitsSynchronousStandby(s)) {
+            if (Upkeep.delaysCheckpoint(s)) {
                 scheduler.after(CHECKPOINT_DELAY, changed);
             }
         }
-        if (awaitsSynchronousStandby(s)
+        if (Upkeep.delaysCheckpoint(s)
                 && s.now() - newestTimelineSeenAt < CHECKPOINT_DELAY.toNanos()) {
             return;
         }
@@ -154,28 +142,8 @@ final class Bookkeeper {
                 });
     }
 
-    /** PostgreSQL cannot start to make commits wait while it runs an immediate checkpoint. */
-    private static boolean awaitsSynchronousStandby(Situation s) {
-        return s.settings().synchronousMode() != SynchronousMode.OFF
-                && !s.settings().synchronous().strict()
-                && s.local().status().filter(status -> status.synchronous().enforced()).isEmpty();
-    }
-
     Optional<String> publishingFailure() {
         return publisher.failure();
-    }
-
-    /**
-     * Whether the leader has just given up its lease, or this member is saving its term before its
-     * promotion. Routine work on the server waits meanwhile.
-     */
-    private static boolean isBeforePromotion(Situation s) {
-        boolean justFreed =
-                s.view().filter(ClusterView::isUnlocked).isPresent()
-                        && s.wasLeaseFreedWithin(HANDOVER)
-                        && (s.cluster().failover().isPresent()
-                                || s.term().map(Term::leader).filter(s::hasReleased).isPresent());
-        return justFreed || s.leading() && !s.primary() && !s.memory().terms().isAnnounced();
     }
 
     void after(Entry entry) {
@@ -184,10 +152,7 @@ final class Bookkeeper {
         strictMode.update(s);
         boolean idle = entry.action().isEmpty() && !s.fencing();
         Optional<ClusterView> view = told.isEmpty() ? s.view() : s.view().or(s::lastView);
-        // While something may be missing here PostgreSQL is left as it was set up to follow.
-        // A server that refuses the daemon's connection needs the corrected configuration too.
-        boolean hasViewAndServer = view.isPresent() && s.local().postmasterAlive();
-        if (idle && hasViewAndServer && !s.leavesOtherSite() && !isBeforePromotion(s)) {
+        if (idle && view.isPresent() && Upkeep.mayConfigure(s)) {
             Optional<ClusterView> shown = view.map(seen -> retained.shownTo(s.me().name(), seen));
             postgres.apply(configuration.settings(), shown.map(this::withTold));
         }
@@ -198,10 +163,16 @@ final class Bookkeeper {
         if (entry.leading() && idle && s.local().takesWrites()) {
             checkpoint(s, s.local().status().map(PostgresStatus::timeline).orElse(0));
         }
+        Member key =
+                Upkeep.memberKey(
+                        s,
+                        entry.action(),
+                        postgres.connUrl().orElse(s.me().connUrl()),
+                        checkpointDone);
         if (entry.ending()) {
-            publisher.publishLast(record(entry), s.me().proxyUrl());
+            publisher.publishLast(key, s.me().proxyUrl());
         } else {
-            publisher.publish(record(entry), s.me().proxyUrl(), s.settings().loopWait());
+            publisher.publish(key, s.me().proxyUrl(), s.settings().loopWait());
         }
         // A proof may outlive a lease that the store has ended early.
         boolean named = s.view().get().isLeader(s.me().name());
@@ -225,71 +196,12 @@ final class Bookkeeper {
         return told.isEmpty() ? view : view.withStatus(view.status().withSlots(told));
     }
 
-    private Member record(Entry entry) {
-        Situation s = entry.situation();
-        LocalState local = s.local();
-        boolean positions =
-                WITH_POSITION.contains(local.state())
-                        && entry.action()
-                                .filter(a -> !(a.action() instanceof PostgresAction.Promote))
-                                .isEmpty();
-        Optional<PostgresStatus> status = positions ? local.status() : Optional.empty();
-        boolean standby = status.filter(PostgresStatus::inRecovery).isPresent();
-        return new Member(
-                s.me().name(),
-                postgres.connUrl().or(() -> Optional.of(s.me().connUrl())),
-                Optional.of(s.me().apiUrl()),
-                local.state().text(),
-                Optional.of(local.role()),
-                Optional.empty(),
-                tags(entry),
-                status.map(PostgresStatus::lastPosition),
-                status.filter(x -> standby)
-                        .map(PostgresStatus::received)
-                        .filter(lsn -> !lsn.isZero()),
-                status.filter(x -> standby)
-                        .map(PostgresStatus::replayed)
-                        .filter(lsn -> !lsn.isZero()),
-                status.filter(x -> standby).flatMap(Bookkeeper::replicationState),
-                status.map(PostgresStatus::timeline).orElse(0),
-                checkpointDone || local.role() != Role.PRIMARY,
-                local.pendingRestart(),
-                entry.scheduledRestart(),
-                s.settings().pause(),
-                local.copy(),
-                Optional.of(s.memory().terms().memberId()),
-                s.term().filter(term -> !isPublishedByLeader(s, term)));
-    }
-
-    /** Then a change of the term costs one write to the DCS, and not one for each member. */
-    private static boolean isPublishedByLeader(Situation s, Term term) {
-        return !s.named()
-                && !s.leading()
-                && s.cluster().leaderMember().flatMap(Member::term).equals(Optional.of(term));
-    }
-
-    /** Whoever leaves asks the leader in the peer's words not to wait for it. */
-    private static Tags tags(Entry entry) {
-        Situation s = entry.situation();
-        return entry.leaving() ? s.me().tags().withoutSync() : s.me().tags();
-    }
-
-    private static Optional<String> replicationState(PostgresStatus status) {
-        if (status.streaming()) {
-            return Optional.of("streaming");
-        }
-        return status.archiveRecovery() ? Optional.of("in archive recovery") : Optional.empty();
-    }
-
-    /**
-     * The leader's position, slots and floor, to be written with a renewal. A primary that has not
-     * begun a term may be on an abandoned timeline, so its position is left out.
-     */
+    /** The leader's position, slots and floor, to be written with a renewal. */
     LeaderUpdate leaderUpdate(Situation s) {
-        if (!s.primary() && !(s.followsOtherSite() && s.local().status().isPresent())) {
+        if (!StandbyCluster.runsInLeaderRole(s)) {
             return LeaderUpdate.NONE;
         }
-        if (!s.followsOtherSite() && !s.hasOwnTerm()) {
+        if (!Upkeep.mayPublishPosition(s)) {
             return new LeaderUpdate(Optional.empty(), failsafe.update());
         }
         siteSent = true;

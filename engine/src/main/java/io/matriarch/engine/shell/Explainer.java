@@ -3,7 +3,7 @@ package io.matriarch.engine.shell;
 import io.matriarch.engine.decide.explain.Chronicle;
 import io.matriarch.engine.decide.explain.Foresight;
 import io.matriarch.engine.decide.explain.Rehearsals;
-import io.matriarch.engine.decide.rules.Decision;
+import io.matriarch.engine.decide.loop.Decision;
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.model.Explanation;
 import io.matriarch.engine.model.FailoverRequest;

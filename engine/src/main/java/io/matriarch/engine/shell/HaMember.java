@@ -1,7 +1,8 @@
 package io.matriarch.engine.shell;
 
-import io.matriarch.engine.model.ClusterView;
-import io.matriarch.engine.model.FailoverRequest;
+import io.matriarch.engine.decide.loop.Event;
+import io.matriarch.engine.decide.rules.Handovers;
+import io.matriarch.engine.decide.state.Order;
 import io.matriarch.engine.model.Problem;
 import io.matriarch.engine.model.ScheduledRestart;
 import io.matriarch.engine.port.DiagnosticsPort;
@@ -9,6 +10,8 @@ import io.matriarch.engine.port.FailsafeQuestion;
 import io.matriarch.engine.port.Insight;
 import io.matriarch.engine.port.Journal;
 import io.matriarch.engine.port.MemberControl;
+import io.matriarch.engine.port.MemberControl.Reply;
+import io.matriarch.engine.port.MemberControl.RestartOrder;
 import io.matriarch.engine.port.MemberOptions;
 import io.matriarch.engine.port.MemberReport;
 import io.matriarch.engine.port.PeerPort;
@@ -26,6 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.LongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,8 +58,7 @@ public final class HaMember implements MemberControl, DcsListener, PostgresPort.
 
     private final Scheduler scheduler;
     private final PostgresPort postgres;
-    private final DecisionLoop loop;
-    private final Parts parts;
+    private final LoopDriver loop;
 
     private boolean chatter;
     private volatile PoolerControl poolers = PoolerControl.NONE;
@@ -77,19 +80,18 @@ public final class HaMember implements MemberControl, DcsListener, PostgresPort.
             Journal journal) {
         this.scheduler = scheduler;
         this.postgres = postgres;
-        this.loop = new DecisionLoop(options, scheduler, port, postgres, peers, journal);
-        this.parts = loop.parts();
+        this.loop = new LoopDriver(new Ports(options, scheduler, port, postgres, peers, journal));
     }
 
     /** Begins to observe. Call once. */
     public void start() {
-        scheduler.execute(loop::begin);
+        scheduler.execute(loop::start);
     }
 
     /** Pauses these poolers before each planned stop of the primary. Call before {@link #start}. */
     public void usePoolers(PoolerPort port, PoolerControl control) {
         poolers = control;
-        scheduler.execute(() -> parts.poolers.use(port));
+        scheduler.execute(() -> loop.effects.poolers.use(port));
     }
 
     @Override
@@ -99,12 +101,12 @@ public final class HaMember implements MemberControl, DcsListener, PostgresPort.
 
     /** Starts the periodic checks for problems. Call once. */
     public void monitorProblems(DiagnosticsPort diagnostics) {
-        scheduler.execute(() -> parts.problems.start(diagnostics));
+        scheduler.execute(() -> loop.problems.start(diagnostics));
     }
 
     /** Completes when this member has ended, by order or because it cannot go on. */
     public CompletionStage<Ended> ended() {
-        return loop.ended();
+        return loop.ended;
     }
 
     @Override
@@ -114,24 +116,17 @@ public final class HaMember implements MemberControl, DcsListener, PostgresPort.
                     if (!hint.isEmpty() && CHATTER.containsAll(hint) || isBystander()) {
                         lookAfterChatter();
                     } else {
-                        parts.views.refresh();
+                        loop.inputs.views.refresh();
                     }
                 });
     }
 
-    /**
-     * Whether a switchover is under way in which this member has no part any more, or never had
-     * one. Its reads of the DCS would only compete with those of the candidate.
-     */
+    /** A bystander's reads of the DCS would only compete with those of the candidate. */
     private boolean isBystander() {
-        String me = parts.configuration.options().name();
-        return parts.views
+        return loop.inputs
+                .views
                 .current()
-                .filter(view -> !view.isLeader(me))
-                .flatMap(ClusterView::failover)
-                .filter(request -> !request.isScheduled())
-                .flatMap(FailoverRequest::candidate)
-                .filter(candidate -> !candidate.equals(me))
+                .filter(view -> Handovers.isBystander(view, loop.inputs.memberName()))
                 .isPresent();
     }
 
@@ -142,7 +137,7 @@ public final class HaMember implements MemberControl, DcsListener, PostgresPort.
                     CHATTER_NAP,
                     () -> {
                         chatter = false;
-                        parts.views.refresh();
+                        loop.inputs.views.refresh();
                     });
         }
     }
@@ -152,13 +147,13 @@ public final class HaMember implements MemberControl, DcsListener, PostgresPort.
         scheduler.execute(
                 () -> {
                     LOG.debug("checking the state of PostgreSQL again: {}", why);
-                    parts.locals.refresh();
+                    loop.inputs.locals.refresh();
                 });
     }
 
     @Override
     public void wake() {
-        scheduler.execute(loop::look);
+        scheduler.execute(loop::poll);
     }
 
     @Override
@@ -170,66 +165,77 @@ public final class HaMember implements MemberControl, DcsListener, PostgresPort.
     public void reload() {
         scheduler.execute(
                 () -> {
-                    parts.configuration.reload();
+                    loop.inputs.configuration.reload();
                     postgres.reload();
-                    loop.look();
+                    loop.poll();
                 });
     }
 
     @Override
     public MemberReport report() {
-        return parts.portrait.report();
+        return loop.reports.report();
     }
 
     @Override
     public List<Problem> problems() {
-        return parts.problems.problems();
+        return loop.problems.problems();
     }
 
     @Override
     public Optional<Duration> leaseLeft() {
-        return parts.portrait.leaseLeft();
+        return loop.reports.leaseLeft();
     }
 
     @Override
     public Insight insight() {
-        return parts.explainer;
+        return loop.explainer;
     }
 
     @Override
     public CompletionStage<Reply> restart(RestartOrder order, Optional<Duration> timeout) {
-        return parts.requests.restart(order, timeout);
+        return place(new Order.Restart(timeout, order, Optional.empty()));
     }
 
     @Override
     public CompletionStage<Reply> scheduleRestart(ScheduledRestart restart) {
-        return parts.requests.scheduleRestart(restart);
+        return request(id -> new Event.RestartScheduled(id, restart));
     }
 
     @Override
     public CompletionStage<Boolean> cancelScheduledRestart() {
-        return parts.requests.cancelScheduledRestart();
+        return request(Event.RestartUnscheduled::new).thenApply(reply -> reply.status() == 200);
     }
 
     @Override
     public CompletionStage<Reply> reinitialize(boolean force, boolean fromLeader) {
-        return parts.requests.reinitialize(force, fromLeader);
+        return place(new Order.Reinitialize(force, fromLeader));
     }
 
     @Override
     public CompletionStage<Reply> failsafe(FailsafeQuestion question) {
-        CompletableFuture<Reply> reply = new CompletableFuture<>();
-        scheduler.execute(() -> parts.answers.answer(question, reply::complete));
-        return reply;
+        return request(
+                id ->
+                        new Event.FailsafeRequested(
+                                id,
+                                question,
+                                loop.inputs.settings(),
+                                loop.lease.keeper.leadsOrMayLead(),
+                                loop.situation()));
     }
 
     @Override
     public CompletionStage<Void> shutdown() {
-        scheduler.execute(
-                () -> {
-                    parts.orders.shutdown();
-                    loop.look();
-                });
-        return loop.ended().thenApply(e -> null);
+        scheduler.execute(() -> loop.send(new Event.ShutdownRequested()));
+        return loop.ended.thenApply(e -> null);
+    }
+
+    private CompletionStage<Reply> place(Order order) {
+        return request(id -> new Event.OrderPlaced(id, order, loop.inputs.actions.running()));
+    }
+
+    private CompletionStage<Reply> request(LongFunction<Event> event) {
+        CompletableFuture<Reply> reply = new CompletableFuture<>();
+        scheduler.execute(() -> loop.send(event.apply(loop.effects.register(reply))));
+        return reply;
     }
 }

@@ -193,10 +193,6 @@ final class LeaseKeeper {
         }
     }
 
-    long now() {
-        return scheduler.nanos();
-    }
-
     /** Proves the lease soon: at once, or a moment after the last try. */
     void renewPaced() {
         if (belief.state() == LeaseBelief.State.RELEASING) {

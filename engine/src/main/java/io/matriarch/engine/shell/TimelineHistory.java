@@ -2,6 +2,7 @@ package io.matriarch.engine.shell;
 
 import io.matriarch.engine.codec.ClusterCodec;
 import io.matriarch.engine.codec.IsoTime;
+import io.matriarch.engine.decide.rules.StandbyCluster;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.port.PostgresPort;
@@ -79,7 +80,7 @@ final class TimelineHistory {
                         });
         boolean lost =
                 view.history().isEmpty() && knownOf.isPresent() && knownOf.equals(view.systemId());
-        if (lost && !busy && configuration.settings().otherSite().isPresent()) {
+        if (lost && !busy && StandbyCluster.source(configuration.settings()).isPresent()) {
             putBack();
         }
     }

@@ -1,6 +1,6 @@
 package io.matriarch.engine.simulation;
 
-import io.matriarch.engine.decide.rules.Decider;
+import io.matriarch.engine.decide.loop.Decider;
 import java.io.PrintStream;
 import java.util.BitSet;
 import java.util.List;

@@ -90,6 +90,11 @@ public final class Poolers implements PoolerPort, PoolerControl, AutoCloseable {
     }
 
     @Override
+    public boolean isConfigured() {
+        return config.isPresent();
+    }
+
+    @Override
     public Optional<Pause> pause(boolean required, Consumer<Optional<String>> done) {
         return config.map(settings -> begin(settings, required, done));
     }

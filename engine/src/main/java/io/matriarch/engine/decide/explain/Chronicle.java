@@ -1,6 +1,7 @@
 package io.matriarch.engine.decide.explain;
 
-import io.matriarch.engine.decide.rules.Decision;
+import io.matriarch.engine.decide.loop.Decision;
+import io.matriarch.engine.decide.loop.HaState;
 import io.matriarch.engine.decide.rules.Effect;
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.model.RoleChange;
@@ -13,6 +14,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /**
  * Notices what the member's PostgreSQL becomes, and gathers the evidence on the way. It is told of
@@ -20,6 +22,9 @@ import java.util.OptionalLong;
  */
 public final class Chronicle {
     private static final int MOST_STEPS = 12;
+
+    /** Without effects in these states, the earlier steps did not lead to another role. */
+    private static final Set<HaState> SETTLED = Set.of(HaState.LEADING, HaState.FOLLOWING);
 
     private final Deque<Step> steps = new ArrayDeque<>();
     private final Writers writers = new Writers();
@@ -49,7 +54,7 @@ public final class Chronicle {
         }
         writers.see(s);
         outages.see(s);
-        if (decision.effects().stream().anyMatch(Chronicle::fetchesWal)) {
+        if (decision.fetchesWal()) {
             outages.fetchesWal();
         }
         if (s.leading() && !led) {
@@ -136,14 +141,9 @@ public final class Chronicle {
             }
             result = result.or(decision::result);
             add(s.wall(), decision.message() + " [rule " + decision.rule() + "]");
-        } else if (decision.effects().isEmpty() && s.action().isEmpty() && isSettled(s)) {
+        } else if (decision.effects().isEmpty() && SETTLED.contains(decision.state())) {
             forget();
         }
-    }
-
-    private static boolean fetchesWal(Effect effect) {
-        return effect instanceof Effect.Start start
-                && start.action() instanceof PostgresAction.FetchWal;
     }
 
     private static boolean matters(Effect effect) {
@@ -152,14 +152,6 @@ public final class Chronicle {
                 || effect instanceof Effect.Release
                 || effect instanceof Effect.Start start
                         && !(start.action() instanceof PostgresAction.CheckDivergence);
-    }
-
-    /** What was done before did not lead to another role. */
-    private boolean isSettled(Situation s) {
-        boolean follows = s.view().isPresent() && !s.unlocked() && !s.named();
-        return !s.fencing()
-                && (role.equals(RoleChange.PRIMARY) && s.leading()
-                        || role.equals(RoleChange.REPLICA) && follows);
     }
 
     private void add(Instant at, String what) {

@@ -1,9 +1,8 @@
 package io.matriarch.engine.decide.explain;
 
+import io.matriarch.engine.decide.loop.Decider;
+import io.matriarch.engine.decide.loop.Decision;
 import io.matriarch.engine.decide.rules.Candidates;
-import io.matriarch.engine.decide.rules.Decider;
-import io.matriarch.engine.decide.rules.Decision;
-import io.matriarch.engine.decide.rules.Effect;
 import io.matriarch.engine.decide.rules.Reasons;
 import io.matriarch.engine.decide.rules.SyncCandidates;
 import io.matriarch.engine.decide.state.PeerAnswer;
@@ -21,7 +20,6 @@ import io.matriarch.engine.model.ProblemCode;
 import io.matriarch.engine.model.Reason;
 import io.matriarch.engine.model.Reason.Kind;
 import io.matriarch.engine.model.RoleChange;
-import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.PostgresStatus;
 import java.time.Duration;
 import java.time.Instant;
@@ -195,7 +193,7 @@ public final class Foresight {
         boolean more = true;
         while (more) {
             Decision decision = Decider.decide(viewpoint.withoutLeader(name, lifted));
-            if (decision.effects().stream().anyMatch(Foresight::takesOver)) {
+            if (decision.takesOver()) {
                 return reasons;
             }
             List<Reason> found =
@@ -209,12 +207,6 @@ public final class Foresight {
             more = Viewpoint.LIFTABLE.contains(first) && lifted.add(first);
         }
         return reasons;
-    }
-
-    private static boolean takesOver(Effect effect) {
-        return effect instanceof Effect.Acquire
-                || effect instanceof Effect.Start start
-                        && start.action() instanceof PostgresAction.FetchWal;
     }
 
     /** Only the leader knows why commits do not wait for a standby. */

@@ -1,9 +1,10 @@
 package io.matriarch.engine.decide.explain;
 
+import io.matriarch.engine.decide.loop.HaState;
+import io.matriarch.engine.decide.loop.Switchover;
 import io.matriarch.engine.decide.rules.Candidates;
 import io.matriarch.engine.decide.rules.Effect;
-import io.matriarch.engine.decide.rules.Rule.Move;
-import io.matriarch.engine.decide.rules.SwitchoverRule;
+import io.matriarch.engine.decide.rules.Move;
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Explanation.Prospect;
@@ -65,7 +66,11 @@ public final class Rehearsals {
                             obstacle.map(List::of).orElse(List.of()),
                             runner.warning()));
         }
-        Optional<Move> move = new SwitchoverRule(leaders).move();
+        HaState state = HaState.of(leaders);
+        if (!Switchover.STATES.contains(state)) {
+            return refused(leader + " cannot hand over now: " + state.description(), prospects);
+        }
+        Optional<Move> move = Switchover.next(leaders);
         boolean possible = move.filter(Rehearsals::handsOver).isPresent();
         if (!possible) {
             return refused(move.map(Rehearsals::why).orElse("nothing would be done"), prospects);

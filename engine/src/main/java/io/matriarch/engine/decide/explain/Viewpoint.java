@@ -141,8 +141,8 @@ final class Viewpoint {
                 peers,
                 servers(),
                 here.formerMembers(),
-                self ? here.order() : Optional.empty(),
-                memory);
+                false, // A dry run pauses no poolers.
+                memory.withRequests(it -> it.withPause(Optional.empty())));
     }
 
     private boolean isHere(String name) {

@@ -135,15 +135,16 @@ public final class Ballots {
 
     private static Ballot.Policy policy(Situation s) {
         return new Ballot.Policy(
-                SynchronousRules.isOn(s) || s.recorded().hasLostSyncSet() && !s.followsOtherSite(),
-                s.followsOtherSite(),
+                SynchronousRules.isOn(s)
+                        || s.recorded().hasLostSyncSet() && StandbyCluster.allowsWrites(s),
+                !StandbyCluster.allowsWrites(s),
                 s.checksTimelines(),
                 s.settings().maximumLagOnFailover(),
                 s.cluster().status().optime());
     }
 
     /** This member's WAL, measured against the current branch. */
-    static Standing ownStanding(Situation s) {
+    public static Standing ownStanding(Situation s) {
         return currentBranch(s).standingOf(me(s));
     }
 

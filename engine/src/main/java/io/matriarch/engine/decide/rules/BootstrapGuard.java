@@ -1,6 +1,5 @@
 package io.matriarch.engine.decide.rules;
 
-import io.matriarch.engine.decide.rules.Rule.Move;
 import io.matriarch.engine.decide.state.Answers;
 import io.matriarch.engine.decide.state.PeerAnswer;
 import io.matriarch.engine.decide.state.Situation;
@@ -22,13 +21,13 @@ import java.util.stream.Stream;
  * Keeps a member without data from bootstrapping an empty cluster when the DCS has lost the real
  * one. Every member that this one knows must first show that it has no data either.
  */
-final class BootstrapGuard {
+public final class BootstrapGuard {
     private static final Duration AGAIN = Duration.ofSeconds(1);
 
     private BootstrapGuard() {}
 
     /** Empty if this member may bootstrap. */
-    static Optional<Move> objection(Situation s) {
+    public static Optional<Move> objection(Situation s) {
         if (s.formerMembers().overridden()) {
             return Optional.empty();
         }
@@ -67,7 +66,7 @@ final class BootstrapGuard {
         boolean registering =
                 s.memory().election().vacancy().isDcsJustBack(s)
                         || s.isWithin(s.memory().bootstrap().unansweredAt(), Vacancy.REGISTRATION);
-        return registering ? Optional.of(ElectionRules.awaitAbsent(s)) : Optional.empty();
+        return registering ? Optional.of(Candidacy.awaitAbsent(s)) : Optional.empty();
     }
 
     /** The other members that this one knows, but whose member key does not show their role. */

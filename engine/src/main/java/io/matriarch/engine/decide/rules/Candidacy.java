@@ -4,7 +4,6 @@ import io.matriarch.engine.decide.election.Ballot;
 import io.matriarch.engine.decide.election.Contender;
 import io.matriarch.engine.decide.election.Election;
 import io.matriarch.engine.decide.election.Verdict;
-import io.matriarch.engine.decide.rules.Rule.Move;
 import io.matriarch.engine.decide.state.Memory;
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.decide.state.Vacancy;
@@ -20,9 +19,9 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /** Runs the election for this member: collects the responses, then acts on the verdict. */
-final class Candidacy {
+public final class Candidacy {
     /** How soon a member checks again while the cluster has no leader. */
-    static final Duration LEADERLESS = Duration.ofMillis(500);
+    public static final Duration LEADERLESS = Duration.ofMillis(500);
 
     /** For this long, no other member competes with the candidate of a switchover for CPU. */
     private static final Duration HEAD_START = Duration.ofSeconds(1);
@@ -38,7 +37,7 @@ final class Candidacy {
     }
 
     /** The lease is free. */
-    static Move forFreeLease(Situation s) {
+    public static Move forFreeLease(Situation s) {
         Candidacy candidacy = new Candidacy(s, dueRequest(s));
         return candidacy
                 .headStart()
@@ -55,7 +54,7 @@ final class Candidacy {
      * @param release gives the lease up for a reason
      * @return empty if the standby may be promoted
      */
-    static Optional<Move> forHeldLease(Situation s, Function<Reason, Move> release) {
+    public static Optional<Move> forHeldLease(Situation s, Function<Reason, Move> release) {
         // A switchover to another member is carried out after the promotion.
         Candidacy candidacy =
                 new Candidacy(
@@ -68,7 +67,7 @@ final class Candidacy {
     }
 
     /** A scheduled switchover counts from one loop before its time, because clocks differ. */
-    static Optional<FailoverRequest> dueRequest(Situation s) {
+    public static Optional<FailoverRequest> dueRequest(Situation s) {
         return s.cluster()
                 .failover()
                 .filter(request -> request.unusableSchedule().isEmpty())
@@ -78,6 +77,17 @@ final class Candidacy {
                                         .map(at -> at.toInstant().minus(s.settings().loopWait()))
                                         .filter(s.wall()::isBefore)
                                         .isEmpty());
+    }
+
+    /** Slow probes keep a standby out of an election while another member can lead. */
+    public static boolean abstains(Situation s) {
+        return s.health().slow() && s.settings().primaryHealth().failsOver();
+    }
+
+    /** Waits for members that may be starting together with this one. */
+    public static Move awaitAbsent(Situation s) {
+        return Move.say(s, "waiting for other members to register in the DCS")
+                .lookAgainAfter(LEADERLESS);
     }
 
     /** Requests the given responses and waits for them. */
@@ -92,9 +102,8 @@ final class Candidacy {
     }
 
     /** The same for the members that a check needs. */
-    static Move asking(Situation s, Check.Ask ask) {
-        return asking(
-                s, ask.members().isEmpty() ? List.of() : List.of(new Effect.Probe(ask.members())));
+    public static Move asking(Situation s, Check.Ask ask) {
+        return asking(s, List.of()).probing(ask);
     }
 
     private Optional<Reason> headStart() {
@@ -128,7 +137,7 @@ final class Candidacy {
     private Optional<Reason> recoveringLeader() {
         Duration limit = s.settings().primaryStartTimeout();
         if (request.isPresent()
-                || s.followsOtherSite()
+                || !StandbyCluster.allowsWrites(s)
                 || SynchronousRules.isGuarded(s)
                 || !s.wasLeaseFreedWithin(limit)) {
             return Optional.empty();
@@ -188,7 +197,7 @@ final class Candidacy {
                                                         source.name()))
                         .orElse("");
         OptionalLong retriedAt =
-                ElectionRules.failedPromotion(s).isPresent()
+                s.failedPromotion().isPresent()
                         ? OptionalLong.of(s.now())
                         : s.memory().actions().retriedPromotionAt();
         Memory memory =

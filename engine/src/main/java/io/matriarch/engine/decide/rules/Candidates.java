@@ -53,7 +53,7 @@ public final class Candidates {
      *
      * @param needed the position that a candidate must have; empty = the usual lag limit
      */
-    Check asRequested(Optional<Lsn> needed) {
+    public Check asRequested(Optional<Lsn> needed) {
         return asRequested(needed, askAgain(needed));
     }
 
@@ -61,7 +61,7 @@ public final class Candidates {
      * Could anybody? A request whose candidate is gone must not keep the lease where it is. But one
      * of Patroni takes a free lease before its time, and whatever it lacks.
      */
-    Check anybody(Optional<Lsn> needed) {
+    public Check anybody(Optional<Lsn> needed) {
         Optional<Member> named =
                 requested()
                         .filter(name -> !name.equals(s.me().name()))
@@ -85,7 +85,7 @@ public final class Candidates {
      * Whether some members could take over, but each of them lacks WAL of this member and cannot
      * fetch it, because it has diverged.
      */
-    boolean everySuccessorWouldLoseMyWal() {
+    public boolean everySuccessorWouldLoseMyWal() {
         List<Standing> able =
                 eligible().stream()
                         .filter(member -> unreadiness(member, Optional.empty()).isEmpty())
@@ -161,12 +161,12 @@ public final class Candidates {
      * Is there anybody on a later timeline than mine, with no less of the cluster's WAL; or with
      * more on one of the same number, which need not be the same?
      */
-    Check further() {
+    public Check further() {
         return anyAble(this::isFurther);
     }
 
     /** Is there anybody on a later timeline than mine, whatever it has? */
-    Check onLaterTimeline() {
+    public Check onLaterTimeline() {
         return anyAble(other -> other.timeline() > s.myTimeline());
     }
 
@@ -193,9 +193,9 @@ public final class Candidates {
     }
 
     /** Is there anybody who has more than this standby, and would win the race? */
-    Check ahead() {
+    public Check ahead() {
         Set<Member> others = eligible();
-        if (!LockedRules.receivesNothing(s)) {
+        if (s.streaming()) {
             // While rows arrive, whoever gets them from here and answers later seems to have more.
             others.removeIf(m -> m.replicationState().filter("streaming"::equals).isPresent());
         }

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /** When a replica leaves its {@code replicatefrom} member for the leader, and when it returns. */
-final class CascadeFallback {
+public final class CascadeFallback {
     /** Long enough for a restart of the upstream. */
     private static final Duration GRACE = Duration.ofSeconds(10);
 
@@ -32,14 +32,14 @@ final class CascadeFallback {
     }
 
     /** In maintenance mode, the operator may have stopped the upstream on purpose. */
-    static boolean isStalled(Situation s) {
-        return !s.paused()
+    public static boolean isStalled(Situation s) {
+        return !Maintenance.leavesPostgresToOperator(s)
                 && otherLeader(s).isPresent()
                 && configured(s).filter(upstream -> !Cascade.receivesWal(upstream)).isPresent();
     }
 
     /** The time until the next cycle, which is early if the grace period ends before it. */
-    static Duration nextCycle(Situation s) {
+    public static Duration nextCycle(Situation s) {
         OptionalLong since = s.memory().grace().upstreamStalledSince();
         Duration loopWait = s.settings().loopWait();
         if (!s.isWithin(since, GRACE)) {
@@ -50,7 +50,7 @@ final class CascadeFallback {
     }
 
     /** For the log: why a replica with the tag changes its upstream to this one. */
-    static Optional<String> explain(Situation s, Upstream next) {
+    public static Optional<String> explain(Situation s, Upstream next) {
         return s.me().tags()
                 .replicatefrom()
                 .filter(name -> !name.equals(next.member()))
@@ -78,7 +78,7 @@ final class CascadeFallback {
     }
 
     private static boolean follows(Situation s, Member member) {
-        return LockedRules.sameServer(
+        return Upstreams.sameServer(
                 s.local().upstream(),
                 member.connUrl().map(url -> new Upstream(member.name(), url)));
     }

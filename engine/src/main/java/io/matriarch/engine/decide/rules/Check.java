@@ -16,12 +16,12 @@ public sealed interface Check {
             return new No(List.of(reason));
         }
 
-        static No because(String words) {
+        public static No because(String words) {
             return because(Reason.of(words));
         }
 
         /** The reasons for a log line. */
-        String words() {
+        public String words() {
             return reasons.stream().map(Reason::words).collect(Collectors.joining("; "));
         }
     }

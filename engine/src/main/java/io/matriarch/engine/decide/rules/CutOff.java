@@ -10,14 +10,14 @@ import java.util.OptionalLong;
  * A primary that reaches neither the store nor a standby. Nobody will ever see what it writes: its
  * lease will pass on to a member that has none of it.
  */
-final class CutOff {
+public final class CutOff {
     /** Between two looks at a primary lie two seconds: one may fall between two confirmations. */
     private static final Duration QUIET = Duration.ofSeconds(3);
 
     private CutOff() {}
 
     /** Writes must end: there has been nobody to hear of them for retry_timeout. */
-    static boolean isOver(Situation s) {
+    public static boolean isOver(Situation s) {
         OptionalLong since = since(s);
         return since.isPresent()
                 && (s.othersMayLead() || knowsOthersOnlyByAsking(s))
@@ -67,7 +67,7 @@ final class CutOff {
     }
 
     /** The standbys have fallen silent, and the store was not asked since: is it silent, too? */
-    static boolean isPossible(Situation s) {
+    public static boolean isPossible(Situation s) {
         return lostTogether(s).filter(at -> s.now() - at >= QUIET.toNanos()).isPresent();
     }
 }

@@ -5,6 +5,7 @@ import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.StandbyNames;
 import io.matriarch.engine.model.SyncState;
+import io.matriarch.engine.port.Agreement;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.StopMode;
 import io.matriarch.spi.Guard;
@@ -17,37 +18,76 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** What a decision wants done, carried out in order by the shell. */
+/** What the core wants done. The shell carries out the effects of a step in order. */
 public sealed interface Effect {
-    /** Starts a long action on PostgreSQL; none is running. */
-    record Start(PostgresAction action) implements Effect {}
+
+    /** An effect on the local PostgreSQL. */
+    sealed interface OnPostgres extends Effect {}
+
+    /** A call to the DCS. A write with a version applies only if the key still has that version. */
+    sealed interface OnDcs extends Effect {}
+
+    /** Starts a long action. No other may be running. */
+    record Start(PostgresAction action) implements OnPostgres {}
 
     /** Asks the running action to end. */
-    record CancelAction() implements Effect {}
+    record CancelAction() implements OnPostgres {}
 
-    /** No process of the server may write after the budget. */
-    record Fence(StopMode mode, Duration budget) implements Effect {}
+    /** Stops PostgreSQL. No process may write after the budget. */
+    record Fence(StopMode mode, Duration budget) implements OnPostgres {}
 
-    /** Takes the free lease, judged by the current view. */
-    record Acquire() implements Effect {}
+    /** Passes the current configuration to PostgreSQL. */
+    record Configure() implements OnPostgres {}
 
-    /** Proves the lease now, out of turn. */
-    record Renew() implements Effect {}
+    /** Sets {@code synchronous_standby_names}. */
+    record AwaitStandbys(StandbyNames names) implements OnPostgres {}
 
-    /**
-     * Asks all members whether this one may lead without the store.
-     *
-     * @param again its lease has run out, and nobody has led since; else it leads
-     */
-    record AskMembers(boolean again) implements Effect {}
+    /** Lets PostgreSQL run past the end of the lease. */
+    record DisarmGuardian() implements OnPostgres {}
+
+    /** Acquires the lease, which the current view shows as free. */
+    record Acquire() implements OnDcs {}
+
+    /** Renews the lease now. */
+    record Renew() implements OnDcs {}
 
     /** Lets the lease expire, unless it is released first. */
-    record StopRenewing() implements Effect {}
+    record StopRenewing() implements OnDcs {}
 
-    /** Gives the lease up, publishing the position first. */
-    record Release(Optional<Lsn> position) implements Effect {}
+    /** Publishes the position, and releases the lease. */
+    record Release(Optional<Lsn> position) implements OnDcs {}
 
-    /** Asks these members about themselves, in the order of their names: a run can be repeated. */
+    /** Reads the DCS again before the next cycle. */
+    record ReadDcs() implements OnDcs {}
+
+    /** Creates the empty {@code /initialize} key. */
+    record ClaimInitialize() implements OnDcs {}
+
+    /** Writes the system identifier. */
+    record WriteInitialize(String systemId, Guard guard) implements OnDcs {}
+
+    /** Removes the empty {@code /initialize} key of a failed bootstrap. */
+    record DropInitialize(Version version) implements OnDcs {}
+
+    /** Writes the dynamic configuration if there is none. */
+    record WriteConfig(Map<String, Object> document) implements OnDcs {}
+
+    /** Clears the {@code /failover} key. */
+    record ClearFailover(Version version) implements OnDcs {}
+
+    /** Replaces the request in the {@code /failover} key. */
+    record RewriteFailover(FailoverRequest request, Version version) implements OnDcs {}
+
+    /** Writes the {@code /sync} key. Without a version, the key must be absent. */
+    record PublishSync(SyncState state, Optional<Version> version) implements OnDcs {}
+
+    /** Removes the {@code /sync} key. */
+    record DropSync(Optional<Version> version) implements OnDcs {}
+
+    /** Adopts the primary cluster's history. Known lines keep their time and leader. */
+    record WriteHistory(List<HistoryLine> lines) implements Effect {}
+
+    /** Requests the status of these members. They are sorted, so that a run can be repeated. */
     record Probe(Set<String> members) implements Effect {
         public Probe {
             members = Collections.unmodifiableSortedSet(new TreeSet<>(members));
@@ -61,49 +101,39 @@ public sealed interface Effect {
         }
     }
 
-    /** Reads the DCS again before the next decision. */
-    record ReadDcs() implements Effect {}
+    /**
+     * Requests failsafe acknowledgements from all members.
+     *
+     * @param again the lease has expired, and this member wants to lead again
+     */
+    record AskMembers(boolean again) implements Effect {}
 
-    /** Makes the next decision at once, because only the memory has changed. */
+    /** Saves a failsafe acknowledgement on disk, and then responds to the leader. */
+    record Acknowledge(long id, Agreement agreement, Map<String, Lsn> slots) implements Effect {}
+
+    /**
+     * Pauses the poolers. If that is not required, it pauses those that it can, and never fails.
+     */
+    record PausePoolers(boolean required) implements Effect {}
+
+    /** Resumes the poolers: at once, or each when its route reaches a primary. */
+    record ResumePoolers(boolean atPrimary) implements Effect {}
+
+    /** Responds to a request with an HTTP status. */
+    record Respond(long id, int status, String body) implements Effect {}
+
+    /** Logs a line that belongs to no rule. */
+    record Log(String message) implements Effect {}
+
+    /** The same for an error. */
+    record LogError(String message) implements Effect {}
+
+    /** Reads the DCS and observes PostgreSQL now. */
+    record Poll() implements Effect {}
+
+    /** Runs the next cycle at once, because only the memory has changed. */
     record DecideAgain() implements Effect {}
 
-    /** Writes the empty initialize key, if there is none. */
-    record ClaimInitialize() implements Effect {}
-
-    /** Writes the system identifier. */
-    record WriteInitialize(String systemId, Guard guard) implements Effect {}
-
-    /**
-     * Removes the empty initialize key of a bootstrap that failed, if it still has this version.
-     */
-    record DropInitialize(Version version) implements Effect {}
-
-    /** Writes the dynamic configuration if there is none. */
-    record WriteConfig(Map<String, Object> document) implements Effect {}
-
-    /**
-     * Writes the history of another site; times and leaders that are known stay with their lines.
-     */
-    record WriteHistory(List<HistoryLine> lines) implements Effect {}
-
-    /** Clears the failover key if it still has this version. */
-    record ClearFailover(Version version) implements Effect {}
-
-    /** Rewrites the failover key if it still has this version. */
-    record RewriteFailover(FailoverRequest request, Version version) implements Effect {}
-
-    /** Writes the sync key if it still has this version, or is still absent. */
-    record PublishSync(SyncState state, Optional<Version> version) implements Effect {}
-
-    /** Removes the sync key if it still has this version. */
-    record DropSync(Optional<Version> version) implements Effect {}
-
-    /** From now on commits wait for these. */
-    record AwaitStandbys(StandbyNames names) implements Effect {}
-
-    /** Refuses a pending order with a REST status and text. */
-    record RefuseOrder(int status, String body) implements Effect {}
-
-    /** Ends the daemon; PostgreSQL is left as it is. */
+    /** Ends the daemon, and leaves PostgreSQL as it is. */
     record Exit(int code, String message) implements Effect {}
 }

@@ -29,8 +29,8 @@ public final class ElectionReports {
                 s.myWal(),
                 s.local().dataDirectory() != LocalState.DataDirectory.EMPTY,
                 s.leading() || s.mayTakeWrites() && !isKilled(s),
-                ElectionRules.failedPromotion(s).isPresent() || HealthRules.abstains(s),
-                LockedRules.diverged(s) || isOnAbandonedBranch(s),
+                s.failedPromotion().isPresent() || Candidacy.abstains(s),
+                Rewinds.isNeeded(s) || isOnAbandonedBranch(s),
                 isRecovering(s),
                 s.memory().terms().path());
     }
@@ -58,7 +58,7 @@ public final class ElectionReports {
                         || s.memory().leader().handover().isPresent()
                         || refusesDaemon;
         boolean underWay = s.action().isPresent() || s.local().postmasterAlive();
-        boolean willStart = s.view().isPresent() && !s.paused();
+        boolean willStart = s.view().isPresent() && !Maintenance.leavesPostgresToOperator(s);
         return s.myWal().isEmpty()
                 && s.local().systemId().isPresent()
                 && (underWay || willStart)
@@ -77,8 +77,11 @@ public final class ElectionReports {
     }
 
     /** A timeline that is newer than all recorded ones may be that of the new leader. */
-    static boolean isOnAbandonedBranch(Situation s) {
-        if (s.followsOtherSite() || s.leavesOtherSite() || s.primary() || s.myWal().isEmpty()) {
+    public static boolean isOnAbandonedBranch(Situation s) {
+        if (!StandbyCluster.allowsWrites(s)
+                || s.leavesOtherSite()
+                || s.primary()
+                || s.myWal().isEmpty()) {
             return false;
         }
         Branch own = s.myWal().get().branch();

@@ -30,7 +30,7 @@ public final class Failsafe {
 
     /** A cluster that follows another site has no writes that could go on. */
     private static boolean isOn(Situation s) {
-        return s.settings().failsafeMode() && !s.followsOtherSite();
+        return s.settings().failsafeMode() && StandbyCluster.allowsWrites(s);
     }
 
     /**
@@ -41,7 +41,7 @@ public final class Failsafe {
         if (s.mayTakeWrites() || s.lease().held()) {
             return Optional.of("Running as a leader");
         }
-        if (s.followsOtherSite()) {
+        if (!StandbyCluster.allowsWrites(s)) {
             return Optional.of("This is a standby cluster, which accepts no writes");
         }
         Optional<String> known = s.view().flatMap(ClusterView::leader);
@@ -55,12 +55,12 @@ public final class Failsafe {
     }
 
     /** The one that binds this member now. */
-    static Optional<Agreement> agreement(Situation s) {
+    public static Optional<Agreement> agreement(Situation s) {
         return s.memory().agreement().filter(agreed -> s.now() - agreed.until() < 0);
     }
 
     /** For how long members keep a word that they gave to this leader, and do not take over. */
-    static Duration bindsOthers(Situation s) {
+    public static Duration bindsOthers(Situation s) {
         OptionalLong heard = s.lease().consent().heardAt();
         if (heard.isEmpty()) {
             return Duration.ZERO;
@@ -81,7 +81,7 @@ public final class Failsafe {
     }
 
     /** Whoever led last has not asked that member, and would not hear of its leading either. */
-    static boolean isUnnamed(Situation s, String member) {
+    public static boolean isUnnamed(Situation s, String member) {
         return isOn(s) && !s.recorded().isInFailsafeSet(member) && !ledLast(s, member);
     }
 
@@ -95,14 +95,14 @@ public final class Failsafe {
     }
 
     /** This leader has not asked the members yet, or one of them answered a moment ago. */
-    static boolean mayAsk(Situation s) {
+    public static boolean mayAsk(Situation s) {
         OptionalLong since = s.lease().consent().askedSince();
         return s.failsafeMembers().containsKey(s.me().name())
                 && (since.isEmpty() || s.now() - since.getAsLong() < ANSWER.toNanos());
     }
 
     /** The store is silent, and all members have agreed that this leader goes on. */
-    static boolean holds(Situation s) {
+    public static boolean holds(Situation s) {
         return s.view().isEmpty()
                 && isOn(s)
                 && s.leading()
@@ -115,7 +115,9 @@ public final class Failsafe {
      * empty text if it could, nothing while the mode is off.
      */
     public static Optional<String> objectionIfSilent(Situation s, ClusterView cluster) {
-        if (!s.settings().failsafeMode() || s.settings().pause() || cluster.leader().isEmpty()) {
+        if (!s.settings().failsafeMode()
+                || Maintenance.isConfigured(s.settings())
+                || cluster.leader().isEmpty()) {
             return Optional.empty();
         }
         String leader = cluster.leader().get();
@@ -139,7 +141,7 @@ public final class Failsafe {
      * This member led last, as far as it knows, and serves reads since its lease ran out. Only a
      * member that the key names can have led after it.
      */
-    static boolean mayReturn(Situation s) {
+    public static boolean mayReturn(Situation s) {
         String me = s.me().name();
         return s.view().isEmpty()
                 && isOn(s)
@@ -151,7 +153,7 @@ public final class Failsafe {
                 && s.oldView().filter(view -> view.isLeader(me)).isPresent()
                 && !isAnotherForced(s)
                 && agreement(s).isEmpty()
-                && ElectionRules.failedPromotion(s).isEmpty();
+                && s.failedPromotion().isEmpty();
     }
 
     /** That one takes the lease also if the key lacks it, and would not be asked. */
@@ -164,7 +166,7 @@ public final class Failsafe {
     }
 
     /** All members have let this standby lead, and it can take writes. */
-    static boolean leadsAgain(Situation s) {
+    public static boolean leadsAgain(Situation s) {
         return holds(s) && isPromotable(s);
     }
 
@@ -173,11 +175,11 @@ public final class Failsafe {
      * keeps those from leading who would lack them, and that cannot be written without the store.
      */
     private static boolean isPromotable(Situation s) {
-        return s.running() && !s.primary() && !s.paused() && !SynchronousRules.isOn(s);
+        return s.running() && !s.primary() && !SynchronousRules.isOn(s);
     }
 
     /** Whoever leads begins a timeline: all members answer, and none has seen a later one. */
-    static Check nobodyLedSince(Situation s) {
+    public static Check nobodyLedSince(Situation s) {
         Answers answers = new Answers(s, Answers.FRESH);
         Set<Member> others = new LinkedHashSet<>();
         for (String name : named(s).keySet()) {
@@ -221,7 +223,7 @@ public final class Failsafe {
         if (!s.settings().failsafeMode()) {
             return FailsafeReport.OFF;
         }
-        if (s.followsOtherSite()) {
+        if (!StandbyCluster.allowsWrites(s)) {
             return new FailsafeReport(
                     false,
                     true,
@@ -277,5 +279,19 @@ public final class Failsafe {
                                 + " would stay the leader during a DCS outage if all members"
                                 + " acknowledge it: "
                                 + all);
+    }
+
+    /** Whether this member runs a primary that would have to stop at the end of its lease. */
+    public static boolean needsAcknowledgements(Situation s) {
+        return s.mayTakeWrites()
+                && !s.fencing()
+                && StandbyCluster.allowsWrites(s)
+                && Maintenance.allowsFencing(s);
+    }
+
+    /** Whether this member writes the key. A standby leader does, because it may be promoted. */
+    public static boolean maintainsKey(Situation s) {
+        return s.lease().held()
+                && (s.primary() || s.settings().failsafeMode() && !StandbyCluster.allowsWrites(s));
     }
 }

@@ -15,15 +15,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Measures the {@link Floor} on a leader, and compares the local WAL with it. */
-final class Floors {
+public final class Floors {
     /** Every size of a WAL page is a multiple of this. */
     private static final int SMALLEST_PAGE = 1024;
 
     private Floors() {}
-
-    private static boolean applies(Situation s) {
-        return SynchronousRules.isOn(s) && !s.followsOtherSite();
-    }
 
     /** What this member publishes with a renewal; empty unless it leads in synchronous mode. */
     static Optional<Floor> published(Situation s) {
@@ -79,12 +75,13 @@ final class Floors {
     static Optional<Lsn> first(Situation s, Branch branch) {
         Lsn share = s.myWal().flatMap(branch::shareOf).orElse(Lsn.ZERO);
         Lsn floor = s.recorded().floorOn(branch).orElse(Lsn.ZERO);
-        return Optional.of(floor.after(share) ? Lsn.ZERO : floor).filter(any -> applies(s));
+        return Optional.of(floor.after(share) ? Lsn.ZERO : floor)
+                .filter(any -> StandbyCluster.usesSynchronousMode(s));
     }
 
     /** The leader's floor after this observation. */
     static Optional<Lsn> next(Situation s) {
-        if (!applies(s)) {
+        if (!StandbyCluster.usesSynchronousMode(s)) {
             return Optional.empty();
         }
         Lsn last = s.memory().terms().own().floor().orElse(Lsn.ZERO);
@@ -93,7 +90,7 @@ final class Floors {
         }
         PostgresStatus status = s.local().status().orElseThrow();
         // In maintenance mode, the operator may set the primary back on purpose.
-        Lsn kept = s.paused() ? last.min(status.position()) : last;
+        Lsn kept = Maintenance.leavesPostgresToOperator(s) ? last.min(status.position()) : last;
         return Optional.of(kept.max(acknowledged(status).orElse(Lsn.ZERO)));
     }
 
@@ -113,8 +110,8 @@ final class Floors {
     }
 
     /** The floor that the running primary fails to reach, because its data was set back. */
-    static Optional<Lsn> missedByPrimary(Situation s) {
-        if (!applies(s) || s.paused() || !s.primary() || s.myWal().isEmpty()) {
+    public static Optional<Lsn> missedByPrimary(Situation s) {
+        if (!StandbyCluster.usesSynchronousMode(s) || !s.primary() || s.myWal().isEmpty()) {
             return Optional.empty();
         }
         WalPosition wal = s.myWal().get();
@@ -126,10 +123,10 @@ final class Floors {
     }
 
     /** The position that a crashed primary's WAL must reach before a recovery may append to it. */
-    static Lsn beforeCrashRecovery(Situation s) {
+    public static Lsn beforeCrashRecovery(Situation s) {
         return s.recorded()
                 .branch()
-                .filter(any -> applies(s) && s.unlocked())
+                .filter(any -> StandbyCluster.usesSynchronousMode(s) && s.unlocked())
                 .flatMap(s.recorded()::floorOn)
                 .orElse(Lsn.ZERO);
     }

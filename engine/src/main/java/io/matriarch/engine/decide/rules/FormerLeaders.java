@@ -35,7 +35,7 @@ final class FormerLeaders {
      * older releases also leave no sign of a clean handover.
      */
     Set<String> inLockDelay() {
-        if (s.followsOtherSite()) {
+        if (!StandbyCluster.allowsWrites(s)) {
             return Set.of();
         }
         Set<String> names = new TreeSet<>(watch.endedEarly().keySet());
@@ -43,7 +43,7 @@ final class FormerLeaders {
             watch.holder().ifPresent(key -> names.add(key.text()));
             s.term().ifPresent(term -> names.add(term.leader()));
             s.cluster().members().values().stream()
-                    .filter(member -> Notices.isPrimary(member) && member.isRunning())
+                    .filter(member -> member.isPrimary() && member.isRunning())
                     .forEach(member -> names.add(member.name()));
         }
         names.removeAll(s.memory().election().pausedLeaders());

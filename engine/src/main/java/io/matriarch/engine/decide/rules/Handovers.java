@@ -5,22 +5,61 @@ import io.matriarch.engine.decide.state.Order;
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.model.ClusterStatus;
 import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.FailoverRequest;
 import io.matriarch.engine.model.Floor;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Term;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 
-/** What a member checks and publishes when it gives the lease up. */
-final class Handovers {
+/** How members detect a handover, and what the leader checks and publishes in it. */
+public final class Handovers {
+    private static final Duration JUST_FREED = Duration.ofSeconds(1);
+
     private Handovers() {}
+
+    /** A manual failover names no leader, and so accepts data loss. */
+    public static boolean acceptsLoss(Situation s) {
+        return s.cluster().failover().filter(request -> request.leader().isEmpty()).isPresent();
+    }
+
+    /** A switchover or failover is due now, or within one ttl. */
+    public static boolean isNear(Situation s) {
+        Optional<FailoverRequest> request = s.cluster().failover().filter(it -> !it.isEmpty());
+        Instant limit = s.wall().plus(s.settings().ttl());
+        return request.isPresent()
+                && request.get()
+                        .scheduledAt()
+                        .filter(at -> at.toInstant().isAfter(limit))
+                        .isEmpty();
+    }
+
+    /** A switchover is under way in which this member is neither the leader nor the candidate. */
+    public static boolean isBystander(ClusterView view, String member) {
+        return !view.isLeader(member)
+                && view.failover()
+                        .filter(request -> !request.isScheduled())
+                        .flatMap(FailoverRequest::candidate)
+                        .filter(candidate -> !candidate.equals(member))
+                        .isPresent();
+    }
+
+    /** The leader has handed over a moment ago, and no member has acquired the lease yet. */
+    static boolean hasJustFreedLease(Situation s) {
+        return s.view().filter(ClusterView::isUnlocked).isPresent()
+                && s.wasLeaseFreedWithin(JUST_FREED)
+                && (s.cluster().failover().isPresent()
+                        || s.term().map(Term::leader).filter(s::hasReleased).isPresent());
+    }
 
     /**
      * Whether somebody has all that this member wrote, so that the lease may go; an operator's
      * manual failover accepts a loss. Not so when the daemon ends: the request that it sees may
      * have been carried out or refused.
      */
-    static Check everythingIsElsewhere(Situation s) {
-        if (SwitchoverRule.acceptsLoss(s) && !s.ordered(Order.Shutdown.class)) {
+    public static Check everythingIsElsewhere(Situation s) {
+        if (acceptsLoss(s) && !s.ordered(Order.Shutdown.class)) {
             return new Check.Yes();
         }
         return position(s)
@@ -34,7 +73,7 @@ final class Handovers {
     }
 
     /** A daemon that ends takes any successor, whomever a request may name. */
-    static Check successorHas(Situation s, Lsn all) {
+    public static Check successorHas(Situation s, Lsn all) {
         return s.ordered(Order.Shutdown.class)
                 ? Candidates.forHandover(s).anybody(Optional.of(all))
                 : Candidates.forHandover(s).asRequested(Optional.of(all));
@@ -48,8 +87,8 @@ final class Handovers {
     static boolean publishesFinalPosition(Situation s) {
         return s.view().isPresent()
                 && SynchronousRules.isGuarded(s)
-                && !s.settings().pause()
-                && !s.followsOtherSite()
+                && !Maintenance.isConfigured(s.settings())
+                && StandbyCluster.allowsWrites(s)
                 && s.cluster().sync().leader().equals(Optional.of(s.me().name()))
                 && (s.primary()
                         || s.leadingStill() && s.hasOwnTerm() && !s.local().standbyConfigured());
@@ -91,7 +130,7 @@ final class Handovers {
     }
 
     /** Known only after a clean shutdown: from the action, or from pg_control. */
-    static Optional<Lsn> position(Situation s) {
+    public static Optional<Lsn> position(Situation s) {
         return s.memory()
                 .leader()
                 .handover()

@@ -59,7 +59,7 @@ public final class Reasons {
                 command("resume", "") + ", or fail over manually: " + failover());
     }
 
-    Reason nofailover() {
+    public Reason nofailover() {
         return new Reason(
                 Kind.NOFAILOVER,
                 "Member " + member + " is not allowed to promote",
@@ -72,7 +72,7 @@ public final class Reasons {
                         + command("reload", " " + member));
     }
 
-    Reason unkept(List<String> settings) {
+    public Reason unkept(List<String> settings) {
         return new Reason(
                 Kind.PROTECTION,
                 "cannot enforce " + String.join(", ", settings),
@@ -140,7 +140,7 @@ public final class Reasons {
                 "check the log of " + member + " for the cause");
     }
 
-    Reason slowProbes() {
+    public Reason slowProbes() {
         return new Reason(
                 Kind.BACKOFF,
                 "the health probes are slow",
@@ -283,7 +283,7 @@ public final class Reasons {
                 "find the setting in the log of " + member + ", then make it work or turn it off");
     }
 
-    Reason backoff(FailedPromotion failed) {
+    public Reason backoff(FailedPromotion failed) {
         return new Reason(
                 Kind.BACKOFF,
                 failed.refusedByScript() ? "the pre_promote script failed" : "a promotion failed",
@@ -297,7 +297,7 @@ public final class Reasons {
     }
 
     /** Whoever does not stream misses the last rows. */
-    Reason unstreamed(Duration patience) {
+    public Reason unstreamed(Duration patience) {
         return new Reason(
                 Kind.LAG,
                 "no candidate is streaming",
@@ -329,7 +329,7 @@ public final class Reasons {
     }
 
     /** By whoever led last, without a lease. */
-    Reason stillWritten() {
+    public Reason stillWritten() {
         return new Reason(
                 Kind.PRIMARY,
                 "the former leader is still writing WAL",
@@ -339,7 +339,7 @@ public final class Reasons {
                 "wait for the delay to end, or promote it now: " + failover());
     }
 
-    Reason agreed(String leader) {
+    public Reason agreed(String leader) {
         return new Reason(
                 Kind.PRIMARY,
                 "following " + leader,
@@ -347,7 +347,7 @@ public final class Reasons {
                 "this ends automatically when " + leader + " reaches the DCS again");
     }
 
-    Reason unnamed() {
+    public Reason unnamed() {
         return new Reason(
                 Kind.PROTECTION,
                 "the /failsafe key does not list " + member,

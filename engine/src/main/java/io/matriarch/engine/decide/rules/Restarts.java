@@ -1,7 +1,6 @@
 package io.matriarch.engine.decide.rules;
 
 import io.matriarch.engine.decide.state.Order;
-import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.model.ScheduledRestart;
 import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.MemberControl.RestartOrder;
@@ -43,23 +42,15 @@ public final class Restarts {
         return startTime(local).filter(at -> !at.equals(planned.postmasterStartTime())).isPresent();
     }
 
-    static boolean hasHappened(Order.Restart order, LocalState local) {
+    public static boolean hasHappened(Order.Restart order, LocalState local) {
         return order.planned().filter(planned -> hasHappened(planned, local)).isPresent();
     }
 
-    static Optional<String> startTime(LocalState local) {
+    public static Optional<String> startTime(LocalState local) {
         return local.status().map(status -> status.postmasterStartTime());
     }
 
-    /** Its time passed while this member could not make it: more than a loop and a half ago. */
-    static boolean isStale(Order.Restart order, Situation s) {
-        Duration patience = s.settings().loopWait().multipliedBy(3).dividedBy(2);
-        return order.planned()
-                .filter(planned -> planned.at().toInstant().plus(patience).isBefore(s.wall()))
-                .isPresent();
-    }
-
-    static boolean isWanted(Order.Restart order, LocalState local) {
+    public static boolean isWanted(Order.Restart order, LocalState local) {
         RestartOrder when = order.conditions();
         int version = local.status().map(status -> status.serverVersion()).orElse(0);
         return when.role().map(local.role().callbackText()::equals).orElse(true)

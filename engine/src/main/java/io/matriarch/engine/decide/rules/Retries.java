@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /** What did not work is tried again; what keeps failing is tried ever more rarely. */
-final class Retries {
+public final class Retries {
     private Retries() {}
 
     private static final Duration FIRST = Duration.ofSeconds(1);
@@ -29,7 +29,7 @@ final class Retries {
      *
      * @param learned what is remembered of the result otherwise
      */
-    static Memory paced(
+    public static Memory paced(
             Situation seen, PostgresAction action, ActionResult result, Memory learned) {
         Optional<String> reason = reason(result);
         if (reason.isEmpty()) {
@@ -90,7 +90,7 @@ final class Retries {
     }
 
     /** Whether this is what failed last, and must wait. */
-    static boolean waits(Situation s, PostgresAction action) {
+    public static boolean waits(Situation s, PostgresAction action) {
         return !s.due() && hasFailed(s, action);
     }
 
@@ -104,7 +104,7 @@ final class Retries {
     }
 
     /** What is tried again, and why it has to be; empty text if nothing failed. */
-    static String story(Situation s) {
+    public static String story(Situation s) {
         return s.memory()
                 .actions()
                 .failing()

@@ -1,84 +1,51 @@
 package io.matriarch.engine.decide.rules;
 
-import io.matriarch.engine.decide.state.Memory;
 import io.matriarch.engine.decide.state.Situation;
-import io.matriarch.engine.model.Reason;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * One numbered row.
+ * One numbered row of a rule table. The number appears in logs and JSON, and is never reused.
  *
- * @param number rises through the table
- * @param because one sentence why
- * @param when whether the row matches
- * @param then what it does; an empty move lets the next rows try
+ * @param because "condition: action", for {@code docs/rules.md}
+ * @param then returns no move to let the next rule decide
+ * @param inMaintenance whether the rule also applies in maintenance mode
  */
 public record Rule(
         int number,
         String because,
         Predicate<Situation> when,
-        Function<Situation, Optional<Move>> then) {
-    static Rule rule(
+        Function<Situation, Optional<Move>> then,
+        boolean inMaintenance) {
+
+    /** A rule that decides whenever its condition holds. */
+    public static Rule rule(
             int number, String because, Predicate<Situation> when, Function<Situation, Move> then) {
-        return new Rule(number, because, when, s -> Optional.of(then.apply(s)));
+        return maybe(number, because, when, s -> Optional.of(then.apply(s)));
     }
 
-    static Rule maybe(
+    /** The last rule of a table, which always decides. */
+    public static Rule rule(int number, String because, Function<Situation, Move> then) {
+        return rule(number, because, s -> true, then);
+    }
+
+    /** A rule that may leave the decision to the next one although its condition holds. */
+    public static Rule maybe(
             int number,
             String because,
             Predicate<Situation> when,
             Function<Situation, Optional<Move>> then) {
-        return new Rule(number, because, when, then);
+        return new Rule(number, because, when, then, true);
     }
 
-    /**
-     * What a row does, before its number is put to it.
-     *
-     * @param reasons why this member does not lead, for people who ask; none if that is not what
-     *     the row is about
-     * @param result see {@link Decision#result}
-     */
-    public record Move(
-            String message,
-            Optional<String> result,
-            List<Effect> effects,
-            Memory memory,
-            Optional<Duration> nextWake,
-            List<Reason> reasons) {
-        static Move say(Situation s, String message) {
-            return new Move(
-                    message, Optional.empty(), List.of(), s.memory(), Optional.empty(), List.of());
-        }
+    /** A rule that decides if it returns a move. */
+    public static Rule maybe(int number, String because, Function<Situation, Optional<Move>> then) {
+        return maybe(number, because, s -> true, then);
+    }
 
-        Move then(Effect effect) {
-            List<Effect> all = new ArrayList<>(effects);
-            all.add(effect);
-            return new Move(message, result, all, memory, nextWake, reasons);
-        }
-
-        Move onSuccess(String text) {
-            return new Move(message, Optional.of(text), effects, memory, nextWake, reasons);
-        }
-
-        Move remembering(Memory next) {
-            return new Move(message, result, effects, next, nextWake, reasons);
-        }
-
-        Move lookAgainAfter(Duration nap) {
-            return new Move(message, result, effects, memory, Optional.of(nap), reasons);
-        }
-
-        Move because(List<Reason> why) {
-            return new Move(message, result, effects, memory, nextWake, why);
-        }
-
-        Move because(Reason why) {
-            return because(List.of(why));
-        }
+    /** The same rule, suspended in maintenance mode. */
+    public Rule unlessInMaintenance() {
+        return new Rule(number, because, when, then, false);
     }
 }

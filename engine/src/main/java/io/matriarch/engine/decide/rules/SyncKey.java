@@ -6,7 +6,7 @@ import io.matriarch.engine.model.Settings.SynchronousMode;
 import io.matriarch.engine.model.SyncState;
 
 /** What the {@code /sync} key allows while the cluster has a leader. */
-final class SyncKey {
+public final class SyncKey {
     private SyncKey() {}
 
     /**
@@ -26,16 +26,16 @@ final class SyncKey {
      * A listed member counts as having the acknowledged commits, whatever happens to its data. So
      * it may take a base backup only from the leader that wrote the key.
      */
-    static boolean allowsBaseBackupFrom(Situation s, Member source) {
+    public static boolean allowsBaseBackupFrom(Situation s, Member source) {
         return !listsThisMember(s) || isLeader(s.cluster().sync(), source.name());
     }
 
     /** A leader that has not been promoted yet may restore a key that lists this member. */
     static boolean allowsBaseBackupFromStandby(Situation s, Member leader) {
-        return !SynchronousRules.isGuarded(s) || !listsThisMember(s) && Notices.isPrimary(leader);
+        return !SynchronousRules.isGuarded(s) || !listsThisMember(s) && leader.isPrimary();
     }
 
-    static boolean listsThisMember(Situation s) {
+    public static boolean listsThisMember(Situation s) {
         return SynchronousRules.isGuarded(s) && s.cluster().sync().names(s.me().name());
     }
 

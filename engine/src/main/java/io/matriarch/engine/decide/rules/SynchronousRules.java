@@ -1,8 +1,5 @@
 package io.matriarch.engine.decide.rules;
 
-import static io.matriarch.engine.decide.rules.Rule.maybe;
-
-import io.matriarch.engine.decide.rules.Rule.Move;
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.decide.state.Synchrony;
 import io.matriarch.engine.model.Settings.Synchronous;
@@ -23,7 +20,7 @@ import java.util.TreeSet;
  * Synchronous replication: whom a leader's commits wait for, and who may lead after it. What the
  * sync key says never promises more than what acknowledged commits have.
  */
-final class SynchronousRules {
+public final class SynchronousRules {
     /** A new value is in force within milliseconds. */
     private static final Duration SOON = Duration.ofMillis(30);
 
@@ -31,32 +28,19 @@ final class SynchronousRules {
 
     private static final Duration CHECKPOINTER_POLL = Duration.ofMillis(250);
 
-    // spotless:off
-    static final Rule MANAGE =
-        maybe(804, "The synchronous standbys or the /sync key need to change: update them one step at a time",
-            SynchronousRules::mayManage, SynchronousRules::manage);
-    // spotless:on
-
     private SynchronousRules() {}
 
     /** Somebody's commits wait, or did: only who is named in the key may lead. */
-    static boolean isGuarded(Situation s) {
+    public static boolean isGuarded(Situation s) {
         return isOn(s) && !s.cluster().sync().isEmpty();
     }
 
-    static boolean isOn(Situation s) {
+    public static boolean isOn(Situation s) {
         return s.settings().synchronousMode() != SynchronousMode.OFF;
     }
 
-    /**
-     * On a primary that is stalling, the standbys can look silent through no fault of theirs.
-     * Dropping them would let no commit finish, and would leave no member to fail over to.
-     */
-    private static boolean mayManage(Situation s) {
-        return s.leading() && s.primary() && !s.health().stalled();
-    }
-
-    private static Optional<Move> manage(Situation s) {
+    /** The next change of the synchronous standbys or of the key; empty if there is none. */
+    public static Optional<Move> manage(Situation s) {
         if (!isOn(s)) {
             return disable(s);
         }
@@ -117,7 +101,7 @@ final class SynchronousRules {
     }
 
     /** What the key says of a mode that is off would keep members from leading. */
-    static Optional<Move> disable(Situation s) {
+    public static Optional<Move> disable(Situation s) {
         return s.memory().synchrony().key().writing() || s.cluster().sync().isEmpty()
                 ? Optional.empty()
                 : Optional.of(
@@ -219,7 +203,7 @@ final class SynchronousRules {
      * A member that wrote itself into the key and never took writes writes back who may lead. Empty
      * if there is nothing to take back.
      */
-    static Optional<Move> beforeRelease(Situation s) {
+    public static Optional<Move> beforeRelease(Situation s) {
         return takesBack(s)
                 .map(
                         before ->
@@ -253,7 +237,7 @@ final class SynchronousRules {
      * A standby that is to stop asks first not to be waited for, so that no commit hangs; but not
      * for longer than two cycles. Empty if it may stop.
      */
-    static Optional<Move> leave(Situation s) {
+    public static Optional<Move> leave(Situation s) {
         OptionalLong since = s.memory().synchrony().leavingSince();
         long patience = s.settings().loopWait().multipliedBy(2).toNanos();
         boolean awaited =
@@ -277,7 +261,7 @@ final class SynchronousRules {
      * What has to be done before this standby, which holds the lease, may take writes: nobody else
      * may lead until others have confirmed that they have everything. Empty if nothing.
      */
-    static Optional<Move> beforePromotion(Situation s) {
+    public static Optional<Move> beforePromotion(Situation s) {
         if (!isOn(s)) {
             return Optional.empty();
         }
@@ -352,12 +336,12 @@ final class SynchronousRules {
      * The leader publishes its term just after the key, and no watch reports that. A standby that
      * the key lists needs the term to take over after a restore of the DCS.
      */
-    static boolean awaitsTerm(Situation s) {
+    public static boolean awaitsTerm(Situation s) {
         SyncState key = s.cluster().sync();
         return isGuarded(s)
                 && key.isVoter(s.me().name())
                 && s.cluster().leader().equals(key.leader())
-                && !s.followsOtherSite()
+                && StandbyCluster.allowsWrites(s)
                 && s.term().filter(term -> !term.sync().equals(key)).isPresent();
     }
 }

@@ -29,7 +29,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Keeps this member's newest term up to date: adopts newer ones, and revises its own. */
-final class Terms {
+public final class Terms {
     /** A member stays in the term for this long after its member key has disappeared. */
     private static final Duration MEMBER_RETENTION = Duration.ofMinutes(30);
 
@@ -45,7 +45,7 @@ final class Terms {
     }
 
     /** The memory after this situation has been taken into account. */
-    static TermMemory update(Situation s) {
+    public static TermMemory update(Situation s) {
         Situation adopted = s.withMemory(s.memory().withTerms(it -> new Terms(s).adopt()));
         if (s.memory().bootstrap().initializing() == Initializing.READY
                 && s.leading()
@@ -58,7 +58,7 @@ final class Terms {
     }
 
     /** Begins a term for this member, which holds the lease and may lead. */
-    static Memory begin(Situation s) {
+    public static Memory begin(Situation s) {
         SyncState sync = s.recorded().firstSyncSetOf(s.me().name());
         return s.memory().withTerms(it -> new Terms(s).begin(sync));
     }
@@ -149,7 +149,7 @@ final class Terms {
     }
 
     private boolean leadsOwnBranch() {
-        return s.primary() || s.followsOtherSite();
+        return s.primary() || !StandbyCluster.allowsWrites(s);
     }
 
     private TermMemory revise() {
@@ -188,7 +188,7 @@ final class Terms {
     }
 
     private Term asLeader(Term term, Map<String, Long> absent, Optional<Lsn> floor) {
-        boolean synchronous = SynchronousRules.isOn(s) && !s.followsOtherSite();
+        boolean synchronous = StandbyCluster.usesSynchronousMode(s);
         SyncState sync =
                 !synchronous && s.cluster().sync().isEmpty() ? SyncState.NONE : term.sync();
         Term.Timelines timelines =
@@ -240,11 +240,8 @@ final class Terms {
      */
     private boolean mayBeRestored(Member leader) {
         int known = memory.newest().map(term -> term.timelines().current().timeline()).orElse(0);
-        boolean streams = s.myTimeline() == leader.timeline() && !LockedRules.receivesNothing(s);
-        return Notices.isPrimary(leader)
-                && leader.timeline() > 0
-                && leader.timeline() < known
-                && !streams;
+        boolean streams = s.myTimeline() == leader.timeline() && s.streaming();
+        return leader.isPrimary() && leader.timeline() > 0 && leader.timeline() < known && !streams;
     }
 
     /** All members must arrive at the same facts, or they would revise the term in turns. */
@@ -277,7 +274,7 @@ final class Terms {
         int timeline = s.leaderMember().orElseThrow().timeline();
         return s.myWal()
                 .map(WalPosition::branch)
-                .filter(own -> own.timeline() == timeline && !LockedRules.receivesNothing(s))
+                .filter(own -> own.timeline() == timeline && s.streaming())
                 .or(() -> Optional.of(known).filter(it -> it.timeline() == timeline))
                 .or(() -> s.recorded().history())
                 .orElse(known);

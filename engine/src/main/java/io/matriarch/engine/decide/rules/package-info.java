@@ -1,2 +1,2 @@
-/** The numbered rules of the HA loop, and the effects that they ask for. */
+/** What the rules of several states share: moves, effects, the two modes, and their checks. */
 package io.matriarch.engine.decide.rules;

@@ -124,4 +124,8 @@ public record ActionMemory(
                 failing,
                 value);
     }
+
+    public ActionMemory promotionFailed(long at, boolean refusedByScript) {
+        return withFailedPromotion(Optional.of(new FailedPromotion(at, refusedByScript)));
+    }
 }

@@ -146,4 +146,9 @@ public record LeaseBelief(
     public boolean proven(long now) {
         return held() && lease.isPresent() && now - stopAt() < 0;
     }
+
+    /** The DCS has rejected the last renewal. */
+    public boolean isRefused() {
+        return state == State.REFUSED;
+    }
 }

@@ -24,6 +24,7 @@ import java.util.function.UnaryOperator;
  * @param agreement the last acknowledgement of a leader in failsafe mode
  * @param followed the primary cluster that this cluster followed, until a member accepts writes
  * @param grace the faults that are tolerated for a short time
+ * @param requests the requests to this member that are not complete
  */
 public record Memory(
         BootstrapMemory bootstrap,
@@ -36,7 +37,8 @@ public record Memory(
         Synchrony synchrony,
         Optional<Agreement> agreement,
         Optional<Followed> followed,
-        GraceMemory grace) {
+        GraceMemory grace,
+        RequestMemory requests) {
 
     /** The state of a daemon that has just started. */
     public static final Memory START =
@@ -51,7 +53,8 @@ public record Memory(
                     Synchrony.START,
                     Optional.empty(),
                     Optional.empty(),
-                    GraceMemory.START);
+                    GraceMemory.START,
+                    RequestMemory.START);
 
     /**
      * The primary cluster of a standby cluster.
@@ -87,7 +90,8 @@ public record Memory(
                 synchrony,
                 agreement,
                 followed,
-                grace);
+                grace,
+                requests);
     }
 
     public Memory withActions(UnaryOperator<ActionMemory> change) {
@@ -102,13 +106,14 @@ public record Memory(
                 synchrony,
                 agreement,
                 followed,
-                grace);
+                grace,
+                requests);
     }
 
     public Memory withRewind(RewindMemory value) {
         return new Memory(
                 bootstrap, actions, value, leader, terms, election, health, synchrony, agreement,
-                followed, grace);
+                followed, grace, requests);
     }
 
     public Memory withLeader(UnaryOperator<LeaderMemory> change) {
@@ -123,7 +128,8 @@ public record Memory(
                 synchrony,
                 agreement,
                 followed,
-                grace);
+                grace,
+                requests);
     }
 
     public Memory withTerms(UnaryOperator<TermMemory> change) {
@@ -138,7 +144,8 @@ public record Memory(
                 synchrony,
                 agreement,
                 followed,
-                grace);
+                grace,
+                requests);
     }
 
     public Memory withElection(UnaryOperator<ElectionMemory> change) {
@@ -153,37 +160,45 @@ public record Memory(
                 synchrony,
                 agreement,
                 followed,
-                grace);
+                grace,
+                requests);
     }
 
     public Memory withHealth(HealthMemory value) {
         return new Memory(
                 bootstrap, actions, rewind, leader, terms, election, value, synchrony, agreement,
-                followed, grace);
+                followed, grace, requests);
     }
 
     public Memory withSynchrony(Synchrony value) {
         return new Memory(
                 bootstrap, actions, rewind, leader, terms, election, health, value, agreement,
-                followed, grace);
+                followed, grace, requests);
     }
 
     public Memory withAgreement(Optional<Agreement> value) {
         return new Memory(
                 bootstrap, actions, rewind, leader, terms, election, health, synchrony, value,
-                followed, grace);
+                followed, grace, requests);
     }
 
     public Memory withFollowed(Optional<Followed> value) {
         return new Memory(
                 bootstrap, actions, rewind, leader, terms, election, health, synchrony, agreement,
-                value, grace);
+                value, grace, requests);
     }
 
     public Memory withGrace(GraceMemory value) {
         return new Memory(
                 bootstrap, actions, rewind, leader, terms, election, health, synchrony, agreement,
-                followed, value);
+                followed, value, requests);
+    }
+
+    public Memory withRequests(UnaryOperator<RequestMemory> change) {
+        RequestMemory value = change.apply(requests);
+        return new Memory(
+                bootstrap, actions, rewind, leader, terms, election, health, synchrony, agreement,
+                followed, grace, value);
     }
 
     /** Forgets the term and the writes of the last lease, because another member may have led. */

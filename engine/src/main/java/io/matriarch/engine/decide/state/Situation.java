@@ -1,8 +1,11 @@
 package io.matriarch.engine.decide.state;
 
 import io.matriarch.engine.decide.election.RecordedState;
+import io.matriarch.engine.decide.state.ActionMemory.FailedPromotion;
+import io.matriarch.engine.decide.state.LeaderMemory.Handover;
 import io.matriarch.engine.model.Branch;
 import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.FailoverRequest;
 import io.matriarch.engine.model.Floor;
 import io.matriarch.engine.model.Health;
 import io.matriarch.engine.model.Lsn;
@@ -12,7 +15,8 @@ import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.model.SyncState;
 import io.matriarch.engine.model.Term;
 import io.matriarch.engine.model.WalPosition;
-import io.matriarch.engine.port.ActionProgress;
+import io.matriarch.engine.port.ActionProgress.ShutDownCleanly;
+import io.matriarch.engine.port.ControlData;
 import io.matriarch.engine.port.FormerMembers;
 import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.MemberOptions;
@@ -47,7 +51,7 @@ import java.util.stream.Stream;
  * @param peers answers by member
  * @param servers results of direct connections to other members' PostgreSQL, by member
  * @param formerMembers the members that this one knew before it lost its data
- * @param order what the operator asked of this member
+ * @param hasPoolers connection poolers are configured
  * @param memory from the decision before
  */
 public record Situation(
@@ -68,7 +72,7 @@ public record Situation(
         Map<String, PeerAnswer> peers,
         Map<String, ServerAnswer> servers,
         FormerMembers formerMembers,
-        Optional<Order> order,
+        boolean hasPoolers,
         Memory memory) {
     public Situation {
         peers = Map.copyOf(peers);
@@ -104,6 +108,19 @@ public record Situation(
     /** An operator has named that member to lead, whatever became of the last leader. */
     public boolean isForced(String member) {
         return cluster().failover().filter(request -> request.forces(member)).isPresent();
+    }
+
+    /** A switchover or failover names this member as its candidate. */
+    public boolean isRequestedCandidate() {
+        return cluster()
+                .failover()
+                .flatMap(FailoverRequest::candidate)
+                .equals(Optional.of(me.name()));
+    }
+
+    /** The leader key names another member. */
+    public boolean namesOtherLeader() {
+        return !unlockedOrUnseen() && !named();
     }
 
     public boolean unlocked() {
@@ -166,14 +183,9 @@ public record Situation(
     public boolean mayTakeWrites() {
         return opening()
                 || hasAbandonedPromotion()
-                || (!shutDownCleanly()
+                || (cleanShutdown().isEmpty()
                         && (local.takesWrites()
                                 || (local.postmasterAlive() && !local.standbyConfigured())));
-    }
-
-    /** The leader of a standby cluster, which takes no writes whatever becomes of its lease. */
-    public boolean isHarmless() {
-        return followsOtherSite() && !mayTakeWrites();
     }
 
     /** There are members that could lead in place of this one, or were until shortly ago. */
@@ -200,11 +212,27 @@ public record Situation(
                 .isPresent();
     }
 
-    /** pg_control says that the server shut down: what still lives of it only archives. */
-    private boolean shutDownCleanly() {
+    /** Present once a stop has written its shutdown checkpoint. What still runs only archives. */
+    public Optional<ShutDownCleanly> cleanShutdown() {
         return action.flatMap(RunningAction::progress)
-                .filter(p -> p instanceof ActionProgress.ShutDownCleanly)
-                .isPresent();
+                .filter(ShutDownCleanly.class::isInstance)
+                .map(ShutDownCleanly.class::cast);
+    }
+
+    public boolean stopping() {
+        return action.filter(a -> a.action() instanceof PostgresAction.Stop).isPresent();
+    }
+
+    /** PostgreSQL has not received the promotion request yet. */
+    public boolean canCancelPromotion() {
+        return promoting() && action.get().progress().isEmpty() && !action.get().cancelled();
+    }
+
+    /** The last promotion, if it failed less than one ttl ago. */
+    public Optional<FailedPromotion> failedPromotion() {
+        return memory.actions()
+                .failedPromotion()
+                .filter(failed -> now - failed.at() < settings.ttl().toNanos());
     }
 
     public boolean promoting() {
@@ -221,6 +249,38 @@ public record Situation(
 
     public boolean running() {
         return local.postmasterAlive() && local.status().isPresent();
+    }
+
+    public boolean streaming() {
+        return local.status().filter(PostgresStatus::streaming).isPresent();
+    }
+
+    /** Whether PostgreSQL entered its present state less than this time ago. */
+    public boolean postgresChangedWithin(Duration time) {
+        return now - local.stateSince() < time.toNanos();
+    }
+
+    public boolean hasEmptyDirectory() {
+        return local.dataDirectory() == LocalState.DataDirectory.EMPTY;
+    }
+
+    /** The data directory has a database, and the DCS names no other one. */
+    public boolean hasClusterData() {
+        Optional<String> expected = cluster().systemId();
+        return !hasEmptyDirectory()
+                && local.systemId().isPresent()
+                && (expected.isEmpty() || expected.equals(local.systemId()));
+    }
+
+    /** Also of a stopped server; 0 if unknown. */
+    public int timelineOnDisk() {
+        return local.control().map(ControlData::timeline).orElseGet(this::myTimeline);
+    }
+
+    /** The DCS shows a later timeline than the local one. */
+    public boolean isOnEarlierTimeline() {
+        int own = timelineOnDisk();
+        return own > 0 && view.filter(seen -> seen.timeline() > own).isPresent();
     }
 
     public Lsn myPosition() {
@@ -406,8 +466,17 @@ public record Situation(
         return view.flatMap(ClusterView::leaderMember);
     }
 
+    public Optional<Handover> handover() {
+        return memory.leader().handover();
+    }
+
+    /** The request to this member that the rules should act on. */
+    public Optional<Order> order() {
+        return memory.requests().order();
+    }
+
     public boolean ordered(Class<? extends Order> kind) {
-        return order.filter(kind::isInstance).isPresent();
+        return order().filter(kind::isInstance).isPresent();
     }
 
     public Duration startTimeout() {
@@ -422,7 +491,7 @@ public record Situation(
     }
 
     public Situation withMemory(Memory next) {
-        return with(local, peers, next);
+        return next == memory ? this : with(local, peers, next);
     }
 
     private Situation with(LocalState seen, Map<String, PeerAnswer> answers, Memory next) {
@@ -444,7 +513,7 @@ public record Situation(
                 answers,
                 servers,
                 formerMembers,
-                order,
+                hasPoolers,
                 next);
     }
 }

@@ -2,7 +2,7 @@ package io.matriarch.engine.decide.explain;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.engine.decide.rules.Decider;
+import io.matriarch.engine.decide.loop.Decider;
 import io.matriarch.engine.decide.rules.Situations;
 import io.matriarch.engine.decide.state.Order;
 import io.matriarch.engine.decide.state.Situation;

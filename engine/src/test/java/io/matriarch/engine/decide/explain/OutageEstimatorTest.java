@@ -177,7 +177,7 @@ class OutageEstimatorTest {
                         s.peers(),
                         s.servers(),
                         s.formerMembers(),
-                        s.order(),
+                        s.hasPoolers(),
                         s.memory()));
     }
 

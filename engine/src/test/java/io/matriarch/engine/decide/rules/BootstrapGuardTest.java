@@ -5,6 +5,7 @@ import static io.matriarch.engine.model.SampleTerms.term;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import io.matriarch.engine.decide.loop.Decision;
 import io.matriarch.engine.port.FormerMembers;
 import java.util.Map;
 import java.util.Optional;

@@ -2,7 +2,7 @@ package io.matriarch.engine.decide.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.engine.decide.rules.Rule.Move;
+import io.matriarch.engine.decide.loop.Observations;
 import io.matriarch.engine.decide.state.Memory;
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.model.Lsn;
@@ -71,9 +71,10 @@ class CandidacyTest {
         Memory led = Memory.START.withElection(it -> it.withWasPrimary(true));
         Situations back = Situations.member().failsafe("a", "b").remembering(led);
 
-        assertThat(Notices.look(back.now()).election().vacancy().incompleteSince()).isEmpty();
+        assertThat(Observations.remember(back.now()).election().vacancy().incompleteSince())
+                .isEmpty();
         assertThat(
-                        Notices.look(back.failsafe("a", "b", "d").now())
+                        Observations.remember(back.failsafe("a", "b", "d").now())
                                 .election()
                                 .vacancy()
                                 .incompleteSince())
@@ -96,7 +97,7 @@ class CandidacyTest {
     /** Who seems gone gets less time for its answer. */
     @Test
     void aRecordThatEndedInAnOutageOfTheStoreSaysNothing() {
-        Memory unheard = Notices.look(Situations.member().storeDown().now());
+        Memory unheard = Observations.remember(Situations.member().storeDown().now());
 
         assertThat(Situations.member().now().seemsGone("d")).isTrue();
         assertThat(Situations.member().remembering(unheard).now().seemsGone("d")).isFalse();
@@ -122,17 +123,22 @@ class CandidacyTest {
     @Test
     void aFormerPrimaryThatFoundTheStoreSilentWaitsForItsStandbys() {
         Memory led = Memory.START.withElection(it -> it.withWasPrimary(true));
-        Memory unheard = Notices.look(Situations.member().storeDown().remembering(led).now());
+        Memory unheard =
+                Observations.remember(Situations.member().storeDown().remembering(led).now());
         Situations back =
                 Situations.member().standby(1000).knowing(SampleTerms.term(1, "a")).withoutKey("c");
 
         assertThat(back.remembering(unheard).decide().message())
                 .isEqualTo("waiting for other members to register in the DCS");
-        assertThat(Notices.look(back.remembering(led).now()).election().vacancy().incompleteSince())
+        assertThat(
+                        Observations.remember(back.remembering(led).now())
+                                .election()
+                                .vacancy()
+                                .incompleteSince())
                 .as("the store answered from the start")
                 .isEmpty();
         assertThat(
-                        Notices.look(
+                        Observations.remember(
                                         Situations.member()
                                                 .knowing(SampleTerms.term(1, "a"))
                                                 .remembering(unheard)

@@ -4,6 +4,8 @@ import static io.matriarch.engine.decide.rules.Situations.member;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import io.matriarch.engine.decide.loop.Decision;
+import io.matriarch.engine.decide.loop.Observations;
 import io.matriarch.engine.decide.state.GraceMemory;
 import io.matriarch.engine.decide.state.Memory;
 import io.matriarch.engine.decide.state.Situation;
@@ -99,7 +101,7 @@ class CascadeFallbackTest {
     @MethodSource("upstreams")
     void theReplicaFollows(String why, Situations situation, String expected) {
         Situation s = situation.now();
-        assertThat(LockedRules.upstream(s.withMemory(Notices.look(s))).map(Upstream::member))
+        assertThat(Upstreams.wanted(s.withMemory(Observations.remember(s))).map(Upstream::member))
                 .contains(expected);
     }
 

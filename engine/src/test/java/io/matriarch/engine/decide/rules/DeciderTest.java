@@ -5,6 +5,10 @@ import static io.matriarch.engine.decide.rules.Situations.member;
 import static io.matriarch.engine.decide.rules.Situations.stopped;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.engine.decide.loop.ActionResults;
+import io.matriarch.engine.decide.loop.Decider;
+import io.matriarch.engine.decide.loop.Decision;
+import io.matriarch.engine.decide.loop.HaState;
 import io.matriarch.engine.decide.state.ActionMemory;
 import io.matriarch.engine.decide.state.ActionMemory.FailedPromotion;
 import io.matriarch.engine.decide.state.BootstrapMemory;
@@ -26,6 +30,7 @@ import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.StopMode;
 import io.matriarch.engine.port.Upstream;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -589,12 +594,12 @@ class DeciderTest {
                         343,
                         "a primary without a lease can not",
                         member().primary().storeDown().ordered(new Order.Restart(Optional.empty())),
-                        Effect.RefuseOrder.class),
+                        Effect.Respond.class),
                 row(
                         343,
                         "nobody knows from whom to copy",
                         member().storeDown().ordered(new Order.Reinitialize(false, false)),
-                        Effect.RefuseOrder.class),
+                        Effect.Respond.class),
                 row(
                         351,
                         "the lease holds",
@@ -670,12 +675,12 @@ class DeciderTest {
                         "then ends",
                         member().local(stopped(Role.PRIMARY, false, "shut down")).ordered(shutdown),
                         Effect.Exit.class),
-                row(381, "no leader, no copy", member().ordered(reinit), Effect.RefuseOrder.class),
+                row(381, "no leader, no copy", member().ordered(reinit), Effect.Respond.class),
                 row(
                         383,
                         "the leader is not copied over",
                         leading().ordered(reinit),
-                        Effect.RefuseOrder.class),
+                        Effect.Respond.class),
                 row(385, "a copy is made", member().ledBy("b").ordered(reinit), Effect.Start.class),
                 row(
                         501,
@@ -1425,11 +1430,14 @@ class DeciderTest {
     }
 
     @Test
-    void numbersRiseAndTheLastRowAlwaysMatches() {
-        assertThat(Decider.TABLE).extracting(Rule::number).isSorted().doesNotHaveDuplicates();
-        assertThat(Decider.TABLE).extracting(Rule::because).allMatch(text -> !text.isBlank());
-        Rule lastRow = Decider.TABLE.get(Decider.TABLE.size() - 1);
-        assertThat(lastRow.when().test(member().ledBy("b").now())).isTrue();
+    void numbersAreUniqueAndTheLastRuleOfAStateAlwaysMatches() {
+        assertThat(Decider.ALL_RULES).extracting(Rule::number).doesNotHaveDuplicates();
+        assertThat(Decider.ALL_RULES).extracting(Rule::because).allMatch(text -> !text.isBlank());
+        for (HaState state : EnumSet.complementOf(EnumSet.of(HaState.FENCING))) {
+            Rule last = state.rules().get(state.rules().size() - 1);
+            assertThat(last.when().test(member().ledBy("b").now())).as(state.name()).isTrue();
+            assertThat(last.inMaintenance()).as(state.name()).isTrue();
+        }
     }
 
     @Test
@@ -1475,14 +1483,14 @@ class DeciderTest {
         Situation s = member().ledBy("a").now();
 
         Memory after =
-                Decider.learn(
+                ActionResults.remember(
                         s,
                         new PostgresAction.StartPrimary(FRESH),
                         new ActionResult.Failed("disk full"));
 
         assertThat(after.actions().startFailed()).isTrue();
         assertThat(
-                        Decider.learn(
+                        ActionResults.remember(
                                         s,
                                         new PostgresAction.StartPrimary(FRESH),
                                         new ActionResult.Succeeded())
@@ -1510,7 +1518,7 @@ class DeciderTest {
         assertThat(crashed.remembering(failed).decide().rule()).isEqualTo(609);
 
         Memory recovered =
-                Decider.learn(
+                ActionResults.remember(
                         crashed.now(),
                         new PostgresAction.CrashRecovery(),
                         new ActionResult.Succeeded());
@@ -1522,7 +1530,7 @@ class DeciderTest {
         Situation s = member().ledBy("b").publishing("b", Role.PRIMARY, 2).now();
 
         Memory after =
-                Decider.learn(
+                ActionResults.remember(
                         s,
                         new PostgresAction.CheckDivergence(s.leaderMember().orElseThrow()),
                         new ActionResult.Divergence(true));

@@ -6,6 +6,8 @@ import static io.matriarch.engine.model.SampleTerms.term;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import io.matriarch.engine.decide.loop.ActionResults;
+import io.matriarch.engine.decide.loop.Decision;
 import io.matriarch.engine.decide.state.ActionMemory;
 import io.matriarch.engine.decide.state.LeaseWatch;
 import io.matriarch.engine.decide.state.Memory;
@@ -363,7 +365,8 @@ class ElectionRulesTest {
         EveryRuleTest.assertLeads(615, stopped, Effect.Start.class);
 
         PostgresAction check = new PostgresAction.CheckDivergence(stopped.now().member("b"));
-        stopped.remembering(Decider.learn(stopped.now(), check, new ActionResult.Divergence(true)));
+        stopped.remembering(
+                ActionResults.remember(stopped.now(), check, new ActionResult.Divergence(true)));
         EveryRuleTest.assertLeads(617, stopped, Effect.Start.class);
     }
 

@@ -7,6 +7,8 @@ import static io.matriarch.engine.decide.rules.Situations.mute;
 import static io.matriarch.engine.decide.rules.Situations.stopped;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.engine.decide.loop.Decider;
+import io.matriarch.engine.decide.loop.Decision;
 import io.matriarch.engine.decide.state.ActionMemory.FailedPromotion;
 import io.matriarch.engine.decide.state.ActionMemory.Failing;
 import io.matriarch.engine.decide.state.Memory;
@@ -107,7 +109,7 @@ class EveryRuleTest {
                         member().ledBy("b")
                                 .local(stopped(Role.DEMOTED, false, "shut down"))
                                 .ordered(RESTART),
-                        Effect.RefuseOrder.class));
+                        Effect.Respond.class));
     }
 
     static Stream<Arguments> stoppedOrSilent() {
@@ -268,8 +270,9 @@ class EveryRuleTest {
                         running())
                 .flatMap(rows -> rows)
                 .forEach(row -> reached.add((Integer) row.get()[0]));
+        reached.add(818); // PlannedStopTest.aShutdownReplacesThePauseOfASwitchover
         reached.add(302); // SynchronousRulesTest.aStandbyThatStopsIsReleasedFirst
 
-        assertThat(Decider.TABLE).extracting(Rule::number).isSubsetOf(reached);
+        assertThat(Decider.ALL_RULES).extracting(Rule::number).isSubsetOf(reached);
     }
 }

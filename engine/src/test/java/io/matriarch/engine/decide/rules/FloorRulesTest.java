@@ -7,6 +7,7 @@ import static io.matriarch.engine.model.SampleTerms.term;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import io.matriarch.engine.decide.loop.Observations;
 import io.matriarch.engine.decide.state.Memory;
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.model.Branch;
@@ -114,7 +115,7 @@ class FloorRulesTest {
                 leader.awaiting(StandbyNames.all(List.of("b")), "b", 950)
                         .remembering(before.memory())
                         .now();
-        Situation after = seen.withMemory(Notices.look(seen));
+        Situation after = seen.withMemory(Observations.remember(seen));
 
         assertThat(published(after)).contains(950L);
         assertThat(after.term()).isEqualTo(before.term());

@@ -6,6 +6,7 @@ import static io.matriarch.engine.decide.rules.Situations.running;
 import static io.matriarch.engine.decide.rules.Situations.stopped;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.engine.decide.loop.Decision;
 import io.matriarch.engine.decide.state.HealthMemory;
 import io.matriarch.engine.decide.state.LeaderMemory.Handover;
 import io.matriarch.engine.decide.state.Memory;

@@ -5,6 +5,8 @@ import static io.matriarch.engine.decide.rules.Situations.member;
 import static io.matriarch.engine.decide.rules.Situations.stopped;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.engine.decide.loop.Decision;
+import io.matriarch.engine.decide.loop.Observations;
 import io.matriarch.engine.decide.state.LeaderMemory;
 import io.matriarch.engine.decide.state.Memory;
 import io.matriarch.engine.decide.state.Order;
@@ -473,7 +475,7 @@ class LossRulesTest {
     /** An empty one was started under its addresses, and the others are about to fill it. */
     @Test
     void nobodyFoundsAClusterInTheMomentInWhichTheStoreIsBack() {
-        Memory unheard = Notices.look(member().local(empty()).storeDown().now());
+        Memory unheard = Observations.remember(member().local(empty()).storeDown().now());
         Situations alone =
                 member().local(empty())
                         .initialize(Optional.empty())

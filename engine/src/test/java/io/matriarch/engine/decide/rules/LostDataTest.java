@@ -5,6 +5,7 @@ import static io.matriarch.engine.decide.rules.Situations.directory;
 import static io.matriarch.engine.decide.rules.Situations.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.engine.decide.loop.Decision;
 import io.matriarch.engine.decide.state.GraceMemory;
 import io.matriarch.engine.decide.state.Memory;
 import io.matriarch.engine.port.LocalState;

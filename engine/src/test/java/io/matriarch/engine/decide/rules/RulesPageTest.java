@@ -2,10 +2,14 @@ package io.matriarch.engine.decide.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.engine.decide.loop.CommonRules;
+import io.matriarch.engine.decide.loop.HaState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -30,24 +34,12 @@ class RulesPageTest {
             no action. I am (node2), the leader with the lock [rule 819]
             ```
 
-            A member checks the rules in the order below, and the first rule that applies decides. A rule therefore applies only if no earlier rule did. The conditions are summaries.
+            In each cycle, a member is in one state. It checks the [common rules](#common-rules) and then the [rules of its state](#states), in the order below. The first rule that applies decides. The conditions are summaries. Maintenance mode suspends the rules marked with †.
 
             A rule logs what it is about to do. A result, such as `promoted self` or `demoted self`, is logged only after the action has succeeded. In maintenance mode, the messages start with `PAUSE:`.
 
             See also [how failover works](failover.md), [`matriarchctl explain`](explain.md) and the [glossary](glossary.md).
             """;
-
-    /** The heading of each hundred. */
-    private static final List<String> SERIES =
-            List.of(
-                    "Fencing and timeouts",
-                    "An action on PostgreSQL is running",
-                    "Shutdown, operator requests and DCS outages",
-                    "Data directory and bootstrap",
-                    "Restart",
-                    "PostgreSQL is not running, and standby clusters",
-                    "No member holds the leader lease",
-                    "A member holds the leader lease");
 
     @Test
     void thePageSaysWhatTheTableSays() throws IOException {
@@ -59,21 +51,37 @@ class RulesPageTest {
     }
 
     private static String page() {
-        StringBuilder page = new StringBuilder(INTRODUCTION);
-        int series = 0;
-        for (Rule rule : Decider.TABLE) {
-            if (rule.number() / 100 != series) {
-                series = rule.number() / 100;
-                page.append("\n## %s (%dxx)\n\n".formatted(SERIES.get(series - 1), series))
-                        .append("| Rule | Condition | Action |\n|---|---|---|\n");
-            }
-            String[] parts = rule.because().split(": ");
-            assertThat(parts).as("rule %d reads 'condition: action'", rule.number()).hasSize(2);
-            String action = Character.toUpperCase(parts[1].charAt(0)) + parts[1].substring(1);
-            page.append(
-                    "| %d | %s. | %s. |\n".formatted(rule.number(), code(parts[0]), code(action)));
+        StringBuilder page = new StringBuilder(INTRODUCTION).append("\n## Common rules\n");
+        for (CommonRules table : CommonRules.values()) {
+            page.append(section(table, "these rules apply " + table.scope(), table.rules()));
+        }
+        page.append("\n## States\n");
+        for (HaState state : HaState.values()) {
+            page.append(section(state, state.description(), state.rules()));
         }
         return page.toString();
+    }
+
+    private static String section(Enum<?> name, String text, List<Rule> rules) {
+        String title = name.name().toLowerCase(Locale.ROOT).replace('_', ' ').replace("dcs", "DCS");
+        String head = "\n### %s\n\n%s.".formatted(capitalized(title), capitalized(text));
+        return rules.isEmpty()
+                ? head + " Only the safety rules apply.\n"
+                : head
+                        + "\n\n| Rule | Condition | Action |\n|---|---|---|\n"
+                        + rules.stream().map(RulesPageTest::row).collect(Collectors.joining());
+    }
+
+    private static String row(Rule rule) {
+        String[] parts = rule.because().split(": ");
+        assertThat(parts).as("rule %d reads 'condition: action'", rule.number()).hasSize(2);
+        String mark = rule.inMaintenance() ? "" : " †";
+        return "| %d | %s. | %s.%s |\n"
+                .formatted(rule.number(), code(parts[0]), code(capitalized(parts[1])), mark);
+    }
+
+    private static String capitalized(String text) {
+        return Character.toUpperCase(text.charAt(0)) + text.substring(1);
     }
 
     /** Marks settings, programs and keys as code. */

@@ -8,6 +8,9 @@ import static io.matriarch.engine.decide.rules.Situations.stopped;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.matriarch.engine.decide.loop.ActionResults;
+import io.matriarch.engine.decide.loop.Decision;
+import io.matriarch.engine.decide.loop.Observations;
 import io.matriarch.engine.decide.state.Memory;
 import io.matriarch.engine.decide.state.Order;
 import io.matriarch.engine.decide.state.RewindMemory;
@@ -58,7 +61,8 @@ class SiteRulesTest {
         assertThat(check).isEqualTo(new PostgresAction.CheckDivergence(SITE.asPrimary()));
 
         Memory asked =
-                Decider.learn(demoted().now(), check, new ActionResult.NotYet("it is in recovery"));
+                ActionResults.remember(
+                        demoted().now(), check, new ActionResult.NotYet("it is in recovery"));
         assertThat(action(demoted().remembering(asked)))
                 .isInstanceOfSatisfying(
                         PostgresAction.StartStandby.class,
@@ -87,7 +91,7 @@ class SiteRulesTest {
         PostgresAction check = action(replica);
         assertThat(check).isInstanceOf(PostgresAction.CheckDivergence.class);
         replica.remembering(
-                Decider.learn(replica.now(), check, new ActionResult.Divergence(false)));
+                ActionResults.remember(replica.now(), check, new ActionResult.Divergence(false)));
         assertThat(action(replica))
                 .isInstanceOfSatisfying(
                         PostgresAction.StartStandby.class,
@@ -134,7 +138,8 @@ class SiteRulesTest {
         assertThat(copy).isEqualTo(new PostgresAction.CloneOtherSite(SITE));
 
         Memory failed =
-                Decider.learn(claimed.now(), copy, new ActionResult.Failed("it does not answer"));
+                ActionResults.remember(
+                        claimed.now(), copy, new ActionResult.Failed("it does not answer"));
         Decision waiting = claimed.remembering(failed).decide();
         assertThat(waiting.effects()).isEmpty();
         assertThat(waiting.message()).contains("will be retried: it does not answer");
@@ -154,56 +159,56 @@ class SiteRulesTest {
         assertThat(fetch).isEqualTo(new PostgresAction.CatchUp(SITE));
 
         Memory lacks =
-                Decider.learn(
+                ActionResults.remember(
                         leaving.now(), fetch, new ActionResult.Behind("it has more", List.of()));
         Decision waiting = leaving.remembering(lacks).decide();
         assertThat(waiting.effects()).isEmpty();
         assertThat(waiting.message()).startsWith("not promoting yet: ").endsWith("it has more");
 
-        Memory whole = Decider.learn(leaving.now(), fetch, new ActionResult.Succeeded());
+        Memory whole = ActionResults.remember(leaving.now(), fetch, new ActionResult.Succeeded());
         leaving.peerOn(1, "b", 1000).peerOn(1, "c", 900);
         assertThat(action(leaving.remembering(whole))).isInstanceOf(PostgresAction.Promote.class);
     }
 
     @Test
     void whatIsRememberedOfTheOtherSiteEndsWithTheFirstWrites() {
-        Memory followed = Notices.look(member().following().ledBy("b").now());
+        Memory followed = Observations.remember(member().following().ledBy("b").now());
         assertThat(site(followed)).contains(SITE);
 
         Situations after = member().ledBy("b").remembering(followed);
-        assertThat(site(Notices.look(after.now()))).contains(SITE);
+        assertThat(site(Observations.remember(after.now()))).contains(SITE);
         after.publishing("b", Role.PRIMARY, 1);
-        assertThat(Notices.look(after.now()).followed()).isEmpty();
+        assertThat(Observations.remember(after.now()).followed()).isEmpty();
         // Of a leader that died the record stays; but a later timeline was begun since.
         after.disconnected();
-        assertThat(site(Notices.look(after.now()))).contains(SITE);
+        assertThat(site(Observations.remember(after.now()))).contains(SITE);
         after.publishing("b", Role.PRIMARY, 2);
-        assertThat(Notices.look(after.now()).followed()).isEmpty();
+        assertThat(Observations.remember(after.now()).followed()).isEmpty();
     }
 
     /** b has long been a standby, but cannot tell the store. */
     @Test
     void anOldRecordOfTheLeaderDoesNotSayThatItTakesWritesAgain() {
         Situations before = member().following().ledBy("b").publishing("b", Role.PRIMARY, 1);
-        Memory followed = Notices.look(before.now());
+        Memory followed = Observations.remember(before.now());
 
         Situations after =
                 member().ledBy("b").publishing("b", Role.PRIMARY, 1).remembering(followed);
-        assertThat(site(Notices.look(after.now()))).contains(SITE);
+        assertThat(site(Observations.remember(after.now()))).contains(SITE);
         after.publishing("b", Role.PRIMARY, 2);
-        assertThat(site(Notices.look(after.now()))).isEmpty();
+        assertThat(site(Observations.remember(after.now()))).isEmpty();
     }
 
     @Test
     void norIsItsOwnRecordOutOfABackupOfTheStore() {
-        Memory followed = Notices.look(member().following().ledBy("b").now());
+        Memory followed = Observations.remember(member().following().ledBy("b").now());
         Situations restored =
                 member().standby(1000)
                         .ledBy("a")
                         .publishing("a", Role.PRIMARY, 1)
                         .remembering(followed);
 
-        assertThat(site(Notices.look(restored.now()))).contains(SITE);
+        assertThat(site(Observations.remember(restored.now()))).contains(SITE);
     }
 
     private static Optional<Upstream> site(Memory memory) {
@@ -218,7 +223,7 @@ class SiteRulesTest {
             assertThat(leaving.decide().effects())
                     .doesNotHaveAnyElementsOfTypes(Effect.Probe.class);
             leaving.remembering(
-                    Decider.learn(
+                    ActionResults.remember(
                             leaving.now(),
                             new PostgresAction.CatchUp(SITE),
                             new ActionResult.Behind("it has more", List.of())));
@@ -242,7 +247,7 @@ class SiteRulesTest {
         Situations leaving = leaving().disconnected().peerOn(1, "b", 1000).peerOn(1, "c", 900);
         for (int i = 0; i < 5; i++) {
             leaving.remembering(
-                    Decider.learn(
+                    ActionResults.remember(
                             leaving.now(),
                             new PostgresAction.CatchUp(SITE),
                             new ActionResult.Behind("it has more", history)));

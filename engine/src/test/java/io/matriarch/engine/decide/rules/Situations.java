@@ -3,6 +3,8 @@ package io.matriarch.engine.decide.rules;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.engine.config.dynamic.DynamicConfig;
+import io.matriarch.engine.decide.loop.Decider;
+import io.matriarch.engine.decide.loop.Decision;
 import io.matriarch.engine.decide.state.Consent;
 import io.matriarch.engine.decide.state.LeaseBelief;
 import io.matriarch.engine.decide.state.Memory;
@@ -61,6 +63,7 @@ import java.util.TreeMap;
 public final class Situations {
     public static final String SYSTEM_ID = "7711187191231420287";
     public static final long NOW = Duration.ofHours(1).toNanos();
+    public static final long REQUEST_ID = 1;
     public static final Instant WALL = Instant.parse("2026-11-23T02:00:00Z");
     public static final Version INITIALIZED = new Version("i");
 
@@ -85,6 +88,8 @@ public final class Situations {
     private Health health = Health.GOOD;
     private final Map<String, PeerAnswer> peers = new HashMap<>();
     private final Map<String, Member> members = new TreeMap<>();
+    private boolean poolers;
+    private Instant wall = WALL;
     private Optional<Order> order = Optional.empty();
     private Memory memory = Memory.START;
     private long readAt = NOW;
@@ -845,6 +850,16 @@ public final class Situations {
         return this;
     }
 
+    public Situations withPoolers() {
+        poolers = true;
+        return this;
+    }
+
+    public Situations atWallClock(Instant time) {
+        wall = time;
+        return this;
+    }
+
     public Situations remembering(Memory what) {
         memory = what;
         return this;
@@ -1044,7 +1059,7 @@ public final class Situations {
                         Map.of()),
                 DynamicConfig.settings(dynamic).settings(),
                 NOW,
-                WALL,
+                wall,
                 seen,
                 Optional.of(view),
                 formerLeader.map(name -> view(Optional.of(name))),
@@ -1058,14 +1073,26 @@ public final class Situations {
                 peers,
                 servers,
                 formerMembers,
-                order,
+                poolers,
                 term.isEmpty()
-                        ? memory
-                        : memory.withTerms(
-                                it ->
-                                        it.withMemberId(id)
-                                                .withPath(Optional.of("/service/demo"))
-                                                .withNewest(term)));
+                        ? withOrder()
+                        : withOrder()
+                                .withTerms(
+                                        it ->
+                                                it.withMemberId(id)
+                                                        .withPath(Optional.of("/service/demo"))
+                                                        .withNewest(term)));
+    }
+
+    private Memory withOrder() {
+        if (order.isEmpty()) {
+            return memory;
+        }
+        return memory.withRequests(
+                it ->
+                        order.get() instanceof Order.Shutdown
+                                ? it.withShutdown()
+                                : it.withPending(REQUEST_ID, order.get(), false));
     }
 
     private ClusterView view(Optional<String> leadBy) {

@@ -5,6 +5,8 @@ import static io.matriarch.engine.decide.rules.Situations.running;
 import static io.matriarch.engine.decide.rules.Situations.stopped;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.engine.decide.loop.ActionResults;
+import io.matriarch.engine.decide.loop.Decision;
 import io.matriarch.engine.decide.state.ActionMemory.FailedPromotion;
 import io.matriarch.engine.decide.state.Memory;
 import io.matriarch.engine.decide.state.RewindMemory;
@@ -139,7 +141,8 @@ class StandbyRulesTest {
                 .endsWith(10L);
         assertThat(s.decide().message()).contains("b is still in recovery");
         Memory after =
-                Decider.learn(s.now(), action(crashed()), new ActionResult.Divergence(false));
+                ActionResults.remember(
+                        s.now(), action(crashed()), new ActionResult.Divergence(false));
         assertThat(after.actions().failing()).isEmpty();
     }
 
@@ -187,7 +190,7 @@ class StandbyRulesTest {
             Situations s, PostgresAction action, ActionResult result, int times) {
         List<Long> pauses = new ArrayList<>();
         for (int i = 0; i < times; i++) {
-            Memory after = Decider.learn(s.now(), action, result);
+            Memory after = ActionResults.remember(s.now(), action, result);
             s.remembering(after);
             long nanos = after.actions().notBefore().orElseThrow() - Situations.NOW;
             pauses.add(Duration.ofNanos(nanos).toSeconds());

@@ -6,6 +6,8 @@ import static io.matriarch.engine.model.SampleTerms.sync;
 import static io.matriarch.engine.model.SampleTerms.term;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.engine.decide.loop.Decision;
+import io.matriarch.engine.decide.loop.Switchover;
 import io.matriarch.engine.decide.state.Memory;
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.model.Branch;
@@ -92,7 +94,7 @@ class SuccessionTest {
     }
 
     private static List<Effect> switchover(Situations leader) {
-        return new SwitchoverRule(leader.now()).move().orElseThrow().effects();
+        return Switchover.next(leader.now()).orElseThrow().effects();
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.matriarch.engine.decide.rules;
 import static io.matriarch.engine.decide.rules.Situations.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.engine.decide.loop.Decision;
 import io.matriarch.engine.decide.state.ActionMemory;
 import io.matriarch.engine.decide.state.LeaderMemory;
 import io.matriarch.engine.decide.state.Memory;
@@ -100,7 +101,7 @@ class SynchronousRulesTest {
 
         named.standby(1000).ordered(new Order.Reinitialize(false, true));
         assertThat(named.published("d", 0, "a").decide().effects())
-                .hasExactlyElementsOfTypes(Effect.RefuseOrder.class);
+                .hasExactlyElementsOfTypes(Effect.Respond.class);
     }
 
     private static Optional<String> source(Situations empty) {

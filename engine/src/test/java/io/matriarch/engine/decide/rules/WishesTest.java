@@ -6,6 +6,7 @@ import static io.matriarch.engine.decide.rules.Situations.member;
 import static io.matriarch.engine.decide.rules.Situations.stopped;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.engine.decide.loop.Decision;
 import io.matriarch.engine.decide.state.Arrivals;
 import io.matriarch.engine.decide.state.Memory;
 import io.matriarch.engine.model.Lsn;
@@ -111,32 +112,32 @@ class WishesTest {
                         331,
                         "PostgreSQL was restarted since",
                         due(FRESH, "2026-11-23 01:00:00+00:00", met),
-                        Effect.RefuseOrder.class),
+                        Effect.Respond.class),
                 row(
                         333,
                         "more than a loop and a half late",
                         due(Duration.ofSeconds(16), STARTED, met),
-                        Effect.RefuseOrder.class),
+                        Effect.Respond.class),
                 row(
                         335,
                         "only of a primary",
                         due(FRESH, STARTED, Map.of("role", "primary")),
-                        Effect.RefuseOrder.class),
+                        Effect.Respond.class),
                 row(
                         335,
                         "only of an older server",
                         due(FRESH, STARTED, Map.of("postgres_version", "15.18")),
-                        Effect.RefuseOrder.class),
+                        Effect.Respond.class),
                 row(
                         335,
                         "only with a pending restart; the value does not count",
                         due(FRESH, STARTED, Map.of("restart_pending", false)),
-                        Effect.RefuseOrder.class),
+                        Effect.Respond.class),
                 row(
                         335,
                         "also while the store is silent",
                         due(FRESH, STARTED, Map.of("role", "primary")).storeDown(),
-                        Effect.RefuseOrder.class));
+                        Effect.Respond.class));
     }
 
     @Test

@@ -1,0 +1,106 @@
+package io.matriarch.engine.decide.loop;
+
+import io.matriarch.engine.decide.rules.Effect;
+import io.matriarch.engine.decide.rules.Maintenance;
+import io.matriarch.engine.decide.state.Memory;
+import io.matriarch.engine.decide.state.Situation;
+import io.matriarch.engine.decide.state.Synchrony;
+import io.matriarch.engine.port.StoreAnswer;
+import io.matriarch.engine.port.Upstream;
+import io.matriarch.spi.Outcome;
+import io.matriarch.spi.Version;
+import java.util.Optional;
+import java.util.Set;
+
+/** The core of the HA loop. It has no clock, thread or I/O, and only it changes the memory. */
+public final class HaLoop {
+
+    private HaLoop() {}
+
+    /** The memory and an event go in; the next memory and the effects come out. */
+    public static Step step(Memory memory, Event event) {
+        if (event instanceof Event.Cycle e) {
+            return cycle(e.situation().withMemory(memory), e.slotsAwaitingRestart());
+        } else if (event instanceof Event.LeaseDeadline e) {
+            return Safety.atDeadline(e.situation().withMemory(memory), e.observed());
+        } else if (event instanceof Event.LeaseAcquired e) {
+            return Switchover.afterElection(e.situation().withMemory(memory), e.electedIn());
+        } else if (event instanceof Event.ActionFinished e) {
+            Situation s = e.situation().withMemory(memory);
+            return Requests.finished(ActionResults.remember(s, e.action(), e.result()), e.result());
+        } else if (event instanceof Event.OrderPlaced e) {
+            return Requests.place(memory, e);
+        } else if (event instanceof Event.RestartScheduled e) {
+            return Requests.schedule(memory, e);
+        } else if (event instanceof Event.RestartUnscheduled e) {
+            return Requests.unschedule(memory, e);
+        } else if (event instanceof Event.ShutdownRequested) {
+            return Requests.shutDown(memory);
+        } else if (event instanceof Event.FailsafeRequested e) {
+            return Requests.acknowledge(memory, e);
+        }
+        return Step.of(remember(memory, event));
+    }
+
+    private static Step cycle(Situation s, Set<String> slotsAwaitingRestart) {
+        return Step.of(Requests.admitScheduledRestart(s))
+                .then(
+                        memory ->
+                                Requests.admitSlotRestart(
+                                        s.withMemory(memory), slotsAwaitingRestart))
+                .then(memory -> PlannedStop.resumePoolers(s.withMemory(memory)))
+                .then(memory -> decide(s.withMemory(memory)));
+    }
+
+    private static Step decide(Situation s) {
+        Decision decision = Decider.decide(s);
+        // A promoted standby cluster keeps its old configuration until it has all WAL.
+        return decision.has(Effect.Start.class) && !s.leavesOtherSite()
+                ? Step.of(s.memory(), new Effect.Configure()).then(any -> Step.of(decision))
+                : Step.of(decision);
+    }
+
+    /** The events that have no effects of their own. The next cycle acts on them. */
+    private static Memory remember(Memory memory, Event event) {
+        if (event instanceof Event.Started e) {
+            return started(memory, e);
+        } else if (event instanceof Event.LeaseInterrupted) {
+            return memory.withoutLeadership();
+        } else if (event instanceof Event.DataReplaced e) {
+            return memory.withTerms(it -> it.withMemberId(e.memberId()));
+        } else if (event instanceof Event.TermAnnounced e) {
+            return memory.withTerms(it -> it.withAnnounced(Optional.of(e.term())));
+        } else if (event instanceof Event.SyncWritten e) {
+            return syncWritten(memory, e);
+        } else if (event instanceof Event.InitializeClaimed e) {
+            return memory.withBootstrap(it -> it.withClaim(e.version()));
+        } else if (event instanceof Event.PoolersPaused e) {
+            return memory.withRequests(
+                    it -> it.withPause(it.pause().map(pause -> pause.finished(e.failure()))));
+        }
+        throw new IllegalArgumentException("unknown event " + event.getClass().getSimpleName());
+    }
+
+    private static Memory started(Memory memory, Event.Started e) {
+        // The empty name stands for a leader of maintenance mode that this daemon has not seen.
+        Set<String> unfenced =
+                e.settings().filter(Maintenance::isConfigured).isPresent() ? Set.of("") : Set.of();
+        return memory.withTerms(it -> it.withMemberId(e.memberId()).withNewest(e.term()))
+                .withTerms(it -> it.withPath(Optional.of(e.clusterPath())))
+                .withAgreement(e.agreement())
+                .following(e.settings().flatMap(Upstream::followedBy))
+                .withElection(it -> it.withPausedLeaders(unfenced));
+    }
+
+    /** A write with an unknown outcome may still take effect, so it is remembered too. */
+    private static Memory syncWritten(Memory memory, Event.SyncWritten e) {
+        Synchrony known = memory.synchrony();
+        if (e.outcome() instanceof StoreAnswer.Failed<Outcome<Version>> failed) {
+            return memory.withSynchrony(
+                    known.unanswered(failed.kind() != StoreAnswer.Kind.NOT_APPLIED));
+        }
+        return e.outcome().answer().filter(Outcome::isApplied).isPresent()
+                ? memory.withSynchrony(known.written()).withTerms(it -> it.afterWriting(e.value()))
+                : memory.withSynchrony(known.refused());
+    }
+}

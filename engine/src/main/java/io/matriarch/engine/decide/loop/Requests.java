@@ -1,0 +1,162 @@
+package io.matriarch.engine.decide.loop;
+
+import io.matriarch.engine.decide.rules.Effect;
+import io.matriarch.engine.decide.rules.Failsafe;
+import io.matriarch.engine.decide.rules.Maintenance;
+import io.matriarch.engine.decide.rules.Restarts;
+import io.matriarch.engine.decide.state.Consent;
+import io.matriarch.engine.decide.state.Memory;
+import io.matriarch.engine.decide.state.Order;
+import io.matriarch.engine.decide.state.RequestMemory;
+import io.matriarch.engine.decide.state.Situation;
+import io.matriarch.engine.model.ScheduledRestart;
+import io.matriarch.engine.port.ActionResult;
+import io.matriarch.engine.port.Agreement;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+
+/** Accepts or rejects requests to this member. {@link RequestRules} carries them out. */
+final class Requests {
+
+    // The IDs of clients are positive. No client waits for the response to these requests.
+    private static final long SCHEDULED_RESTART = 0;
+    private static final long SLOT_RESTART = -1;
+
+    private static final String SHUTTING_DOWN = "the daemon is shutting down";
+
+    private Requests() {}
+
+    static Step place(Memory memory, Event.OrderPlaced e) {
+        boolean cancelsAction =
+                e.running().isPresent()
+                        && e.order() instanceof Order.Reinitialize reinit
+                        && reinit.force()
+                        && !memory.requests().shutdown();
+        if (!cancelsAction && (e.running().isPresent() || !memory.requests().isFree())) {
+            String busy = e.running().map(a -> a.action().title()).orElse("restart");
+            return Step.of(memory, new Effect.Respond(e.id(), 503, busy + " already in progress"));
+        }
+        return complete(memory, 503, "restart failed")
+                .then(free -> Step.of(accept(free, e.id(), e.order()), new Effect.Poll()));
+    }
+
+    static Step shutDown(Memory memory) {
+        return complete(memory.withRequests(RequestMemory::withShutdown), 503, SHUTTING_DOWN)
+                .then(next -> Step.of(next, new Effect.Poll()));
+    }
+
+    /** An action has ended. If it was a requested restart, the client gets its result. */
+    static Step finished(Memory memory, ActionResult result) {
+        if (memory.requests().pending().filter(RequestMemory.Pending::started).isEmpty()) {
+            return Step.of(memory);
+        }
+        if (result.succeeded()) {
+            return complete(memory, 200, "restarted successfully");
+        }
+        boolean starting = result instanceof ActionResult.StillStarting;
+        return complete(memory, 503, starting ? "postgres is still starting" : "restart failed");
+    }
+
+    private static Memory accept(Memory memory, long id, Order order) {
+        return memory.withRequests(it -> it.withPending(id, order, false));
+    }
+
+    /** Ends the pending request, if there is one. */
+    private static Step complete(Memory memory, int status, String body) {
+        Memory next = memory.withRequests(RequestMemory::withoutPending);
+        return memory.requests()
+                .pending()
+                .map(pending -> Step.of(next, new Effect.Respond(pending.id(), status, body)))
+                .orElse(Step.of(next));
+    }
+
+    static Step schedule(Memory memory, Event.RestartScheduled e) {
+        if (memory.requests().scheduled().isPresent()) {
+            return Step.of(
+                    memory,
+                    new Effect.Respond(e.id(), 409, "Another restart is already scheduled"));
+        }
+        return Step.of(
+                memory.withRequests(it -> it.withScheduled(Optional.of(e.restart()))),
+                new Effect.Respond(e.id(), 202, "Restart scheduled"),
+                new Effect.Poll());
+    }
+
+    static Step unschedule(Memory memory, Event.RestartUnscheduled e) {
+        int status = memory.requests().scheduled().isPresent() ? 200 : 404;
+        return Step.of(
+                memory.withRequests(it -> it.withScheduled(Optional.empty())),
+                new Effect.Respond(e.id(), status, ""),
+                new Effect.Poll());
+    }
+
+    /** Empty while the restart has to wait for a leader, another request or maintenance mode. */
+    static Optional<Duration> untilScheduledRestart(Situation s) {
+        RequestMemory requests = s.memory().requests();
+        return requests.scheduled()
+                .filter(any -> requests.isFree() && !s.unlockedOrUnseen())
+                .filter(any -> !Maintenance.isConfigured(s.settings()))
+                .map(restart -> Duration.between(s.wall(), restart.at().toInstant()));
+    }
+
+    /** Passes the scheduled restart to the rules when it is due, or has become unnecessary. */
+    static Memory admitScheduledRestart(Situation s) {
+        Optional<Duration> left = untilScheduledRestart(s);
+        if (left.isEmpty()) {
+            return s.memory();
+        }
+        ScheduledRestart restart = s.memory().requests().scheduled().orElseThrow();
+        if (left.get().compareTo(Duration.ZERO) > 0 && !Restarts.hasHappened(restart, s.local())) {
+            return s.memory();
+        }
+        return accept(s.memory(), SCHEDULED_RESTART, Restarts.order(restart))
+                .withRequests(it -> it.withScheduled(Optional.empty()));
+    }
+
+    /** Requests the restart that loads copied logical slots, or withdraws it if it is unsafe. */
+    static Step admitSlotRestart(Situation s, Set<String> slots) {
+        RequestMemory requests = s.memory().requests();
+        if (requests.pending().filter(it -> it.id() == SLOT_RESTART && !it.started()).isPresent()
+                && !SlotRestart.isSafe(s)) {
+            return Step.of(
+                    s.memory().withRequests(RequestMemory::withoutPending),
+                    new Effect.Log(
+                            "postponing the restart for logical replication slots because it is not safe to restart this standby now"));
+        }
+        if (slots.isEmpty() || !requests.isFree() || !SlotRestart.isSafe(s)) {
+            return Step.of(s.memory());
+        }
+        return Step.of(
+                accept(s.memory(), SLOT_RESTART, new Order.Restart(Optional.empty())),
+                new Effect.Log(
+                        "restarting PostgreSQL to load copied logical replication slots: "
+                                + String.join(", ", slots)));
+    }
+
+    /** In failsafe mode, an acknowledgement binds this member before the leader receives it. */
+    static Step acknowledge(Memory memory, Event.FailsafeRequested e) {
+        if (!e.settings().failsafeMode()) {
+            return Step.of(memory, new Effect.Respond(e.id(), 502, "failsafe_mode is off"));
+        }
+        Optional<String> objection = objection(memory, e);
+        if (objection.isPresent()) {
+            return Step.of(memory, new Effect.Respond(e.id(), 500, objection.get()));
+        }
+        long until =
+                e.situation().orElseThrow().now() + Consent.binds(e.settings().ttl()).toNanos();
+        Agreement agreement = new Agreement(e.request().leader(), until);
+        return Step.of(
+                memory.withAgreement(Optional.of(agreement)),
+                new Effect.Acknowledge(e.id(), agreement, e.request().slots()));
+    }
+
+    private static Optional<String> objection(Memory memory, Event.FailsafeRequested e) {
+        if (e.mayLead()) {
+            return Optional.of("Running as a leader");
+        }
+        return e.situation().isPresent()
+                ? Failsafe.objection(e.situation().get().withMemory(memory), e.request().leader())
+                : Optional.of("The state of PostgreSQL has not been checked yet");
+    }
+}

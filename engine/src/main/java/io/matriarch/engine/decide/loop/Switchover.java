@@ -1,0 +1,242 @@
+package io.matriarch.engine.decide.loop;
+
+import static io.matriarch.engine.decide.rules.Move.say;
+
+import io.matriarch.engine.decide.rules.Candidates;
+import io.matriarch.engine.decide.rules.Check;
+import io.matriarch.engine.decide.rules.Effect;
+import io.matriarch.engine.decide.rules.Failsafe;
+import io.matriarch.engine.decide.rules.Handovers;
+import io.matriarch.engine.decide.rules.Maintenance;
+import io.matriarch.engine.decide.rules.Move;
+import io.matriarch.engine.decide.rules.Reasons;
+import io.matriarch.engine.decide.rules.StandbyCluster;
+import io.matriarch.engine.decide.state.LeaderMemory.Handover;
+import io.matriarch.engine.decide.state.PoolerPause;
+import io.matriarch.engine.decide.state.Situation;
+import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.FailoverRequest;
+import io.matriarch.engine.port.PostgresAction;
+import io.matriarch.engine.port.PostgresStatus;
+import io.matriarch.engine.port.StopMode;
+import io.matriarch.spi.Version;
+import java.time.Duration;
+import java.time.OffsetDateTime;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+
+/**
+ * What the leader does about a switchover or a manual failover in the {@code /failover} key. It
+ * checks the request and the candidates, and then either clears the key or begins {@link
+ * HandingOver}.
+ */
+public final class Switchover {
+
+    /** The states in which a leader begins a switchover. In the others, the request waits. */
+    public static final Set<HaState> STATES =
+            Set.of(HaState.LEADING, HaState.STANDBY_LEADER, HaState.UNRESPONSIVE);
+
+    private static final Duration POLL = Duration.ofMillis(100);
+
+    /** After a restart of the primary, a standby reconnects within wal_retrieve_retry_interval. */
+    private static final Duration STREAM_WAIT = Duration.ofSeconds(12);
+
+    private final Situation s;
+    private final FailoverRequest request;
+    private final String action;
+
+    private Switchover(Situation s, FailoverRequest request) {
+        this.s = s;
+        this.request = request;
+        this.action = request.action();
+    }
+
+    /** The leader's next step; empty if there is no request to act on. */
+    public static Optional<Move> next(Situation s) {
+        return s.cluster()
+                .failover()
+                .filter(any -> !isOnHold(s))
+                .map(request -> new Switchover(s, request).next());
+    }
+
+    /** A scheduled switchover does not run in maintenance mode. */
+    static boolean isOnHold(Situation s) {
+        return Maintenance.isConfigured(s.settings())
+                && s.view()
+                        .flatMap(ClusterView::failover)
+                        .flatMap(FailoverRequest::scheduledAt)
+                        .isPresent();
+    }
+
+    private Move next() {
+        return awaitSchedule().or(() -> objection().map(this::refuse)).orElseGet(this::demote);
+    }
+
+    /** Empty if the request is due. */
+    private Optional<Move> awaitSchedule() {
+        if (request.scheduledAt().isEmpty()) {
+            return request.unusableSchedule()
+                    .map(text -> refuse("Incorrect value of scheduled_at: " + text));
+        }
+        OffsetDateTime at = request.scheduledAt().get();
+        Duration left = Duration.between(PlannedStop.requestTime(s), at.toInstant());
+        if (left.getSeconds() < -(s.settings().loopWait().toSeconds() * 3 / 2)) {
+            return Optional.of(refuse("Found a stale scheduled_at value, cleaning up: " + at));
+        }
+        if (left.isNegative() || left.isZero()) {
+            return Optional.empty();
+        }
+        String message =
+                "Awaiting " + action + " at " + at + " (in " + left.getSeconds() + " seconds)";
+        return Optional.of(say(s, message).lookAgainAfter(atMostLoopWait(left)));
+    }
+
+    private Duration atMostLoopWait(Duration left) {
+        Duration longest = s.settings().loopWait();
+        return left.compareTo(longest) < 0 ? left : longest;
+    }
+
+    private Optional<String> objection() {
+        String me = s.me().name();
+        String bare = action.replace("manual ", "");
+        if (request.leader().filter(leader -> !leader.equals(me)).isPresent()) {
+            return Optional.of(
+                    action
+                            + ": leader name does not match: "
+                            + request.leader().get()
+                            + " != "
+                            + me);
+        }
+        if (request.candidate().filter(me::equals).isPresent()) {
+            return Optional.of(action + ": I am already the leader, no need to " + bare);
+        }
+        if (request.candidate().isEmpty() && Maintenance.requiresCandidate(s)) {
+            return Optional.of(
+                    capitalised(action)
+                            + " is possible only to a specific candidate in a paused state");
+        }
+        if (s.health().isHung() && !Handovers.acceptsLoss(s)) {
+            return Optional.of(s.health().switchoverRefusal(s.me().scope()));
+        }
+        return Optional.empty();
+    }
+
+    private Move demote() {
+        Check candidate = Candidates.forHandover(s).asRequested(Optional.empty());
+        if (candidate instanceof Check.Ask) {
+            return say(s, action + ": checking the candidates")
+                    .probing(candidate)
+                    .lookAgainAfter(POLL);
+        }
+        if (candidate instanceof Check.No no) {
+            return refuse(
+                            "%s: no healthy members found, %s is not possible (%s)"
+                                    .formatted(action, action.replace("manual ", ""), no.words()))
+                    .because(no.reasons());
+        }
+        Duration bound = Failsafe.bindsOthers(s);
+        if (!bound.isZero()) {
+            return say(
+                            s,
+                            action
+                                    + ": waiting until the members' failsafe acknowledgements expire, because no member can acquire the lease before then")
+                    .lookAgainAfter(atMostLoopWait(bound));
+        }
+        Move demoting = say(s, action + ": demoting myself");
+        if (!StandbyCluster.allowsWrites(s)) {
+            // A standby leader keeps running, and follows the next one.
+            return demoting.release();
+        }
+        if (!candidateStreams()) {
+            return awaitStream();
+        }
+        Move stop =
+                demoting.start(
+                                new PostgresAction.Stop(
+                                        StopMode.FAST, true, stopBudget(), action + ": demote"))
+                        .withHandover(Handover.begun(s.now()));
+        return (Handovers.acceptsLoss(s)
+                        ? stop
+                        : PlannedStop.afterPausingPoolers(s, PoolerPause.Purpose.SWITCHOVER, stop))
+                .withLeader(it -> it.withStreamAwaitedSince(OptionalLong.empty()));
+    }
+
+    /** A server that answers no queries may never stop, and a manual failover accepts a crash. */
+    private Optional<Duration> stopBudget() {
+        return Handovers.acceptsLoss(s) && !s.running()
+                ? Optional.of(s.settings().retryTimeout())
+                : Optional.empty();
+    }
+
+    /**
+     * A standby that does not stream at the moment of the shutdown misses its end: what was
+     * acknowledged last would be lost. An operator's manual failover accepts that. Without a status
+     * the stop goes ahead, because the candidate's WAL is checked again after it.
+     */
+    private boolean candidateStreams() {
+        if (request.leader().isEmpty() || !s.running()) {
+            return true;
+        }
+        return s.local().status().map(PostgresStatus::senders).orElse(List.of()).stream()
+                .filter(sender -> "streaming".equals(sender.get("state")))
+                .map(sender -> String.valueOf(sender.get("application_name")))
+                .anyMatch(
+                        name ->
+                                request.candidate()
+                                        .map(name::equals)
+                                        .orElse(s.cluster().members().containsKey(name)));
+    }
+
+    private Move awaitStream() {
+        long since = s.memory().leader().streamAwaitedSince().orElse(s.now());
+        if (s.now() - since > STREAM_WAIT.toNanos()) {
+            return refuse(
+                    "%s: no candidate is streaming from this member, %s is not possible"
+                            .formatted(action, action));
+        }
+        return say(s, action + ": waiting until the candidate is streaming")
+                .because(Reasons.mine(s).unstreamed(STREAM_WAIT))
+                .withLeader(it -> it.withStreamAwaitedSince(OptionalLong.of(since)))
+                .lookAgainAfter(POLL);
+    }
+
+    private Move refuse(String why) {
+        return say(s, why)
+                .withLeader(it -> it.withStreamAwaitedSince(OptionalLong.empty()))
+                .clearingFailoverKey(s);
+    }
+
+    private static String capitalised(String text) {
+        return text.substring(0, 1).toUpperCase(Locale.ROOT) + text.substring(1);
+    }
+
+    /**
+     * The winner of the election clears the request. It keeps it while its promotion depends on it:
+     * in maintenance mode, and if the lease took so long that the election runs again.
+     */
+    static Step afterElection(Situation s, ClusterView electedIn) {
+        if (electedIn.failover().isEmpty() || electedIn.failoverVersion().isEmpty()) {
+            return Step.of(s.memory());
+        }
+        FailoverRequest request = electedIn.failover().get();
+        Version version = electedIn.failoverVersion().get();
+        boolean needed = Maintenance.isConfigured(s.settings());
+        if (request.forces(s.me().name()) && (needed || s.lease().found())) {
+            return Step.of(s.memory());
+        }
+        if (needed && request.candidate().equals(Optional.of(s.me().name()))) {
+            return Step.of(
+                    s.memory(),
+                    new Effect.Log("Updating failover key after acquiring leader lock..."),
+                    new Effect.RewriteFailover(
+                            FailoverRequest.of(Optional.empty(), request.candidate()), version));
+        }
+        return Step.of(
+                s.memory(),
+                new Effect.Log("Cleaning up failover key after acquiring leader lock..."),
+                new Effect.ClearFailover(version));
+    }
+}

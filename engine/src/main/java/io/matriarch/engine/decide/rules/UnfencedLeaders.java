@@ -1,0 +1,88 @@
+package io.matriarch.engine.decide.rules;
+
+import static io.matriarch.engine.decide.rules.Candidacy.LEADERLESS;
+import static io.matriarch.engine.decide.rules.Move.say;
+
+import io.matriarch.engine.decide.election.FormerLeader;
+import io.matriarch.engine.decide.state.Situation;
+import io.matriarch.engine.model.FailoverRequest;
+import io.matriarch.engine.model.Role;
+import io.matriarch.engine.model.ServerState;
+import io.matriarch.engine.model.Settings.SynchronousMode;
+import io.matriarch.engine.model.SyncState;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.UnaryOperator;
+
+/** The wait for a leader that was not fenced because of maintenance mode. */
+public final class UnfencedLeaders {
+
+    private UnfencedLeaders() {}
+
+    /**
+     * Empty if no such leader can acknowledge commits after this member's promotion.
+     *
+     * @param otherwise turns the move that waits into what this member does instead
+     */
+    public static Optional<Move> await(Situation s, UnaryOperator<Move> otherwise) {
+        FormerLeaders former = new FormerLeaders(s);
+        Set<String> names = new TreeSet<>(former.ledInPause());
+        names.removeIf(name -> isSynchronousStandbyOf(s, name));
+        // A failover to another member does not count: that member may be the one that writes.
+        if (names.isEmpty() || s.isForced(s.me().name()) || !StandbyCluster.lastLeaderWrote(s)) {
+            return Optional.empty();
+        }
+        Optional<List<Effect>> requests = former.requests(names, Set.of());
+        if (requests.isPresent()) {
+            return Optional.of(Candidacy.asking(s, requests.get()));
+        }
+        return names.stream()
+                .flatMap(name -> mayStillWrite(s, former.describe(name)).stream())
+                .findFirst()
+                .map(otherwise);
+    }
+
+    /** Every commit of that leader waits for this standby, so its promotion stops them. */
+    private static boolean isSynchronousStandbyOf(Situation s, String leader) {
+        List<SyncState> sets = s.recorded().syncSets();
+        return s.settings().synchronousMode() == SynchronousMode.ON
+                && !sets.isEmpty()
+                && sets.stream()
+                        .allMatch(
+                                set ->
+                                        set.leader().equals(Optional.of(leader))
+                                                && set.isVoter(s.me().name())
+                                                && set.quorum() == 0);
+    }
+
+    private static Optional<Move> mayStillWrite(Situation s, FormerLeader leader) {
+        boolean writes = leader.daemonMayWrite().orElse(leader.server() == ServerState.PRIMARY);
+        boolean stopped =
+                leader.server() == ServerState.DOWN
+                        || leader.server() == ServerState.STANDBY
+                                && !mayBePromoting(s, leader.name());
+        boolean unknown = leader.daemonMayWrite().isEmpty() && !stopped;
+        if (!writes && !unknown) {
+            return Optional.empty();
+        }
+        String state = writes ? "is running as a primary" : "does not respond";
+        String message =
+                "%s was the leader in maintenance mode and %s, so it may still accept writes. Make sure that its PostgreSQL is stopped, then run: matriarchctl failover %s --candidate %s"
+                        .formatted(leader.name(), state, s.me().scope(), s.me().name());
+        return Optional.of(
+                say(s, message)
+                        .because(Reasons.mine(s).mayWrite(leader.name(), state))
+                        .lookAgainAfter(LEADERLESS));
+    }
+
+    /** In maintenance mode, the request for a candidate stays in the DCS until it is promoted. */
+    private static boolean mayBePromoting(Situation s, String member) {
+        return s.cluster()
+                        .failover()
+                        .flatMap(FailoverRequest::candidate)
+                        .equals(Optional.of(member))
+                || s.member(member).role().equals(Optional.of(Role.PROMOTED));
+    }
+}

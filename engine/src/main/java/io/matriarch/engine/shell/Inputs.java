@@ -1,0 +1,132 @@
+package io.matriarch.engine.shell;
+
+import io.matriarch.engine.decide.loop.Event;
+import io.matriarch.engine.decide.state.LeaseBelief;
+import io.matriarch.engine.decide.state.Memory;
+import io.matriarch.engine.decide.state.Situation;
+import io.matriarch.engine.model.Settings;
+import io.matriarch.engine.port.ActionResult;
+import io.matriarch.engine.port.PeerPort;
+import io.matriarch.engine.port.PostgresAction;
+import io.matriarch.engine.port.PostgresPort;
+import io.matriarch.engine.port.Scheduler;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+
+/** The sources of what the HA loop observes. Each keeps its latest result, and reports changes. */
+final class Inputs {
+
+    /** A request to the DCS that takes longer may never end. */
+    private static final Duration UNRESPONSIVE = Duration.ofSeconds(1);
+
+    final Silence dcs;
+    final Configuration configuration;
+    final PeerPort members;
+    final Views views;
+    final Locals locals;
+    final HealthMonitor health;
+    final Peers peers;
+    final ActionSlot actions;
+
+    private final Ports ports;
+    private final Loop loop;
+
+    /**
+     * @param saved the dynamic configuration that the previous daemon had in effect
+     * @param onRead runs after each read of the DCS
+     * @param onTtl receives a new ttl before the DCS does
+     */
+    Inputs(
+            Ports ports,
+            Map<String, Object> saved,
+            Loop loop,
+            Runnable onRead,
+            Consumer<Duration> onTtl) {
+        this.ports = ports;
+        this.loop = loop;
+        Scheduler scheduler = ports.scheduler();
+        PostgresPort postgres = ports.postgres();
+        dcs = new Silence(scheduler, ports.dcs());
+        configuration = new Configuration(ports.options(), dcs, onTtl, saved);
+        members =
+                new ClusterPeers(
+                        ports.peers(),
+                        dcs.scope(),
+                        name -> configuration.options().configuredMembers().containsKey(name));
+        views = new Views(scheduler, dcs, () -> settings().retryTimeout(), onRead);
+        health = new HealthMonitor(scheduler, postgres::probe, this::settings, this::healthChanged);
+        locals = new Locals(scheduler, postgres, this::observed);
+        peers = new Peers(scheduler, members, postgres::probeServer, loop::cycleSoon);
+        actions = new ActionSlot(scheduler, postgres, locals::invalidate, this::finished);
+    }
+
+    Settings settings() {
+        return configuration.settings();
+    }
+
+    String memberName() {
+        return configuration.options().name();
+    }
+
+    /** No effect has made an observation stale. */
+    boolean areUpToDate() {
+        return views.settled() && locals.settled();
+    }
+
+    /** Another member may lead by now. If the DCS does not respond, the cycles go on without it. */
+    void discardView() {
+        OptionalLong since = dcs.since();
+        if (since.isPresent()
+                && ports.scheduler().nanos() - since.getAsLong() >= UNRESPONSIVE.toNanos()) {
+            views.forget();
+        } else {
+            views.invalidate();
+        }
+    }
+
+    Optional<Situation> situation(
+            LeaseBelief lease, boolean fencing, boolean hasPoolers, Memory memory) {
+        if (locals.current().isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                new Situation(
+                        configuration.options(),
+                        settings(),
+                        ports.scheduler().nanos(),
+                        ports.scheduler().wall(),
+                        views.current(),
+                        views.last(),
+                        views.withLeader(),
+                        dcs.since(),
+                        lease,
+                        locals.current().get(),
+                        locals.currentAt(),
+                        health.health(),
+                        actions.running(),
+                        fencing,
+                        peers.answers(),
+                        peers.servers(),
+                        ports.postgres().formerMembers(),
+                        hasPoolers,
+                        memory));
+    }
+
+    private void observed() {
+        health.observed(locals.current().orElseThrow());
+        loop.cycleSoon();
+    }
+
+    private void healthChanged() {
+        loop.updateReport();
+        loop.cycleSoon();
+    }
+
+    private void finished(PostgresAction action, ActionResult result) {
+        loop.send(new Event.ActionFinished(loop.situation().orElseThrow(), action, result));
+        locals.invalidate();
+    }
+}

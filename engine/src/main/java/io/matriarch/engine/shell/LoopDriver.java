@@ -1,0 +1,259 @@
+package io.matriarch.engine.shell;
+
+import io.matriarch.engine.decide.loop.Event;
+import io.matriarch.engine.decide.loop.HaLoop;
+import io.matriarch.engine.decide.loop.Safety;
+import io.matriarch.engine.decide.loop.Step;
+import io.matriarch.engine.decide.rules.Effect;
+import io.matriarch.engine.decide.rules.Failsafe;
+import io.matriarch.engine.decide.state.Memory;
+import io.matriarch.engine.decide.state.Situation;
+import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.Settings;
+import io.matriarch.engine.model.Term;
+import io.matriarch.engine.port.LocalState;
+import io.matriarch.engine.port.PostgresPort;
+import io.matriarch.engine.port.Scheduler;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ForkJoinPool;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs the core on one thread: it holds the memory, passes each event to {@link HaLoop#step}, and
+ * has the effects carried out. A cycle waits until stale observations have been repeated, unless a
+ * safety rule is urgent.
+ */
+final class LoopDriver implements Loop {
+
+    private static final Logger LOG = LoggerFactory.getLogger(HaMember.class);
+
+    private static final Duration RETRY = Duration.ofSeconds(1);
+
+    final Inputs inputs;
+    final LeaseGuard lease;
+    final EffectRunner effects;
+    final ReportCache reports;
+    final ProblemMonitor problems;
+    final Explainer explainer;
+    final CompletableFuture<Ended> ended = new CompletableFuture<>();
+
+    private final Scheduler scheduler;
+    private final PostgresPort postgres;
+    private final Optional<Settings> savedSettings;
+    private final Naps timers;
+    private final StoreTerms leaseLog;
+    private final FailsafeKey failsafeKey;
+    private final Bookkeeper books;
+    private final DecisionLog log = new DecisionLog();
+
+    private Memory memory = Memory.START;
+    private boolean started;
+    private boolean cycleQueued;
+
+    /** Takes effect after the last member key has been sent. */
+    private Optional<Ended> exit = Optional.empty();
+
+    LoopDriver(Ports ports) {
+        scheduler = ports.scheduler();
+        postgres = ports.postgres();
+        Map<String, Object> saved = postgres.rememberedConfiguration();
+        inputs = new Inputs(ports, saved, this, this::dcsRead, this::ttlChanged);
+        savedSettings = Optional.of(inputs.settings()).filter(any -> !saved.isEmpty());
+        timers = new Naps(scheduler, inputs::settings, this::poll, inputs.locals::refresh);
+        leaseLog =
+                new StoreTerms(
+                        scheduler,
+                        inputs.dcs::traits,
+                        () -> inputs.settings().ttl(),
+                        () -> inputs.settings().loopWait());
+        failsafeKey =
+                new FailsafeKey(scheduler, postgres, inputs.configuration, this::writeFailsafeKey);
+        books =
+                new Bookkeeper(
+                        scheduler,
+                        inputs.dcs,
+                        postgres,
+                        inputs.configuration,
+                        failsafeKey,
+                        inputs.views::published,
+                        new TermAnnouncer(postgres, this::announced),
+                        this::cycleSoon);
+        lease = new LeaseGuard(ports, inputs, books, failsafeKey, this);
+        effects = new EffectRunner(ports, inputs, lease, books, this);
+        reports = new ReportCache(scheduler, inputs);
+        problems =
+                new ProblemMonitor(
+                        scheduler,
+                        ForkJoinPool.commonPool(),
+                        inputs.members,
+                        postgres,
+                        this::situation,
+                        new ProblemMonitor.DcsErrors(
+                                inputs.views::failure, books::publishingFailure));
+        explainer =
+                new Explainer(
+                        scheduler,
+                        inputs.members,
+                        postgres,
+                        this::situation,
+                        ports.journal(),
+                        problems);
+        updateReport();
+    }
+
+    void start() {
+        started = true;
+        send(
+                new Event.Started(
+                        postgres.memberId(),
+                        inputs.dcs.scope().path(),
+                        postgres.inheritedTerm(),
+                        postgres.inheritedAgreement(),
+                        savedSettings));
+        postgres.inheritedLease().ifPresent(end -> lease.keeper.inherit(inputs.memberName(), end));
+        inputs.health.start();
+        poll();
+    }
+
+    @Override
+    public void send(Event event) {
+        Step step = HaLoop.step(memory, event);
+        memory = step.memory();
+        Optional<Situation> basis =
+                event instanceof Event.Observed e ? Optional.of(e.situation()) : Optional.empty();
+        for (Effect effect : step.effects()) {
+            effects.run(effect, basis, () -> step.decision().ifPresent(log::succeeded));
+        }
+        if (step.decision().isPresent()) {
+            log.decided(basis.orElseThrow(), step.decision().get());
+            explainer.note(basis.orElseThrow(), step.decision().get());
+        }
+    }
+
+    @Override
+    public void cycleSoon() {
+        if (!cycleQueued) {
+            cycleQueued = true;
+            scheduler.execute(this::cycleIfReady);
+        }
+    }
+
+    private void cycleIfReady() {
+        cycleQueued = false;
+        if (!started || ended.isDone() || inputs.locals.current().isEmpty()) {
+            return;
+        }
+        lease.dropUnusedInheritedLease();
+        boolean urgent = isUrgent();
+        if (!urgent && !inputs.areUpToDate()) {
+            return;
+        }
+        try {
+            cycle(urgent);
+        } catch (RuntimeException e) {
+            // The loop goes on, but the cycle does not count. If all fail, the lease expires.
+            LOG.error("Unexpected exception raised, please report it as a BUG", e);
+            timers.sleep(RETRY, isPrimaryWithLease());
+        } finally {
+            exit.ifPresent(ended::complete);
+        }
+    }
+
+    private void cycle(boolean urgent) {
+        lease.beforeCycle();
+        Situation s = situation().orElseThrow();
+        send(new Event.Cycle(s, postgres.slotsAwaitingRestart()));
+        if (!postgres.memberId().equals(memory.terms().memberId())) {
+            send(new Event.DataReplaced(postgres.memberId()));
+        }
+        if (urgent && inputs.locals.settled() && isUrgent()) {
+            // The safety rules have acted on the lost lease.
+            lease.keeper.forget();
+            inputs.discardView();
+        }
+        Bookkeeper.Entry entry =
+                new Bookkeeper.Entry(
+                        s.withMemory(memory),
+                        lease.belief().proven(scheduler.nanos()),
+                        lease.keeper.isLeftToExpire(),
+                        inputs.actions.running(),
+                        exit.isPresent());
+        books.after(entry);
+        if (books.owesSite(entry)) {
+            lease.keeper.renewPaced();
+        }
+        timers.sleep(log.last().nextWake(), isPrimaryWithLease());
+        timers.awaitProof(
+                lease.isFencing() ? OptionalLong.empty() : memory.leader().unprovenSince());
+        updateReport();
+        lease.afterCycle();
+    }
+
+    private boolean isUrgent() {
+        return Safety.isUrgent(situation().orElseThrow());
+    }
+
+    private boolean isPrimaryWithLease() {
+        return lease.belief().held()
+                && inputs.locals.current().filter(LocalState::takesWrites).isPresent();
+    }
+
+    @Override
+    public void poll() {
+        if (started && !ended.isDone()) {
+            timers.looked();
+            inputs.views.refresh();
+            inputs.locals.refresh();
+        }
+    }
+
+    @Override
+    public Optional<Situation> situation() {
+        return inputs.situation(
+                lease.belief(), lease.isFencing(), effects.poolers.isConfigured(), memory);
+    }
+
+    @Override
+    public void updateReport() {
+        reports.update(situation(), lease.belief(), log.last(), timers.nextRun());
+    }
+
+    @Override
+    public void exit(Ended end) {
+        exit = Optional.of(end);
+        lease.end();
+    }
+
+    private void dcsRead() {
+        if (inputs.views.current().isPresent()) {
+            ClusterView view = inputs.views.current().get();
+            inputs.peers.viewed(view, inputs.memberName());
+            books.viewed(view);
+            failsafeKey.see(view, situation().filter(Failsafe::maintainsKey).isPresent());
+            leaseLog.look();
+        }
+        cycleSoon();
+    }
+
+    private void ttlChanged(Duration ttl) {
+        lease.keeper.relyAtMost(ttl);
+    }
+
+    private void announced(Term term) {
+        send(new Event.TermAnnounced(term));
+        cycleSoon();
+    }
+
+    /** The key is written with a renewal, and counts once a read has shown it. */
+    private void writeFailsafeKey() {
+        if (lease.belief().held()) {
+            lease.keeper.renewPaced();
+            scheduler.after(RETRY, this::poll);
+        }
+    }
+}
