@@ -3,6 +3,7 @@ package io.matriarch.engine.simulation;
 import io.matriarch.engine.decide.rules.Effect;
 import io.matriarch.engine.model.Tags;
 import io.matriarch.engine.port.PeerPort;
+import io.matriarch.engine.port.PoolerPort;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.PostgresPort;
 import io.matriarch.engine.port.StorePort;
@@ -24,6 +25,7 @@ final class Cluster implements Observer {
     private final Network network;
     private final Fleet fleet;
     private final StoreService store;
+    private final ModelPoolers poolers;
     private final ManagedMember.Factory factory;
     private final Wrapping wrapping;
     private final boolean drifting;
@@ -44,6 +46,10 @@ final class Cluster implements Observer {
         }
 
         default PeerPort peers(Node node, PeerPort port) {
+            return port;
+        }
+
+        default PoolerPort poolers(PoolerPort port) {
             return port;
         }
 
@@ -76,6 +82,7 @@ final class Cluster implements Observer {
         this.wrapping = wrapping;
         this.drifting = drifting;
         this.network = new Network(world);
+        this.poolers = new ModelPoolers(world);
         this.fleet = new Fleet(world, network, bytesPerSecond);
         this.store = new StoreService(world, scope);
         store.onRecovery(() -> nodes.values().forEach(Node::storeReconnected));
@@ -123,6 +130,14 @@ final class Cluster implements Observer {
 
     StoreService store() {
         return store;
+    }
+
+    ModelPoolers poolers() {
+        return poolers;
+    }
+
+    PoolerPort wrap(PoolerPort port) {
+        return wrapping.poolers(port);
     }
 
     ManagedMember.Factory factory() {

@@ -151,6 +151,9 @@ final class FaultKinds {
     private static List<FaultKind> operator() {
         return List.of(
                 of("switchover MEMBER MEMBER", c -> c.faults().request(c.node(), c.secondNode())),
+                of("add-poolers", c -> c.cluster().poolers().configure()),
+                of("busy-poolers", c -> c.cluster().poolers().setBusy(true))
+                        .endedBy(c -> c.cluster().poolers().setBusy(false)),
                 of("switchover-from MEMBER", c -> c.faults().requestSwitchoverFrom(c.node())),
                 of("failover-to MEMBER", c -> c.faults().requestFailoverTo(c.node())),
                 of("pause", c -> c.faults().pause(true))

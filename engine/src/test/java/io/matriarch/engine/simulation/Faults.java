@@ -263,6 +263,7 @@ final class Faults {
         timing = timing.without("standby_cluster");
         cluster.fleet().settle();
         cluster.network().mendAll();
+        cluster.poolers().setBusy(false);
         cluster.store().prolongLeases(Duration.ZERO);
         cluster.store().set(StoreService.State.HEALTHY);
         pause(false);

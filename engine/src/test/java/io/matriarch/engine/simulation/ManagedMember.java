@@ -4,6 +4,7 @@ import io.matriarch.engine.port.FailsafeQuestion;
 import io.matriarch.engine.port.MemberControl;
 import io.matriarch.engine.port.MemberOptions;
 import io.matriarch.engine.port.PeerPort;
+import io.matriarch.engine.port.PoolerPort;
 import io.matriarch.engine.port.PostgresPort;
 import io.matriarch.engine.port.Scheduler;
 import io.matriarch.engine.port.StorePort;
@@ -17,6 +18,9 @@ import java.util.function.Consumer;
 /** A daemon under test: the real shell, a model of the peer, or one that a test scripts. */
 interface ManagedMember {
     void start();
+
+    /** Only Matriarch pauses poolers. */
+    default void usePoolers(PoolerPort poolers) {}
 
     /** Completes when the daemon has ended, by order or by its own decision. */
     CompletionStage<Ended> ended();

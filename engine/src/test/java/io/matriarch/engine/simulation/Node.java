@@ -221,6 +221,8 @@ final class Node {
                         storePort,
                         postgresPort,
                         cluster.wrap(this, new ModelPeers(world, cluster, this, lane)));
+        ModelPoolers.Port poolers = cluster.poolers().portOf(this, lane);
+        member.usePoolers(cluster.wrap(poolers));
         store.listen(member::storeChanged);
         postgres.listen(member::postgresChanged);
         life = Optional.of(new Life(lane, store, postgres, member));
@@ -231,6 +233,7 @@ final class Node {
                             world.trace(name, "daemon ended: " + why);
                             lane.kill();
                             changedAt = world.nanos();
+                            poolers.daemonExited();
                             heed(why.message());
                         });
         lane.afterEach(() -> lookAt(member));

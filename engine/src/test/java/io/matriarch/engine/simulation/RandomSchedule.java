@@ -57,6 +57,7 @@ final class RandomSchedule {
         if (setup.walArchive()) {
             new ArchiveFaults(cluster, generator, setup.noise()).plan(duration);
         }
+        planPoolers(duration);
         generator.runFor(duration);
         generator.inject(FaultKinds.END);
     }
@@ -70,6 +71,19 @@ final class RandomSchedule {
             generator.later(own.between(0, duration * 2 / 3), maintenance::injectOne);
         }
         return 2 * count;
+    }
+
+    /** One seed in five has poolers, and a restart of the primary that uses them. */
+    private void planPoolers(long duration) {
+        RandomStream own = new RandomStream(setup.noise(), "poolers");
+        if (own.chance(0.2)) {
+            generator.inject("add-poolers");
+            generator.later(
+                    own.between(0, duration), () -> generator.injectFor(40_000, "busy-poolers"));
+            generator.later(
+                    own.between(0, duration),
+                    () -> generator.withPrimary(node -> generator.inject("restart", node)));
+        }
     }
 
     private void interruptBootstrap() {

@@ -2,6 +2,8 @@ package io.matriarch.engine.simulation;
 
 import io.matriarch.engine.port.Journal;
 import io.matriarch.engine.port.MemberControl;
+import io.matriarch.engine.port.PoolerControl;
+import io.matriarch.engine.port.PoolerPort;
 import io.matriarch.engine.shell.Ended;
 import io.matriarch.engine.shell.HaMember;
 import io.matriarch.spi.EntryKind;
@@ -51,5 +53,10 @@ final class RealMember implements ManagedMember {
     @Override
     public void postgresChanged(String why) {
         member.changed(why);
+    }
+
+    @Override
+    public void usePoolers(PoolerPort poolers) {
+        member.usePoolers(poolers, PoolerControl.NONE);
     }
 }
