@@ -40,6 +40,7 @@ final class ArchitectureRules {
         made.addLayouts();
         made.addPurity();
         made.addShape();
+        made.rules.putAll(HaLoopRules.forRoot(root));
         return made.rules;
     }
 

@@ -88,6 +88,17 @@ class ArchitectureTest {
                             Set.of("engine.codec.LooksAtTheClock", "engine.shell.Sleeps")),
                     Map.entry("leases know no wall clock", Set.of("dcs.raft.ReadsTheWallClock")),
                     Map.entry("the shell starts no thread", Set.of("engine.shell.Sleeps")),
+                    Map.entry(
+                            "only the core changes its memory", Set.of("engine.shell.HoldsPolicy")),
+                    Map.entry(
+                            "maintenance mode is decided in one place",
+                            Set.of("engine.shell.HoldsPolicy")),
+                    Map.entry(
+                            "standby-cluster mode is decided in one place",
+                            Set.of("engine.shell.HoldsPolicy")),
+                    Map.entry(
+                            "the shell's adapters do not know the loop",
+                            Set.of("engine.shell.HoldsPolicy")),
                     Map.entry("one caller of ServiceLoader", Set.of("daemon.LoadsPlugins")),
                     Map.entry(
                             "jqwik can be replaced: one package uses it",
