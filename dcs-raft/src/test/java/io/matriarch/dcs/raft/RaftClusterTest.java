@@ -40,7 +40,6 @@ import org.junit.jupiter.api.Test;
 @Tag("real")
 @Tag("long")
 class RaftClusterTest {
-    private static final int WRITERS = 16;
 
     private RaftCluster cluster;
     private Dcs a;
@@ -331,15 +330,10 @@ class RaftClusterTest {
     void manyEntriesAreFoldedIntoSnapshotsAndAMemberThatWasAwayGetsOne() throws Exception {
         cluster.kill(2);
         String text = "x".repeat(1000);
-        ExecutorService writers = Executors.newFixedThreadPool(WRITERS);
-        List<Future<?>> writes = new ArrayList<>();
+        // One writer: each write is a compare-and-set, so busy writers of one key starve each
+        // other.
         for (int n = 0; n < 9000; n++) {
-            String next = n + text;
-            writes.add(writers.submit(() -> put(next)));
-        }
-        writers.shutdown();
-        for (Future<?> write : writes) {
-            write.get();
+            put(n + text);
         }
         assertThat(size(cluster.data(0))).as("bytes of the log").isLessThan(9_000_000L);
         cluster.restart(2);
