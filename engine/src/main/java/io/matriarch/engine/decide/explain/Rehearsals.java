@@ -66,10 +66,7 @@ public final class Rehearsals {
                             obstacle.map(List::of).orElse(List.of()),
                             runner.warning()));
         }
-        HaState state = HaState.of(leaders);
-        if (!Switchover.STATES.contains(state)) {
-            return refused(leader + " cannot hand over now: " + state.description(), prospects);
-        }
+
         Optional<Move> move = Switchover.next(leaders);
         boolean possible = move.filter(Rehearsals::handsOver).isPresent();
         if (!possible) {
@@ -86,7 +83,8 @@ public final class Rehearsals {
                                 ? " would become the standby leader, and "
                                 : " would be promoted, and ")
                         + leader
-                        + " would follow it";
+                        + " would follow it"
+                        + delay(leaders);
         return request.leader().isPresent()
                 ? new Rehearsal(
                         true,
@@ -100,6 +98,14 @@ public final class Rehearsals {
                         missing(prospects),
                         loss(prospects) + "; a switchover would wait until it has all WAL",
                         prospects);
+    }
+
+    /** A request waits for a running action, unless PostgreSQL hangs. */
+    private static String delay(Situation leader) {
+        return HaState.of(leader) == HaState.BUSY && !leader.health().isHung()
+                ? ". The request would first wait for the running action: "
+                        + leader.action().orElseThrow().action().title()
+                : "";
     }
 
     private static boolean handsOver(Move move) {

@@ -26,7 +26,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 
 /**
  * What the leader does about a switchover or a manual failover in the {@code /failover} key. It
@@ -34,10 +33,6 @@ import java.util.Set;
  * HandingOver}.
  */
 public final class Switchover {
-
-    /** The states in which a leader begins a switchover. In the others, the request waits. */
-    public static final Set<HaState> STATES =
-            Set.of(HaState.LEADING, HaState.STANDBY_LEADER, HaState.UNRESPONSIVE);
 
     private static final Duration POLL = Duration.ofMillis(100);
 

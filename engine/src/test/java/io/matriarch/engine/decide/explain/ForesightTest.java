@@ -12,6 +12,7 @@ import io.matriarch.engine.model.Reason.Kind;
 import io.matriarch.engine.model.Rehearsal;
 import io.matriarch.engine.model.RoleChange;
 import io.matriarch.engine.model.StandbyNames;
+import io.matriarch.engine.port.PostgresAction;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -256,6 +257,17 @@ class ForesightTest {
         return Rehearsals.of(
                 situations.now(),
                 FailoverRequest.of(Optional.ofNullable(from), Optional.ofNullable(to)));
+    }
+
+    @Test
+    void aDryRunOnABusyLeaderNamesTheActionThatItWouldWaitFor() {
+        Situations busy =
+                leading().doing(new PostgresAction.Restart(Duration.ZERO), Optional.empty());
+
+        Rehearsal dryRun = rehearse(busy, "a", "b");
+
+        assertThat(dryRun.possible()).isTrue();
+        assertThat(dryRun.sentence()).endsWith("first wait for the running action: restart");
     }
 
     @Test
