@@ -1,7 +1,6 @@
 /**
- * Observe, decide, act: the event-driven shell around {@link
- * io.matriarch.engine.decide.rules.Decider}. All state is confined to the decision lane that the
- * {@link io.matriarch.engine.port.Scheduler} provides; no thread is created here and nothing
- * blocks, so the simulator runs this very code in virtual time.
+ * The I/O and timers around {@link io.matriarch.engine.decide.loop.HaLoop}. All state is confined
+ * to the thread of the {@link io.matriarch.engine.port.Scheduler}. Nothing here starts a thread or
+ * blocks, so the simulator can run this code in virtual time.
  */
 package io.matriarch.engine.shell;

@@ -8,12 +8,12 @@ import java.util.List;
 
 /**
  * The states of a member. Each cycle derives the state from what it observes, so a restarted daemon
- * finds it again. Each state has its rules in the class of the same name.
+ * finds it again. Each state but {@code FENCING} has its rules in the class of the same name.
  */
 public enum HaState {
     FENCING("PostgreSQL is being stopped by force", List.of()),
     HANDING_OVER(
-            "the leader stops its primary on request, and releases the lease when a successor has all WAL",
+            "the leader pauses the poolers for a planned stop, or stops its primary to release the lease",
             HandingOver.RULES),
     BUSY("an action on PostgreSQL is running", Busy.RULES),
     SHUTTING_DOWN("the daemon is shutting down, and has nothing to hand over", ShuttingDown.RULES),
@@ -27,7 +27,9 @@ public enum HaState {
     PROMOTING("the member holds the lease, and still runs a standby", Promoting.RULES),
     STANDBY_LEADER("the member holds the lease of a standby cluster", StandbyLeader.RULES),
     CAMPAIGNING("PostgreSQL is running, and no member holds the lease", Campaigning.RULES),
-    FOLLOWING("PostgreSQL is running, and another member holds the lease", Following.RULES);
+    FOLLOWING(
+            "PostgreSQL is running, and the lease is taken, but not confirmed for this member",
+            Following.RULES);
 
     private final String description;
     private final List<Rule> rules;
@@ -77,7 +79,7 @@ public enum HaState {
         return description;
     }
 
-    /** The rules that follow the {@link CommonRules}. The last one always decides. */
+    /** The rules that follow the {@link CommonRules}. The last one, if any, always decides. */
     public List<Rule> rules() {
         return rules;
     }

@@ -30,6 +30,8 @@ import java.util.Set;
  *   <li>It releases the lease as soon as a successor has all WAL (205, 600 or 305).
  *   <li>If none has, a switchover starts the primary again, and a shutdown lets the lease expire.
  * </ol>
+ *
+ * <p>A restart of the primary shares only the first step.
  */
 final class HandingOver {
 

@@ -5,7 +5,6 @@ import static io.matriarch.engine.decide.rules.Move.say;
 import io.matriarch.engine.decide.rules.Effect;
 import io.matriarch.engine.decide.rules.Maintenance;
 import io.matriarch.engine.decide.rules.Move;
-import io.matriarch.engine.decide.state.Order;
 import io.matriarch.engine.decide.state.PoolerPause;
 import io.matriarch.engine.decide.state.PoolerPause.Phase;
 import io.matriarch.engine.decide.state.PoolerPause.Purpose;
@@ -33,21 +32,15 @@ final class PlannedStop {
             return stop;
         }
         if (current.isEmpty()) {
-            return pause(s, purpose, waiting(s, purpose));
+            return pause(s, purpose);
         }
         PoolerPause pause = current.get();
-        if (pause.purpose() != purpose) {
-            // A restart or a shutdown goes before a switchover.
-            return purpose == Purpose.SWITCHOVER
-                    ? waiting(s, pause.purpose())
-                    : pause(s, purpose, waiting(s, purpose).then(new Effect.ResumePoolers(false)));
+        if (pause.isPausing()) {
+            return waiting(s, pause.purpose());
         }
-        return switch (pause.phase()) {
-            case PAUSING -> waiting(s, purpose);
-            case FAILED -> refuse(s, pause);
-            case PAUSED, STOPPING ->
-                    stop.withRequests(it -> it.withPause(Optional.of(pause.stopping())));
-        };
+        return pause.phase() == Phase.FAILED
+                ? refuse(s, pause)
+                : stop.withRequests(it -> it.withPause(Optional.of(pause.stopping())));
     }
 
     /** Runs before the rules of each cycle, so that no rule can leave the poolers paused. */
@@ -78,6 +71,7 @@ final class PlannedStop {
         return s.primary() && !s.fencing() && !s.health().isHung();
     }
 
+    /** A shutdown replaces a restart, and both go before a switchover. */
     private static boolean isRequested(Situation s, PoolerPause pause) {
         return switch (pause.purpose()) {
             case SWITCHOVER ->
@@ -85,22 +79,19 @@ final class PlannedStop {
                             && s.view()
                                     .flatMap(ClusterView::failoverVersion)
                                     .equals(pause.request())
-                            && !Switchover.isOnHold(s);
-            case RESTART ->
-                    s.memory()
-                            .requests()
-                            .pending()
-                            .filter(it -> it.order() instanceof Order.Restart)
-                            .isPresent();
+                            && !Switchover.isOnHold(s)
+                            && s.memory().requests().isFree();
+            case RESTART -> s.memory().requests().hasRestart();
             case SHUTDOWN -> !Maintenance.leavesPostgresToOperator(s);
         };
     }
 
     /** A daemon shuts down even if a pooler cannot be paused. */
-    private static Move pause(Situation s, Purpose purpose, Move waiting) {
+    private static Move pause(Situation s, Purpose purpose) {
         Optional<Version> request = s.view().flatMap(ClusterView::failoverVersion);
         PoolerPause pause = new PoolerPause(purpose, request, s.wall(), Phase.PAUSING, "");
-        return waiting.then(new Effect.PausePoolers(purpose != Purpose.SHUTDOWN))
+        return waiting(s, purpose)
+                .then(new Effect.PausePoolers(purpose != Purpose.SHUTDOWN))
                 .withRequests(it -> it.withPause(Optional.of(pause)));
     }
 

@@ -37,7 +37,8 @@ final class Requests {
             String busy = e.running().map(a -> a.action().title()).orElse("restart");
             return Step.of(memory, new Effect.Respond(e.id(), 503, busy + " already in progress"));
         }
-        return complete(memory, 503, "restart failed")
+        boolean restarts = memory.requests().hasRestart();
+        return complete(memory, 503, restarts ? "restart failed" : "replaced by a later request")
                 .then(free -> Step.of(accept(free, e.id(), e.order()), new Effect.Poll()));
     }
 

@@ -46,6 +46,10 @@ public record RequestMemory(
         return pause.filter(it -> it.purpose() == purpose && it.isPausing()).isPresent();
     }
 
+    public boolean hasRestart() {
+        return pending.filter(it -> it.order() instanceof Order.Restart).isPresent();
+    }
+
     /** Whether another request can be accepted. */
     public boolean isFree() {
         return pending.isEmpty() && !shutdown;

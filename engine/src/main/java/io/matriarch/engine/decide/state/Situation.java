@@ -100,7 +100,7 @@ public record Situation(
                 .orElse(true);
     }
 
-    /** The view; only rules below the store rules may ask. */
+    /** The view. Call it only where the DCS is known to be reachable. */
     public ClusterView cluster() {
         return view.orElseThrow();
     }

@@ -200,4 +200,13 @@ class PlannedStopTest {
         assertThat(cycle(shutdown().paused()).effects()).containsExactly(new Effect.Exit(0, ""));
         assertThat(calls).containsExactly("try to pause", "cancel");
     }
+
+    @Test
+    void anExitInMaintenanceModeEndsThePauseOfASwitchover() {
+        cycle(switchover().paused());
+
+        assertThat(cycle(switchover().paused().ordered(new Order.Shutdown())).rule())
+                .isEqualTo(301);
+        assertThat(calls).containsExactly("pause", "cancel");
+    }
 }
