@@ -27,7 +27,9 @@ import java.util.Set;
  * <ol>
  *   <li>It pauses the poolers, if there are any. Meanwhile the rules of {@link Leading} go on.
  *   <li>It stops PostgreSQL cleanly (rule 805 or 303), and keeps the lease (207).
- *   <li>It releases the lease as soon as a successor has all WAL (205, 600 or 305).
+ *   <li>It releases the lease as soon as a successor has all WAL (205, 600 or 305): a member that
+ *       would win the election reports the position of the shutdown checkpoint. A manual failover
+ *       does not wait for that.
  *   <li>If none has, a switchover starts the primary again, and a shutdown lets the lease expire.
  * </ol>
  *
@@ -51,17 +53,17 @@ final class HandingOver {
         rule(205, "PostgreSQL has shut down cleanly and is still archiving: release the lease as soon as a candidate has all WAL",
             s -> s.cleanShutdown().isPresent() && s.view().isPresent(),
             HandingOver::releaseWhileArchiving),
-        Busy.AWAIT_AS_LEADER,
-        ShuttingDown.LEAVE_SYNCHRONOUS_SET,
-        ShuttingDown.STOP_POSTGRES,
+        Busy.AWAIT_AS_LEADER, // 207
+        ShuttingDown.LEAVE_SYNCHRONOUS_SET, // 302
+        ShuttingDown.STOP_POSTGRES, // 303
         rule(305, "The leader's daemon is shutting down and PostgreSQL has stopped: release the lease unless that risks data loss",
             s -> s.ordered(Order.Shutdown.class), HandingOver::releaseOrLetExpire),
         rule(600, "The primary was stopped for a switchover or failover: release the lease, or start again if a switchover would lose WAL",
             s -> !s.local().postmasterAlive(), HandingOver::releaseOrStartAgain),
-        Leading.BEGIN_TERM,
-        Leading.UPDATE_SYNCHRONOUS_SET,
-        Leading.SWITCH_OVER,
-        Leading.CHECK_ISOLATION,
+        Leading.BEGIN_TERM, // 702
+        Leading.UPDATE_SYNCHRONOUS_SET, // 804
+        Leading.SWITCH_OVER, // 805
+        Leading.CHECK_ISOLATION, // 817
         rule(818, "The poolers are being paused for a restart or a shutdown: keep leading and wait",
             s -> say(s, "waiting for the poolers to pause").lookAgainSoon()));
     // spotless:on
@@ -97,7 +99,7 @@ final class HandingOver {
     }
 
     private static Move releaseOrStartAgain(Situation s) {
-        Check successor = Handovers.everythingIsElsewhere(s);
+        Check successor = Handovers.mayReleaseLease(s);
         if (successor instanceof Check.Yes) {
             return release(
                     s, "releasing the leader key after stopping PostgreSQL for a switchover");
@@ -143,7 +145,7 @@ final class HandingOver {
             return new Check.Yes();
         }
         if (s.view().isPresent() && s.othersMayLead()) {
-            return Handovers.everythingIsElsewhere(s);
+            return Handovers.mayReleaseLease(s);
         }
         return s.view().isPresent() && s.postgresChangedWithin(RECENT_READ)
                 ? new Check.Ask(Set.of())

@@ -71,7 +71,11 @@ public final class Safety {
                 || s.lease().state() == LeaseBelief.State.INHERITED && isLeaseEnding(s);
     }
 
-    /** The lease is about to expire. A server in an unknown state counts as accepting writes. */
+    /**
+     * The lease is about to expire. A server in an unknown state counts as accepting writes.
+     *
+     * @param observed no action has changed PostgreSQL since its last observation
+     */
     static Step atDeadline(Situation s, boolean observed) {
         if (s.fencing()) {
             return Step.of(s.memory());

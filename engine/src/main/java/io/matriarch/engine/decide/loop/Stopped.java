@@ -19,6 +19,10 @@ import java.util.List;
 /**
  * PostgreSQL is stopped, and this member does not hold the lease. It compares its timeline with the
  * leader's (615), runs pg_rewind if it has diverged (617), and starts as a standby (625).
+ *
+ * <p>The comparison is an action of {@code postgres.rewind}: a rewind is needed if the local WAL is
+ * not part of the leader's history. It is possible with {@code use_pg_rewind}, and data checksums
+ * or {@code wal_log_hints}. After a failure, {@code s.due()} tells when to try again.
  */
 final class Stopped {
 
@@ -41,20 +45,20 @@ final class Stopped {
             Rewinds::needsCrashRecovery,
             s -> say(s, "doing crash recovery in a single user mode").start(new PostgresAction.CrashRecovery(Floors.beforeCrashRecovery(s)))),
         rule(614, "The new leader has not finished its promotion: wait",
-            s -> hasLeader(s) && !isLeaderPromoted(s) && wasPrimary(s) && s.postgresChangedWithin(SUCCESSOR_WAIT),
+            s -> hasOtherLeader(s) && !isLeaderPromoted(s) && wasPrimary(s) && s.postgresChangedWithin(SUCCESSOR_WAIT),
             s -> say(s, "waiting for the leader to finish its promotion").lookAgainAfter(POLL)),
         rule(615, "The stopped server may have diverged from the leader: compare their timelines",
-            s -> hasLeader(s) && isLeaderPromoted(s) && isCheckDue(s),
+            s -> hasOtherLeader(s) && isLeaderPromoted(s) && isCheckDue(s),
             s -> Rewinds.check(s).lookAgainSoon()),
         rule(617, "The stopped server has diverged from the leader: run pg_rewind",
-            s -> hasLeader(s) && shouldRewind(s) && s.due(),
+            s -> hasOtherLeader(s) && shouldRewind(s) && s.due(),
             s -> Rewinds.rewind(s).lookAgainSoon()),
         rule(619, "The server has diverged, cannot be rewound, and its data directory may be removed: reinitialize it",
-            s -> hasLeader(s) && mayReinitialize(s) && s.due(), Rewinds::reinitialize),
+            s -> hasOtherLeader(s) && mayReinitialize(s) && s.due(), Rewinds::reinitialize),
         rule(620, "A timeline check or a rewind is waiting to be retried: leave PostgreSQL stopped",
-            s -> hasLeader(s) && !s.due() && hasStepToRetry(s), Rewinds::awaitRetry),
+            s -> hasOtherLeader(s) && !s.due() && hasStepToRetry(s), Rewinds::awaitRetry),
         rule(622, "The server has diverged, and can be neither rewound nor reinitialized automatically: leave it stopped",
-            s -> hasLeader(s) && Rewinds.isNeeded(s),
+            s -> hasOtherLeader(s) && Rewinds.isNeeded(s),
             s -> say(s, "PostgreSQL stays stopped: " + Rewinds.advice(s))),
         rule(625, "PostgreSQL is stopped: start it as a standby",
             s -> Upstreams.startStandby(s, Upstreams.wanted(s), "starting as a secondary")));
@@ -80,7 +84,7 @@ final class Stopped {
         return !s.local().standbyConfigured();
     }
 
-    private static boolean hasLeader(Situation s) {
+    private static boolean hasOtherLeader(Situation s) {
         return s.namesOtherLeader() && Upstreams.origin(s).isPresent();
     }
 

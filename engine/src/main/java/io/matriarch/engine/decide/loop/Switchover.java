@@ -67,7 +67,9 @@ public final class Switchover {
     }
 
     private Move next() {
-        return awaitSchedule().or(() -> objection().map(this::refuse)).orElseGet(this::demote);
+        return awaitSchedule()
+                .or(() -> objection().map(this::refuse))
+                .orElseGet(this::checkCandidateAndStop);
     }
 
     /** Empty if the request is due. */
@@ -119,7 +121,7 @@ public final class Switchover {
         return Optional.empty();
     }
 
-    private Move demote() {
+    private Move checkCandidateAndStop() {
         Check candidate = Candidates.forHandover(s).asRequested(Optional.empty());
         if (candidate instanceof Check.Ask) {
             return say(s, action + ": checking the candidates")

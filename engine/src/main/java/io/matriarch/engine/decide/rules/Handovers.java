@@ -58,7 +58,7 @@ public final class Handovers {
      * manual failover accepts a loss. Not so when the daemon ends: the request that it sees may
      * have been carried out or refused.
      */
-    public static Check everythingIsElsewhere(Situation s) {
+    public static Check mayReleaseLease(Situation s) {
         if (acceptsLoss(s) && !s.ordered(Order.Shutdown.class)) {
             return new Check.Yes();
         }
