@@ -262,6 +262,11 @@ final class Stages {
         does("", demote.toArray(String[]::new));
         both.hand("node1");
         awaitStandbyLeader();
+        // The member keys can be from before the switchover, while Patroni is still demoting.
+        both.await(
+                "/patroni",
+                "two standbys of the new leader",
+                body -> body.split("\"application_name\"", -1).length == 3);
         // The last replay is shown if there was one since the start: a restart makes both alike.
         does("", "restart", CLUSTER, "--role", "replica", "--force");
         awaitStandbyLeader();
