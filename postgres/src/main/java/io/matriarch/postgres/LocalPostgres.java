@@ -426,7 +426,7 @@ public final class LocalPostgres implements PostgresPort {
     @Override
     public void relieve() {
         disarm();
-        guardian.release();
+        guardian.suspend();
     }
 
     @Override

@@ -106,6 +106,7 @@ public final class Node implements AutoCloseable {
 
     public List<String> prefix = PREFIX;
     public Optional<String> prePromote = Optional.empty();
+    public Optional<String> beforeStop = Optional.empty();
     public Optional<String> postBootstrap = Optional.empty();
 
     public List<String> rules =
@@ -243,7 +244,7 @@ public final class Node implements AutoCloseable {
                 recoveryConf,
                 Map.copyOf(callbacks),
                 prePromote,
-                Optional.empty(),
+                beforeStop,
                 startTimeout,
                 true,
                 List.of(),

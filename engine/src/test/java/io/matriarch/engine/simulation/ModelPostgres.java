@@ -42,6 +42,7 @@ final class ModelPostgres implements PostgresPort {
     private Optional<ActionRun> running = Optional.empty();
     private Optional<Proof> proof = Optional.empty();
     private boolean engaged;
+    private boolean suspended;
     private String memberId;
     private Optional<Term> saved = Optional.empty();
     private long savedAt;
@@ -95,6 +96,7 @@ final class ModelPostgres implements PostgresPort {
         if (engaged
                 || server.isBeingPromoted()
                 || server.phase() == Server.Phase.PRIMARY
+                || suspended && server.takesWrites()
                 || server.isStartingAsPrimary()) {
             engage();
         }
@@ -109,14 +111,17 @@ final class ModelPostgres implements PostgresPort {
 
     /** After its last write. */
     void release() {
+        suspended = false;
         engaged = false;
         node.guardian().release();
     }
 
     @Override
     public void relieve() {
+        boolean primary = engaged || suspended || server.phase() == Server.Phase.PRIMARY;
         disarm();
         release();
+        suspended = primary;
     }
 
     @Override

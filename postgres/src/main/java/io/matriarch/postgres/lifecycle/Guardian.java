@@ -48,6 +48,9 @@ public final class Guardian {
     /** The server may take writes, or is about to. */
     private volatile boolean engaged;
 
+    /** Maintenance mode has disarmed the guardian of a primary that has not shut down since. */
+    private volatile boolean suspended;
+
     private volatile boolean closed;
     private volatile Settings settings = Settings.defaults();
     private volatile Optional<Boolean> protects = Optional.empty();
@@ -117,7 +120,7 @@ public final class Guardian {
     private boolean takesWrites() {
         Role role = instance.role();
         return (role == Role.PRIMARY || role == Role.PROMOTED)
-                && instance.state() != MemberState.STOPPING;
+                && (suspended || instance.state() != MemberState.STOPPING);
     }
 
     /** Settings that the next proof is passed on with. */
@@ -136,8 +139,19 @@ public final class Guardian {
         return watchdog.objection();
     }
 
-    /** The server has written its last, or maintenance mode leaves it to the operator. */
-    public void release() {
+    /**
+     * Disarms the guardian for maintenance mode. The next deadline arms it again, also if a stop
+     * has begun since: PostgreSQL accepts writes during {@code before_stop}, for example.
+     */
+    public synchronized void suspend() {
+        boolean primary = engaged || takesWrites();
+        release();
+        suspended = primary;
+    }
+
+    /** The server accepts no more writes. */
+    public synchronized void release() {
+        suspended = false;
         engaged = false;
         lane.execute(this::disarm);
     }
@@ -146,6 +160,7 @@ public final class Guardian {
      * No process of the server is left. Waits for the guardian, which is not to end the next one.
      */
     void serverHasEnded() {
+        suspended = false;
         engaged = false;
         await(this::disarm);
     }

@@ -94,6 +94,26 @@ class GuardianTest {
     }
 
     @Test
+    void theEndOfMaintenanceModeArmsTheGuardianOfAPrimaryThatIsBeingStopped() throws Exception {
+        try (Node a = primary()) {
+            Path begun = a.data().resolveSibling("before-stop");
+            a.beforeStop = Optional.of("sh -c 'touch %s; exec sleep 60'".formatted(begun));
+            a.reopen();
+            a.observe();
+            ServerProcess server = a.postmaster();
+            a.postgres.relieve();
+            a.begin(stop());
+            await().atMost(SOON).until(() -> Files.exists(begun));
+            a.sql("create table still_writable ()");
+
+            prove(a, SHORT);
+            a.postgres.disarm(); // Leaves only the guardian, as if the daemon were frozen.
+
+            await().atMost(SOON).until(() -> !server.alive());
+        }
+    }
+
+    @Test
     void maintenanceModeAndStandbysAreLeftAlone() throws Exception {
         try (Node a = primary()) {
             ServerProcess server = a.postmaster();
