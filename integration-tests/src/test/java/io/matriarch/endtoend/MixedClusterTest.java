@@ -179,6 +179,10 @@ class MixedClusterTest {
         COURSE.await50(
                 "the peer's standby streaming",
                 () -> COURSE.status(PEERS).path("replication_state").asText().equals("streaming"));
+        // A switchover waits until the acknowledgement has expired, which takes about as long as
+        // the REST API waits for a result.
+        String[] dryRun = {"switchover", CLUSTER, "--candidate", PEERS, "--dry-run"};
+        COURSE.await50("a possible switchover", () -> tool(Product.MATRIARCH, dryRun).code() == 0);
         switchover(Product.MATRIARCH, OURS, PEERS);
         outliveTheStore(PEERS, OURS);
         done(tool(Product.PEER, "edit-config", CLUSTER, "-s", "failsafe_mode=null", "--force"));
