@@ -8,6 +8,7 @@ import io.matriarch.conformance.server.LoopbackPorts;
 import io.matriarch.conformance.server.ServerProcesses;
 import io.matriarch.dcs.raft.MemberSurvey.Response;
 import io.matriarch.spi.Dcs;
+import io.matriarch.spi.Deadline;
 import io.matriarch.spi.Entry;
 import io.matriarch.spi.EntryKind;
 import io.matriarch.spi.Guard;
@@ -150,7 +151,7 @@ class RaftAdminTest {
         cluster.start(0);
         cluster.awaitLog(0, "embedded Raft started");
         assertThat(admin.survivors()).containsExactly(address(0));
-        admin.recover(address(0), Instant.now());
+        recover(admin, address(0));
         assertThat(read().entries()).containsOnlyKeys(EntryKind.CONFIG, EntryKind.INITIALIZE);
         assertThat(config()).contains("kept");
         write(EntryKind.CONFIG, "new");
@@ -188,7 +189,7 @@ class RaftAdminTest {
         List<Address> survivors = List.of(address(0), address(added));
         try (RaftAdmin informed =
                 new RaftAdmin(RaftSettings.of(RaftCluster.section(survivors, Map.of())))) {
-            informed.recover(address(added), Instant.now());
+            recover(informed, address(added));
             informed.add(address(0));
         }
         assertThat(voters()).containsExactlyInAnyOrderElementsOf(survivors);
@@ -217,7 +218,7 @@ class RaftAdminTest {
         cluster.start(0);
         cluster.awaitLog(0, "is waiting to join");
         assertThat(admin.survivors()).containsExactly(address(2), address(0));
-        admin.recover(address(2), Instant.now());
+        recover(admin, address(2));
         admin.add(address(0));
         assertThat(voters()).containsExactlyInAnyOrder(address(0), address(2));
         assertThat(config()).contains("kept");
@@ -298,5 +299,21 @@ class RaftAdminTest {
 
     private static Optional<String> config(Dcs dcs) {
         return dcs.read(Opening.SCOPE, Opening.within(30)).entry(EntryKind.CONFIG).map(Entry::text);
+    }
+
+    /** A survivor refuses until it has noticed that the quorum is lost. */
+    private static void recover(RaftAdmin through, Address survivor) throws Exception {
+        Deadline limit = Opening.within(20);
+        while (true) {
+            try {
+                through.recover(survivor, Instant.now());
+                return;
+            } catch (RaftAdmin.Refusal e) {
+                if (limit.passed() || !e.getMessage().contains("in contact with a Raft leader")) {
+                    throw e;
+                }
+                ServerProcesses.pause();
+            }
+        }
     }
 }
