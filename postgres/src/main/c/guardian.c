@@ -41,6 +41,8 @@ static int64_t kill_at = NOTHING;
 static int64_t end_at = NOTHING;
 /* It was asked. */
 static bool stopping;
+/* The guardian has signalled PostgreSQL, and has not reported that to the daemon. */
+static bool acted;
 static bool daemon_gone;
 
 /* A postmaster that the daemon has named and that the guardian does not recognize, or 0. */
@@ -154,6 +156,7 @@ static void end_server(void) {
     int64_t due = end_at;
     bool asked = stopping;
     int killed = kill_all();
+    acted |= killed > 0;
     int64_t left = (due - now()) / MILLISECOND;
     leave_to_watchdog();
     disarm();
@@ -178,6 +181,7 @@ static void act(void) {
         stop_at = NOTHING;
         /* A fast shutdown, which still sends the standbys all that was acknowledged. */
         stopping = server_request_shutdown();
+        acted |= stopping;
     }
 }
 
@@ -233,7 +237,8 @@ static void heed(const char *message) {
         snprintf(answer, sizeof answer, "%s %" PRIu64 " %" PRId64 "\n", sound ? "armed" : "refused", number, time);
     } else if (sscanf(message, "off %" SCNu64 "%n", &number, &length) == 1 && !message[length]) {
         disarm();
-        snprintf(answer, sizeof answer, "off %" PRIu64 "\n", number);
+        snprintf(answer, sizeof answer, "off %" PRIu64 "%s\n", number, acted ? " acted" : "");
+        acted = false;
     } else if (sscanf(message, "find %" SCNu64 " %d%n", &number, &pid, &length) == 2 && !message[length] && pid > 0) {
         snprintf(answer, sizeof answer, "%s %" PRIu64 "\n", confirm(pid) ? "found" : "missing", number);
     } else if (sscanf(message, "priority %" SCNu64 "%n", &number, &length) == 1 && !message[length]) {

@@ -121,6 +121,7 @@ final class ModelPostgres implements PostgresPort {
         boolean primary = engaged || suspended || server.phase() == Server.Phase.PRIMARY;
         disarm();
         release();
+        proof = Optional.empty();
         suspended = primary;
     }
 

@@ -146,6 +146,8 @@ public final class Guardian {
     public synchronized void suspend() {
         boolean primary = engaged || takesWrites();
         release();
+        // Renewals are not passed on in this mode, so a start must not arm the last one.
+        proof = Optional.empty();
         suspended = primary;
     }
 
@@ -211,7 +213,8 @@ public final class Guardian {
     }
 
     private void arm() {
-        if (!engaged || proof.isEmpty()) {
+        Optional<Proof> latest = proof;
+        if (!engaged || latest.isEmpty()) {
             return;
         }
         if (running().isEmpty()) {
@@ -219,7 +222,7 @@ public final class Guardian {
             return;
         }
         armed = true;
-        Proof last = proof.get();
+        Proof last = proof.orElse(latest.get());
         if (tell(last)) {
             standAlone();
             if (watchdog.configure(
@@ -284,7 +287,12 @@ public final class Guardian {
         }
         protects = Optional.empty();
         if (armed) {
-            armed = ask("off", "").isEmpty();
+            Optional<String> response = ask("off", "");
+            armed = response.isEmpty();
+            if (response.equals(Optional.of("off acted"))) {
+                log.warn(
+                        "the guardian has stopped PostgreSQL because the leader lease was not renewed in time");
+            }
             watchdog.closed();
         }
         standAlone();

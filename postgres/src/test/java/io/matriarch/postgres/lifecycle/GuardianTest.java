@@ -9,6 +9,7 @@ import io.matriarch.engine.config.WatchdogConfig.Mode;
 import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.StopMode;
+import io.matriarch.postgres.LogLines;
 import io.matriarch.postgres.Node;
 import io.matriarch.postgres.os.ServerProcess;
 import java.io.IOException;
@@ -132,6 +133,41 @@ class GuardianTest {
             assertThat(standby.alive()).as("a standby").isTrue();
             assertThat(guardians(a)).isEmpty();
             a.open();
+        }
+    }
+
+    @Test
+    void aStartInMaintenanceModeArmsNoEarlierDeadline() throws Exception {
+        try (Node a = primary()) {
+            a.mustRun(stop());
+            long end = prove(a, SHORT);
+            a.postgres.relieve();
+
+            a.mustRun(new PostgresAction.StartPrimary(SOON));
+            ServerProcess server = a.postmaster();
+            sleepUntil(end);
+
+            assertThat(server.alive()).isTrue();
+        }
+    }
+
+    @Test
+    void theDaemonLogsThatTheGuardianHasStoppedPostgres() throws Exception {
+        try (Node a = primary();
+                LogLines log = new LogLines(Guardian.class)) {
+            ServerProcess server = a.postmaster();
+            prove(a, SHORT);
+            a.postgres.disarm(); // Leaves only the guardian.
+            await().atMost(SOON).until(() -> !server.alive());
+
+            a.postgres.relieve();
+
+            await().atMost(SOON)
+                    .until(
+                            () ->
+                                    log.lines()
+                                            .toString()
+                                            .contains("the guardian has stopped PostgreSQL"));
         }
     }
 
