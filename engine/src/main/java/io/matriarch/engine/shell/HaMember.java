@@ -230,7 +230,7 @@ public final class HaMember implements MemberControl, DcsListener, PostgresPort.
     }
 
     private CompletionStage<Reply> place(Order order) {
-        return request(id -> new Event.OrderPlaced(id, order, loop.inputs.actions.running()));
+        return request(id -> new Event.OrderPlaced(id, order, loop.situation()));
     }
 
     private CompletionStage<Reply> request(LongFunction<Event> event) {

@@ -71,7 +71,11 @@ public sealed interface Event {
     record PoolersPaused(Optional<String> failure) implements Event {}
 
     /** The operator requests a restart or a reinitialization. */
-    record OrderPlaced(long id, Order order, Optional<RunningAction> running) implements Event {}
+    record OrderPlaced(long id, Order order, Optional<Situation> situation) implements Event {
+        Optional<RunningAction> running() {
+            return situation.flatMap(Situation::action);
+        }
+    }
 
     /** The operator schedules a restart. */
     record RestartScheduled(long id, ScheduledRestart restart) implements Event {}

@@ -4,6 +4,7 @@ import io.matriarch.engine.decide.rules.Effect;
 import io.matriarch.engine.decide.rules.Failsafe;
 import io.matriarch.engine.decide.rules.Maintenance;
 import io.matriarch.engine.decide.rules.Restarts;
+import io.matriarch.engine.decide.rules.Upstreams;
 import io.matriarch.engine.decide.state.Consent;
 import io.matriarch.engine.decide.state.Memory;
 import io.matriarch.engine.decide.state.Order;
@@ -32,6 +33,7 @@ final class Requests {
                 e.running().isPresent()
                         && e.order() instanceof Order.Reinitialize reinit
                         && reinit.force()
+                        && e.situation().filter(Requests::canReinitialize).isPresent()
                         && !memory.requests().shutdown();
         if (!cancelsAction && (e.running().isPresent() || !memory.requests().isFree())) {
             String busy = e.running().map(a -> a.action().title()).orElse("restart");
@@ -40,6 +42,11 @@ final class Requests {
         boolean restarts = memory.requests().hasRestart();
         return complete(memory, 503, restarts ? "restart failed" : "replaced by a later request")
                 .then(free -> Step.of(accept(free, e.id(), e.order()), new Effect.Poll()));
+    }
+
+    /** A request that the rules would refuse must not cancel the running action first. */
+    private static boolean canReinitialize(Situation s) {
+        return s.view().isPresent() && !s.named() && Upstreams.cloneableLeader(s).isPresent();
     }
 
     static Step shutDown(Memory memory) {
@@ -84,7 +91,26 @@ final class Requests {
                 new Effect.Poll());
     }
 
-    static Step unschedule(Memory memory, Event.RestartUnscheduled e) {
+    /**
+     * A due restart that has not begun, for example while the poolers pause, is scheduled again.
+     */
+    private static Memory postponeDueRestart(Memory memory) {
+        return memory.requests()
+                .pending()
+                .filter(it -> it.id() == SCHEDULED_RESTART && !it.started())
+                .map(it -> ((Order.Restart) it.order()).planned())
+                .map(
+                        due ->
+                                memory.withRequests(
+                                        it ->
+                                                it.withoutPending()
+                                                        .withScheduled(
+                                                                it.scheduled().or(() -> due))))
+                .orElse(memory);
+    }
+
+    static Step unschedule(Memory before, Event.RestartUnscheduled e) {
+        Memory memory = postponeDueRestart(before);
         int status = memory.requests().scheduled().isPresent() ? 200 : 404;
         return Step.of(
                 memory.withRequests(it -> it.withScheduled(Optional.empty())),
@@ -105,7 +131,9 @@ final class Requests {
     static Memory admitScheduledRestart(Situation s) {
         Optional<Duration> left = untilScheduledRestart(s);
         if (left.isEmpty()) {
-            return s.memory();
+            return Maintenance.isConfigured(s.settings())
+                    ? postponeDueRestart(s.memory())
+                    : s.memory();
         }
         ScheduledRestart restart = s.memory().requests().scheduled().orElseThrow();
         if (left.get().compareTo(Duration.ZERO) > 0 && !Restarts.hasHappened(restart, s.local())) {

@@ -9,7 +9,7 @@ import io.matriarch.engine.decide.rules.Situations;
 import io.matriarch.engine.decide.state.Memory;
 import io.matriarch.engine.decide.state.Order;
 import io.matriarch.engine.decide.state.RequestMemory;
-import io.matriarch.engine.decide.state.RunningAction;
+import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.model.ScheduledRestart;
 import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.PostgresAction;
@@ -77,8 +77,8 @@ class RequestsTest {
 
     @Test
     void aRequestThatIsReplacedOrMeetsAShutdownIsAnswered() {
-        Optional<RunningAction> running =
-                standby().doing(RESTARTING, Optional.empty()).now().action();
+        Optional<Situation> running =
+                Optional.of(standby().doing(RESTARTING, Optional.empty()).now());
         Order forced = new Order.Reinitialize(true, false);
 
         send(new Event.OrderPlaced(1, forced, running));
@@ -126,5 +126,35 @@ class RequestsTest {
 
         assertThat(memory.requests().pending()).isEmpty();
         assertThat(memory.requests().scheduled()).isPresent();
+    }
+
+    @Test
+    void aForcedReinitThatWouldBeRefusedCancelsNothing() {
+        Situations withoutLeader = member().doing(RESTARTING, Optional.empty());
+        send(
+                new Event.OrderPlaced(
+                        1, new Order.Reinitialize(true, false), Optional.of(withoutLeader.now())));
+
+        assertThat(cycle(withoutLeader).has(Effect.CancelAction.class)).isFalse();
+        assertThat(responses).containsExactly("1: 503");
+    }
+
+    @Test
+    void aDueRestartThatHasNotBegunCanBeCancelled() {
+        schedule(-1, "replica");
+        memory = Requests.admitScheduledRestart(standby().now().withMemory(memory));
+        send(new Event.RestartUnscheduled(3));
+
+        assertThat(responses).endsWith("3: 200");
+        assertThat(memory.requests()).isEqualTo(RequestMemory.START);
+    }
+
+    @Test
+    void aDueRestartThatHasNotBegunWaitsInMaintenanceMode() {
+        schedule(-1, "replica");
+        memory = Requests.admitScheduledRestart(standby().now().withMemory(memory));
+
+        assertThat(cycle(standby().paused()).has(Effect.Start.class)).isFalse();
+        assertThat(cycle(standby()).rule()).isEqualTo(501);
     }
 }
