@@ -1,6 +1,7 @@
 package io.matriarch.postgres.clone;
 
 import io.matriarch.engine.config.PostgresConfig;
+import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.model.Role;
@@ -8,6 +9,7 @@ import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.Upstream;
 import io.matriarch.postgres.conf.ConfigFiles;
 import io.matriarch.postgres.os.Cancellation;
+import io.matriarch.postgres.server.ControlFile;
 import io.matriarch.postgres.server.CopySource;
 import io.matriarch.postgres.server.DataDirectory;
 import io.matriarch.postgres.server.FailsafeNotes;
@@ -114,10 +116,22 @@ public final class ReplicaCreator {
         try {
             return method.equals(BASEBACKUP)
                     ? new BaseBackup(instance, source, target).make()
-                    : new CustomCopy(instance, source, target).make(method);
+                    : new CustomCopy(instance, source, target).make(method).or(this::foreignCopy);
         } catch (IOException | IllegalArgumentException e) {
             return Optional.of(ErrorText.of(e));
         }
+    }
+
+    /** A backup from before a major upgrade is of no use, and would make the daemon exit. */
+    private Optional<String> foreignCopy() {
+        Optional<String> expected = instance.view().flatMap(ClusterView::systemId);
+        return ControlFile.head(instance)
+                .map(ControlFile.Head::systemId)
+                .filter(id -> expected.isPresent() && !id.equals(expected.get()))
+                .map(
+                        id ->
+                                "the copy has system identifier %s, but the cluster has %s; after a major upgrade, take a new backup"
+                                        .formatted(id, expected.get()));
     }
 
     /** Without the password, which only the file of passwords holds. */
