@@ -11,5 +11,5 @@ restapi:
   listen: 127.0.0.1:8008
 postgresql:
   listen: 127.0.0.1:5433
-  data_dir: /var/lib/postgresql/15/batman
+  data_dir: /var/lib/postgresql/batman
   bin_dir: /usr/lib/postgresql/15/bin

@@ -186,7 +186,7 @@ class PackageTest {
 
     /** The first line of its lock file. */
     private String postmaster(String node) throws Exception {
-        String file = "/var/lib/postgresql/15/demo/postmaster.pid";
+        String file = "/var/lib/postgresql/demo/postmaster.pid";
         return good(machines.type(node, "pid=$(head -n 1 " + file + "); kill -0 $pid; echo $pid"));
     }
 

@@ -2,6 +2,7 @@ package io.matriarch.postgres.bootstrap;
 
 import io.matriarch.engine.model.Role;
 import io.matriarch.postgres.conf.ConfigFiles;
+import io.matriarch.postgres.conf.DebianCluster;
 import io.matriarch.postgres.conf.ForeignConfig;
 import io.matriarch.postgres.conf.Recovery;
 import io.matriarch.postgres.conf.Reloader;
@@ -102,6 +103,11 @@ public final class Adoption {
             warned = true;
             try {
                 rival(files.main()).ifPresent(log::warn);
+                for (DebianCluster old :
+                        DebianCluster.endangering(
+                                instance.dataPath(), instance.directory().major())) {
+                    log.warn("{}; {}", old.danger(), old.remedy(instance.config()));
+                }
             } catch (IOException e) {
                 log.warn(
                         "could not check whether the PostgreSQL package starts this server at boot:"

@@ -24,7 +24,8 @@ import java.util.stream.Stream;
  */
 public record ForeignConfig(Path main) {
     /** Where Debian's packages keep a folder for each version, and in it one for each cluster. */
-    public static final Path ETC = Path.of("/etc/postgresql");
+    public static final Path ETC =
+            Path.of(System.getenv().getOrDefault("PG_CLUSTER_CONF_ROOT", "/etc/postgresql"));
 
     static final String NAME = "postgresql.conf";
 
@@ -76,7 +77,7 @@ public record ForeignConfig(Path main) {
     }
 
     /** What cannot be listed is nothing that we are to know. */
-    private static List<Path> folders(Path parent) {
+    static List<Path> folders(Path parent) {
         File[] entries = parent.toFile().listFiles(File::isDirectory);
         return entries == null
                 ? List.of()
@@ -93,9 +94,10 @@ public record ForeignConfig(Path main) {
         return new DataDirectory(a).realPath().equals(new DataDirectory(b).realPath());
     }
 
-    private Optional<Path> place(String setting) throws IOException {
+    Optional<Path> place(String setting) throws IOException {
         Matcher line =
-                Pattern.compile("(?im)^\\s*" + setting + "\\s*=?\\s*'([^']+)'").matcher(read(main));
+                Pattern.compile("(?im)^\\s*" + setting + "\\s*=?\\s*'([^']+)'")
+                        .matcher(inlined(main, 0));
         Optional<Path> last = Optional.empty();
         while (line.find()) {
             last = Optional.of(main.resolveSibling(line.group(1)));
