@@ -11,6 +11,7 @@ import java.util.Map;
  * @param hosts their addresses; never empty
  * @param login libpq keys for the admin console: the user, its password and the TLS settings
  * @param database the entry in PgBouncer's {@code [databases]} that names the route to the primary
+ * @param local the poolers connect to this member's PostgreSQL, whatever its role
  * @param pauseTimeout how long open transactions may take to end
  * @param resumeTimeout how long clients wait for the route to reach the new primary
  */
@@ -18,6 +19,7 @@ public record PoolersConfig(
         List<HostPort> hosts,
         Map<String, String> login,
         String database,
+        boolean local,
         Duration pauseTimeout,
         Duration resumeTimeout) {
     public PoolersConfig {

@@ -31,6 +31,11 @@ public interface PoolerControl {
         return CompletableFuture.completedFuture(List.of());
     }
 
+    /** Makes each pooler replace its server connections, and forget the server's version. */
+    default CompletionStage<List<PoolerStatus>> reconnect() {
+        return CompletableFuture.completedFuture(List.of());
+    }
+
     /** How long the pause can delay the beginning of a switchover. */
     default Duration longestDelay() {
         return Duration.ZERO;

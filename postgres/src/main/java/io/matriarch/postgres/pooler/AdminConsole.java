@@ -36,6 +36,7 @@ final class AdminConsole implements AutoCloseable {
     private static final String OWNER = "Matriarch pause ";
 
     private static final int PAUSE_RESPONSE_MILLIS = 500;
+    private static final String LOOPBACK = "localhost|::1|127(\\.\\d+){3}";
 
     private final PoolersConfig config;
     private final HostPort address;
@@ -82,7 +83,7 @@ final class AdminConsole implements AutoCloseable {
             return Optional.empty();
         }
         // A loopback address means the pooler's host, not this one.
-        boolean loopback = host.matches("localhost|::1|127(\\.\\d+){3}");
+        boolean loopback = host.matches(LOOPBACK);
         return Optional.of(
                 new HostPort(List.of(loopback ? address.host() : host), Integer.parseInt(port)));
     }
@@ -145,6 +146,39 @@ final class AdminConsole implements AutoCloseable {
                         Runnable::run, PoolerConnections.TIMEOUT_SECONDS * 1000);
             }
         }
+    }
+
+    /** PgBouncer otherwise keeps telling new clients the server_version of its first connection. */
+    void reconnect() throws SQLException {
+        run("RECONNECT");
+    }
+
+    /**
+     * An entry that connects to the PostgreSQL on the pooler's own host, if no entry takes the
+     * marker's route.
+     *
+     * @param port that of the members' PostgreSQL
+     */
+    Optional<String> localEntry(Marker marker, int port) throws SQLException {
+        List<Map<String, String>> entries =
+                show("DATABASES").stream()
+                        .filter(
+                                row ->
+                                        !List.of("pgbouncer", config.database())
+                                                .contains(row.get("name")))
+                        .toList();
+        String markerPort = Integer.toString(marker.route().orElseThrow().port());
+        if (entries.stream().anyMatch(row -> markerPort.equals(row.get("port")))) {
+            return Optional.empty();
+        }
+        return entries.stream()
+                .filter(row -> Integer.toString(port).equals(row.get("port")))
+                .filter(
+                        row ->
+                                row.get("host") == null
+                                        || row.get("host").matches("/.*|" + LOOPBACK))
+                .map(row -> row.get("name"))
+                .findFirst();
     }
 
     /** The marker is cleared last, so that another member completes an interrupted call. */

@@ -1,6 +1,7 @@
 package io.matriarch.postgres.pooler;
 
 import io.matriarch.engine.config.PoolersConfig;
+import io.matriarch.engine.config.PostgresConfig;
 import io.matriarch.engine.config.value.HostPort;
 import io.matriarch.engine.port.PoolerStatus;
 import io.matriarch.postgres.sql.SqlErrors;
@@ -12,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,6 +31,7 @@ final class PauseWatcher implements Runnable {
     private static final Duration PRIMARY_WAIT = Duration.ofSeconds(12);
 
     private final PoolersConfig config;
+    private final Supplier<PostgresConfig> postgres;
     private final AdminConsole console;
     private final BooleanSupplier maintenance;
     private final CountDownLatch stopped = new CountDownLatch(1);
@@ -42,7 +45,12 @@ final class PauseWatcher implements Runnable {
     /**
      * @param maintenance whether the cluster may be in maintenance mode
      */
-    PauseWatcher(PoolersConfig config, HostPort address, BooleanSupplier maintenance) {
+    PauseWatcher(
+            PoolersConfig config,
+            HostPort address,
+            Supplier<PostgresConfig> postgres,
+            BooleanSupplier maintenance) {
+        this.postgres = postgres;
         this.config = config;
         this.console = AdminConsole.ofObserver(config, address);
         this.maintenance = maintenance;
@@ -92,7 +100,11 @@ final class PauseWatcher implements Runnable {
         } else if (System.nanoTime() - ownersSince >= OWNER_SILENCE.toNanos()) {
             Deadline deadline = Deadline.after(System::nanoTime, PRIMARY_WAIT);
             PoolerStatus status =
-                    Resumer.atPrimary(console, new RouteProbe(config), deadline::passed, owners);
+                    Resumer.atPrimary(
+                            console,
+                            new RouteProbe(config, postgres.get()),
+                            deadline::passed,
+                            owners);
             owners = Optional.empty();
             status.warning().ifPresent(LOG::warn);
             if (status.state() == PoolerStatus.State.RUNNING) {

@@ -100,7 +100,9 @@ final class PoolerPause implements Runnable {
             return Optional.of("an earlier pause has not ended; try again");
         }
         // A route that cannot be probed now would keep clients waiting until resume_timeout.
-        return group.routeBefore.flatMap(probe -> probe.problemBeforeStop(marker));
+        return group.routeBefore.isEmpty()
+                ? Optional.empty()
+                : group.routeBefore.get().problemBeforeStop(console, marker);
     }
 
     private PoolerStatus pause() throws InterruptedException {
@@ -118,6 +120,9 @@ final class PoolerPause implements Runnable {
                 servers = console.servers();
             }
             PoolerStatus status = console.status(State.PAUSED);
+            if (!servers.isEmpty() && group.end.isDone()) {
+                return status.withError(console.couldNot("pause", "the request was withdrawn"));
+            }
             return servers.isEmpty() ? status : status.withError(stillInUse(servers));
         } catch (SQLException e) {
             return console.status(State.UNKNOWN)

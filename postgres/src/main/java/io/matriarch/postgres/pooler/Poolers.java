@@ -2,7 +2,6 @@ package io.matriarch.postgres.pooler;
 
 import io.matriarch.engine.config.PoolersConfig;
 import io.matriarch.engine.config.PostgresConfig;
-import io.matriarch.engine.config.value.HostPort;
 import io.matriarch.engine.port.PoolerControl;
 import io.matriarch.engine.port.PoolerPort;
 import io.matriarch.engine.port.PoolerStatus;
@@ -11,9 +10,6 @@ import io.matriarch.postgres.sql.Addresses;
 import io.matriarch.postgres.sql.Sql;
 import io.matriarch.postgres.sql.SqlErrors;
 import io.matriarch.spi.Deadline;
-import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -36,7 +32,6 @@ import org.slf4j.LoggerFactory;
 public final class Poolers implements PoolerPort, PoolerControl, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Poolers.class);
     private static final Duration CHECKPOINT_WAIT = Duration.ofMinutes(1);
-    private static final int LOCAL_CONNECT_MILLIS = 1000;
 
     private static final Executor THREADS =
             task -> {
@@ -86,7 +81,9 @@ public final class Poolers implements PoolerPort, PoolerControl, AutoCloseable {
     }
 
     private List<PauseWatcher> watchers(PoolersConfig of) {
-        return of.hosts().stream().map(host -> new PauseWatcher(of, host, maintenance)).toList();
+        return of.hosts().stream()
+                .map(host -> new PauseWatcher(of, host, postgres, maintenance))
+                .toList();
     }
 
     @Override
@@ -101,8 +98,14 @@ public final class Poolers implements PoolerPort, PoolerControl, AutoCloseable {
 
     private Pause begin(PoolersConfig settings, boolean required, Consumer<Optional<String>> done) {
         // A pause is optional only when the daemon shuts down, and then PostgreSQL stays down.
-        RouteProbe after = new RouteProbe(settings, () -> !required || localPortIsOpen());
-        GroupPause group = new GroupPause(settings, Optional.of(new RouteProbe(settings)), after);
+        RouteProbe after =
+                new RouteProbe(
+                        settings,
+                        postgres.get(),
+                        required ? RouteProbe.Stop.TEMPORARY : RouteProbe.Stop.FINAL);
+        GroupPause group =
+                new GroupPause(
+                        settings, Optional.of(new RouteProbe(settings, postgres.get())), after);
         CompletableFuture<Optional<String>> result = new CompletableFuture<>();
         result.thenAcceptAsync(done, loop);
         CompletableFuture<Void> run =
@@ -151,17 +154,6 @@ public final class Poolers implements PoolerPort, PoolerControl, AutoCloseable {
         }
     }
 
-    private boolean localPortIsOpen() {
-        HostPort address = HostPort.ofUrl(postgres.get().connUrl(), 5432);
-        try (Socket socket = new Socket()) {
-            socket.connect(
-                    new InetSocketAddress(address.host(), address.port()), LOCAL_CONNECT_MILLIS);
-            return true;
-        } catch (IOException e) {
-            return false;
-        }
-    }
-
     /** The timeout applies to the check of the poolers, and again to their open transactions. */
     @Override
     public Duration longestDelay() {
@@ -178,7 +170,7 @@ public final class Poolers implements PoolerPort, PoolerControl, AutoCloseable {
     public CompletionStage<List<PoolerStatus>> check() {
         return config.map(
                         settings -> {
-                            RouteProbe probe = new RouteProbe(settings);
+                            RouteProbe probe = new RouteProbe(settings, postgres.get());
                             return onEach(settings, "check", console -> check(console, probe));
                         })
                 .orElseGet(PoolerControl.NONE::check);
@@ -191,7 +183,7 @@ public final class Poolers implements PoolerPort, PoolerControl, AutoCloseable {
             console.clearHold();
         }
         PoolerStatus status = console.status(marker.set() ? State.PAUSED : State.RUNNING);
-        return probe.problem(marker)
+        return probe.problemOfLayout(console, marker)
                 .map(problem -> status.withError(console.couldNot("use", problem)))
                 .orElse(status);
     }
@@ -204,8 +196,10 @@ public final class Poolers implements PoolerPort, PoolerControl, AutoCloseable {
                 : CompletableFuture.supplyAsync(() -> hold(settings.get()), THREADS);
     }
 
-    private static List<PoolerStatus> hold(PoolersConfig settings) {
-        GroupPause group = new GroupPause(settings, Optional.empty(), new RouteProbe(settings));
+    private List<PoolerStatus> hold(PoolersConfig settings) {
+        GroupPause group =
+                new GroupPause(
+                        settings, Optional.empty(), new RouteProbe(settings, postgres.get()));
         List<PoolerStatus> statuses = group.pause(THREADS, true);
         if (GroupPause.error(statuses).isEmpty()) {
             group.end.complete(GroupPause.End.HOLD);
@@ -216,16 +210,27 @@ public final class Poolers implements PoolerPort, PoolerControl, AutoCloseable {
 
     @Override
     public CompletionStage<List<PoolerStatus>> release() {
-        return config.map(Poolers::release).orElseGet(PoolerControl.NONE::release);
+        return config.map(this::release).orElseGet(PoolerControl.NONE::release);
     }
 
-    private static CompletionStage<List<PoolerStatus>> release(PoolersConfig settings) {
-        RouteProbe probe = new RouteProbe(settings);
+    private CompletionStage<List<PoolerStatus>> release(PoolersConfig settings) {
+        RouteProbe probe = new RouteProbe(settings, postgres.get());
         Deadline deadline = Deadline.after(System::nanoTime, settings.resumeTimeout());
         Operation resume =
                 console -> Resumer.atPrimary(console, probe, deadline::passed, Optional.empty());
         return onEach(settings, "resume", resume)
                 .thenApply(statuses -> log(statuses, State.RUNNING, "resumed poolers {}"));
+    }
+
+    @Override
+    public CompletionStage<List<PoolerStatus>> reconnect() {
+        Operation reconnect =
+                console -> {
+                    console.reconnect();
+                    return console.status(State.RUNNING);
+                };
+        return config.map(settings -> onEach(settings, "reconnect", reconnect))
+                .orElseGet(PoolerControl.NONE::reconnect);
     }
 
     private static CompletionStage<List<PoolerStatus>> onEach(

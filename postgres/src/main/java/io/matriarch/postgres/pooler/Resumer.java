@@ -15,7 +15,11 @@ final class Resumer {
     private Resumer() {}
 
     static PoolerStatus now(AdminConsole console) throws SQLException {
-        if (console.marker().set()) {
+        Marker marker = console.marker();
+        if (marker.held()) {
+            console.reconnect();
+        }
+        if (marker.set()) {
             console.resume();
         }
         return console.status(State.RUNNING);

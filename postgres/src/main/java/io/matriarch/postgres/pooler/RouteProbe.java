@@ -1,10 +1,16 @@
 package io.matriarch.postgres.pooler;
 
 import io.matriarch.engine.config.PoolersConfig;
+import io.matriarch.engine.config.PostgresConfig;
 import io.matriarch.engine.config.value.HostPort;
+import io.matriarch.postgres.sql.Addresses;
 import io.matriarch.postgres.sql.PoolerConnections;
+import io.matriarch.postgres.sql.Sql;
 import io.matriarch.postgres.sql.SqlErrors;
+import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.UnknownHostException;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -16,7 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BooleanSupplier;
+import org.postgresql.PGConnection;
 
 /**
  * Tests whether a pooler's route reaches a primary, by connecting to the address that the pooler
@@ -29,12 +35,22 @@ final class RouteProbe {
     private static final String TOO_MANY_CONNECTIONS = "53300";
     private static final String FULL = "leads to a server without a free connection slot";
 
+    private static final String TO_STANDBY = "leads to a standby";
+    private static final int LOCAL_CONNECT_MILLIS = 1000;
+    private static final String LOCAL_HINT =
+            "; if each node has a PgBouncer for its own PostgreSQL, list only that one in poolers.hosts, and set poolers.local";
     private static final String QUERY =
             "SELECT pg_catalog.pg_is_in_recovery(), pg_catalog.host(pg_catalog.inet_server_addr()),"
-                    + " pg_catalog.inet_server_port()";
+                    + " pg_catalog.inet_server_port(), pg_catalog.pg_backend_pid()";
 
     private final Map<String, String> login;
-    private final BooleanSupplier formerPrimaryIsSettled;
+    private final PostgresConfig postgres;
+    private final boolean local;
+    private final Stop stop;
+
+    /** The backends that probes have reached through a pooler. */
+    private final Set<String> pooledBackends = ConcurrentHashMap.newKeySet();
+
     private final Map<HostPort, Object> locks = new ConcurrentHashMap<>();
     private final Set<HostPort> confirmed = ConcurrentHashMap.newKeySet();
 
@@ -44,29 +60,100 @@ final class RouteProbe {
         PRIMARY_THROUGH_PROXY
     }
 
-    /**
-     * @param formerPrimaryIsSettled false while the former primary's port is closed but will open
-     *     again. A load balancer skips a closed port, so probes cannot show that it still counts
-     *     that server as a primary.
-     */
-    RouteProbe(PoolersConfig config, BooleanSupplier formerPrimaryIsSettled) {
+    /** How the pause stops this member's PostgreSQL. */
+    enum Stop {
+        NONE,
+        TEMPORARY,
+        FINAL
+    }
+
+    RouteProbe(PoolersConfig config, PostgresConfig postgres, Stop stop) {
         this.login = new HashMap<>(config.login());
         // The TLS settings describe the pooler's certificate, not PostgreSQL's.
         login.keySet().retainAll(Set.of("user", "password"));
-        this.formerPrimaryIsSettled = formerPrimaryIsSettled;
+        this.postgres = postgres;
+        this.local = config.local();
+        this.stop = stop;
     }
 
-    RouteProbe(PoolersConfig config) {
-        this(config, () -> true);
+    RouteProbe(PoolersConfig config, PostgresConfig postgres) {
+        this(config, postgres, Stop.NONE);
     }
 
-    /** Like {@link #problem}, but accepts a full server, because stopping it frees its slots. */
-    Optional<String> problemBeforeStop(Marker marker) {
-        return problem(marker).filter(problem -> !problem.endsWith(FULL));
+    /**
+     * A load balancer skips a closed port, so until the former primary's port has opened again,
+     * probes cannot show that it still counts that server as a primary.
+     */
+    private boolean formerPrimaryIsSettled() {
+        return stop != Stop.TEMPORARY || localPortIsOpen();
     }
 
-    /** Empty if the route reaches a primary and nothing else; otherwise the reason. */
+    private boolean localPortIsOpen() {
+        HostPort address = HostPort.ofUrl(postgres.connUrl(), 5432);
+        try (Socket socket = new Socket()) {
+            socket.connect(
+                    new InetSocketAddress(address.host(), address.port()), LOCAL_CONNECT_MILLIS);
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    /**
+     * Like {@link #problemOfLayout}, but accepts a full server, because stopping it frees its
+     * slots.
+     */
+    Optional<String> problemBeforeStop(AdminConsole console, Marker marker) throws SQLException {
+        return problemOfLayout(console, marker).filter(problem -> !problem.endsWith(FULL));
+    }
+
+    /**
+     * Like {@link #problem}, but also refuses a layout in which a pause cannot protect the clients.
+     */
+    Optional<String> problemOfLayout(AdminConsole console, Marker marker) throws SQLException {
+        if (local) {
+            return Optional.empty();
+        }
+        Optional<String> problem = problem(marker);
+        if (problem.isPresent()) {
+            return problem.map(
+                    text ->
+                            marker.route().isEmpty() || text.endsWith(TO_STANDBY)
+                                    ? text + LOCAL_HINT
+                                    : text);
+        }
+        if (console.servers().stream()
+                .anyMatch(row -> pooledBackends.contains(String.valueOf(row.get("remote_pid"))))) {
+            return Optional.of(
+                    "its route leads back to this pooler, which cannot be tested while it is paused"
+                            + LOCAL_HINT);
+        }
+        return console.localEntry(marker, HostPort.ofUrl(postgres.connUrl(), 5432).port())
+                .map(
+                        name ->
+                                "its database \""
+                                        + name
+                                        + "\" does not follow the primary"
+                                        + LOCAL_HINT);
+    }
+
+    private Optional<String> localProblem() {
+        try {
+            Sql.monitor(Addresses.local(postgres, postgres.superuser())).close();
+            return Optional.empty();
+        } catch (SQLException e) {
+            return Optional.of("the local PostgreSQL accepts no connections: " + SqlErrors.text(e));
+        }
+    }
+
+    /**
+     * Empty if the route reaches a primary and nothing else, or if the server of a local pooler
+     * runs; otherwise the reason.
+     */
     Optional<String> problem(Marker marker) {
+        if (local) {
+            return stop == Stop.FINAL ? Optional.empty() : localProblem();
+        }
         if (marker.route().isEmpty()) {
             return Optional.of("its route to the primary is not a single TCP address");
         }
@@ -86,20 +173,20 @@ final class RouteProbe {
 
     private Optional<String> probe(HostPort route, String database) {
         try {
-            boolean settled = formerPrimaryIsSettled.getAsBoolean();
+            boolean settled = formerPrimaryIsSettled();
             for (int i = 0; i < PROBES_OF_PROXY; i++) {
                 Reached reached = connect(route, database);
                 if (reached == Reached.PRIMARY) {
                     return Optional.empty();
                 }
                 if (reached == Reached.STANDBY) {
-                    return Optional.of("leads to a standby");
+                    return Optional.of(TO_STANDBY);
                 }
                 if (!settled) {
                     break;
                 }
             }
-            return settled && formerPrimaryIsSettled.getAsBoolean()
+            return settled && formerPrimaryIsSettled()
                     ? Optional.empty()
                     : Optional.of("may still include the former primary, which has not started");
         } catch (SQLException e) {
@@ -116,6 +203,9 @@ final class RouteProbe {
                 Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery(QUERY)) {
             row.next();
+            if (row.getInt(4) != connection.unwrap(PGConnection.class).getBackendPID()) {
+                pooledBackends.add(row.getString(4));
+            }
             if (row.getBoolean(1)) {
                 return Reached.STANDBY;
             }

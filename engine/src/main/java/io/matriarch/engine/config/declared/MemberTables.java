@@ -109,6 +109,7 @@ final class MemberTables {
             username | text | matriarch | reload | User in PgBouncer's `admin_users`. A PostgreSQL role with the same name and password tests the route to the primary.
             password | secret | | reload | Password of that user.
             database | text | matriarch_primary | reload | Entry in PgBouncer's `[databases]` that has the host and port of the primary, and that no client uses.
+            local | boolean | off | reload | The poolers in `hosts` connect only to this member's PostgreSQL, as with [a PgBouncer on each node](poolers.md#a-pgbouncer-on-each-node).
             pause_timeout | integer 1..3600 s | 5 | reload | How long open transactions may take to end. After that, a switchover or restart is refused.
             resume_timeout | integer 1..3600 s | 20 | reload | How long clients wait for the new primary. After that, the poolers are resumed anyway.
             sslmode | word disable allow prefer require verify-ca verify-full | prefer | reload | TLS mode for connections to PgBouncer, as in libpq.

@@ -38,6 +38,7 @@ final class PoolersSection {
                         hosts,
                         login,
                         database,
+                        section.flag("local"),
                         timeout(section, "pause_timeout"),
                         timeout(section, "resume_timeout")));
     }
