@@ -809,7 +809,7 @@ paths:
     post:
       operationId: upgradeStep
       tags: [member]
-      summary: Run one step of a major upgrade. Only matriarchctl and the members send this request, and its fields may change between releases.
+      summary: Check a member for a major upgrade, report its progress, or run one step. Only matriarchctl and the members send this request, and its fields may change between releases.
       security: [{}, {basicAuth: []}]
       requestBody:
         required: true
@@ -1137,7 +1137,7 @@ components:
               id: {type: string}
               title: {type: string}
               done: {type: boolean}
-        owner: {type: string, description: The matriarchctl process that runs it. Absent if it has stopped.}
+        owner: {type: string, description: The matriarchctl process that runs it or the text "the daemons". Absent if it has stopped.}
         error: {type: string, description: Why it has stopped.}
 
     Member:

@@ -7,16 +7,14 @@ import io.matriarch.cli.option.Force;
 import io.matriarch.cli.option.OptionalCluster;
 import io.matriarch.cli.terminal.CtlError;
 import io.matriarch.cli.terminal.Verdict;
-import io.matriarch.cli.upgrade.Finish;
-import io.matriarch.cli.upgrade.Rollback;
 import io.matriarch.cli.upgrade.Upgrade;
 import io.matriarch.cli.upgrade.UpgradeOptions;
 import io.matriarch.spi.DcsException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeSet;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -25,9 +23,10 @@ import picocli.CommandLine.Option;
 @Command(
         name = "upgrade",
         description =
-                "Upgrade the cluster to a new major version of PostgreSQL with pg_upgrade --link. Run it again to resume an interrupted upgrade.")
+                "Upgrade the cluster to a new major version of PostgreSQL with pg_upgrade --link. The daemons run the steps; run the command again to watch them.")
 final class UpgradeCommand extends CtlCommand {
     private static final int DCS_ATTEMPTS = 4;
+    private static final int MIN_STALL_TIMEOUT = 20;
 
     @Mixin private OptionalCluster cluster;
     @Mixin private Force force;
@@ -76,8 +75,19 @@ final class UpgradeCommand extends CtlCommand {
                     "Go on without this member, whose daemon and PostgreSQL must be stopped. Can be repeated.")
     private List<String> skipped = new ArrayList<>();
 
+    @Option(
+            names = "--stall-timeout",
+            paramLabel = "SECONDS",
+            description =
+                    "Roll back if a step makes no progress for this long, unless that would lose commits (default: 600).")
+    private int stallTimeout = 600;
+
     @Override
     Verdict act() throws InterruptedException {
+        if (stallTimeout < MIN_STALL_TIMEOUT) {
+            throw new CtlError(
+                    "--stall-timeout must be at least " + MIN_STALL_TIMEOUT + " seconds");
+        }
         if (finish && rollback || binDir == null && !finish && !rollback) {
             throw new CtlError("Give --bin-dir, --finish or --rollback");
         }
@@ -111,17 +121,19 @@ final class UpgradeCommand extends CtlCommand {
     }
 
     private Procedure procedure(CtlSession session) {
-        Set<String> absent = new TreeSet<>(skipped);
-        if (finish || rollback) {
-            return finish ? new Finish(session, absent) : new Rollback(session, absent);
-        }
+        UpgradeOptions.Action action =
+                finish
+                        ? UpgradeOptions.Action.FINISH
+                        : rollback ? UpgradeOptions.Action.ROLLBACK : UpgradeOptions.Action.UPGRADE;
         return new Upgrade(
                 session,
                 new UpgradeOptions(
-                        Path.of(binDir).toString(),
+                        action,
+                        binDir == null ? "" : Path.of(binDir).toString(),
                         Optional.ofNullable(spare),
                         noSpare,
                         dropLogicalSlots,
-                        absent));
+                        new TreeSet<>(skipped),
+                        Duration.ofSeconds(stallTimeout)));
     }
 }

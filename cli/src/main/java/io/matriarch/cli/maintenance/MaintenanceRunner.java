@@ -8,6 +8,7 @@ import io.matriarch.cli.terminal.CtlError;
 import io.matriarch.cli.terminal.Verdict;
 import io.matriarch.engine.codec.MaintenanceRunCodec;
 import io.matriarch.engine.model.MaintenanceRun;
+import io.matriarch.engine.procedure.Directive;
 import io.matriarch.spi.DcsException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,6 +20,8 @@ import java.util.Optional;
  * the steps. The progress is stored in the DCS, so a second call resumes the run.
  */
 public final class MaintenanceRunner {
+    private static final String QUESTION = "Are you sure you want to run these steps?";
+
     private final Surroundings surroundings;
     private final Console console;
     private final CtlSession session;
@@ -50,10 +53,18 @@ public final class MaintenanceRunner {
             if (plan.hasObstacles()) {
                 return Verdict.REFUSED;
             }
+            if (plan.delegation.isPresent()) {
+                Directive.Write order = plan.delegation.get().order();
+                if (!order.run().equals(earlier)) {
+                    confirm(force, QUESTION, procedure);
+                    new RunStore(session, surroundings.nap()).replace(earlier, order);
+                }
+                return new RunFollower(surroundings, session, plan.delegation.get()).follow();
+            }
             if (plan.steps.isEmpty() && earlier.isEmpty()) {
                 return Verdict.DONE;
             }
-            confirm(force, "Are you sure you want to run these steps?", procedure);
+            confirm(force, QUESTION, procedure);
             MaintenanceRun run = newRun(procedure, plan, earlier, lock.id());
             lock.acquire(earlier, run);
             return execute(plan, run, lock);
@@ -103,7 +114,8 @@ public final class MaintenanceRunner {
             throws InterruptedException {
         ClusterPicture picture = read();
         Optional<MaintenanceRun> owned =
-                ownRun(procedure, picture).filter(run -> run.owner().isPresent());
+                ownRun(procedure, picture)
+                        .filter(run -> run.owner().isPresent() && !run.isRunByDaemons());
         if (owned.isEmpty()) {
             return picture;
         }
@@ -137,13 +149,17 @@ public final class MaintenanceRunner {
             plan.obstacles.forEach(obstacle -> console.line("  - " + obstacle));
             return plan;
         }
+        List<MaintenanceRun.Step> steps =
+                plan.delegation.map(it -> it.run().steps()).orElseGet(() -> steps(plan, earlier));
         console.line(
-                (plan.steps.isEmpty() ? "Nothing to do for %s." : "Plan for %s:")
-                        .formatted(subject));
-        for (int i = 0; i < plan.steps.size(); i++) {
-            Plan.Step step = plan.steps.get(i);
-            String mark = isDone(earlier, step) ? " (done)" : "";
-            console.line("  " + (i + 1) + ". " + step.title() + mark);
+                (steps.isEmpty() ? "Nothing to do for %s." : "Plan for %s:").formatted(subject));
+        for (int i = 0; i < steps.size(); i++) {
+            console.line(
+                    "  "
+                            + (i + 1)
+                            + ". "
+                            + steps.get(i).title()
+                            + (steps.get(i).done() ? " (done)" : ""));
         }
         plan.notes.forEach(note -> console.line("Note: " + note));
         return plan;
@@ -151,6 +167,12 @@ public final class MaintenanceRunner {
 
     private static String otherProcedure(MaintenanceRun other) {
         return "another procedure is unfinished: the " + other.summary() + ". " + other.hint();
+    }
+
+    private static List<MaintenanceRun.Step> steps(Plan plan, Optional<MaintenanceRun> earlier) {
+        return plan.steps.stream()
+                .map(s -> new MaintenanceRun.Step(s.id(), s.title(), isDone(earlier, s)))
+                .toList();
     }
 
     private static boolean isDone(Optional<MaintenanceRun> earlier, Plan.Step step) {
@@ -165,17 +187,14 @@ public final class MaintenanceRunner {
 
     private static MaintenanceRun newRun(
             Procedure procedure, Plan plan, Optional<MaintenanceRun> earlier, String owner) {
-        List<MaintenanceRun.Step> steps =
-                plan.steps.stream()
-                        .map(s -> new MaintenanceRun.Step(s.id(), s.title(), isDone(earlier, s)))
-                        .toList();
+
         Map<String, Object> data = new LinkedHashMap<>();
         earlier.ifPresent(run -> data.putAll(run.data()));
         data.putAll(plan.data);
         return new MaintenanceRun(
                 procedure.name(),
                 procedure.hint(),
-                steps,
+                steps(plan, earlier),
                 data,
                 Optional.of(owner),
                 Optional.empty(),
@@ -201,13 +220,8 @@ public final class MaintenanceRunner {
             }
             lock.update(stored -> stored.withDone(step.id()));
         }
-        if (plan.keepsRun) {
-            lock.release(stored -> stored.map(kept -> kept.released(Optional.empty())));
-            console.line("Success: all steps are done. " + run.hint());
-        } else {
-            lock.release(stored -> Optional.empty());
-            console.line("Success: all steps are done");
-        }
+        lock.release(stored -> Optional.empty());
+        console.line("Success: all steps are done");
         return Verdict.DONE;
     }
 

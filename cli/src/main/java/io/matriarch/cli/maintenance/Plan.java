@@ -1,9 +1,15 @@
 package io.matriarch.cli.maintenance;
 
+import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.MaintenanceRun;
+import io.matriarch.engine.procedure.Directive;
+import io.matriarch.engine.procedure.MemberProgress;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
 
 /** What a procedure is going to do, or why it cannot start. The procedure fills it in. */
 public final class Plan {
@@ -18,13 +24,29 @@ public final class Plan {
         void run(RunContext context) throws InterruptedException;
     }
 
+    /**
+     * A run that the daemons carry out.
+     *
+     * @param order the write that begins it
+     * @param members asks the members for their progress
+     * @param deviation why a run no longer does what this command has asked for
+     */
+    public record Delegation(
+            Directive.Write order,
+            Function<ClusterView, List<MemberProgress>> members,
+            Function<MaintenanceRun, Optional<String>> deviation) {
+        MaintenanceRun run() {
+            return order.run().orElseThrow();
+        }
+    }
+
     record Step(String id, String title, Action action) {}
 
     final List<String> obstacles = new ArrayList<>();
     final List<String> notes = new ArrayList<>();
     final List<Step> steps = new ArrayList<>();
     final Map<String, Object> data = new LinkedHashMap<>();
-    boolean keepsRun;
+    Optional<Delegation> delegation = Optional.empty();
 
     /** Adds a reason why the procedure cannot run, with its remedy. */
     public Plan obstacle(String text) {
@@ -55,9 +77,9 @@ public final class Plan {
         return this;
     }
 
-    /** Leaves the run in the DCS after the last step, for a later command to continue. */
-    public Plan keepRun() {
-        keepsRun = true;
+    /** Leaves the work to the daemons, in place of steps. */
+    public Plan delegate(Delegation to) {
+        delegation = Optional.of(to);
         return this;
     }
 

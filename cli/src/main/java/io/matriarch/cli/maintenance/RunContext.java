@@ -7,7 +7,6 @@ import io.matriarch.cli.terminal.CtlError;
 import io.matriarch.engine.codec.MaintenanceRunCodec;
 import io.matriarch.spi.DcsException;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -30,16 +29,6 @@ public final class RunContext {
         ClusterPicture picture = session.picture();
         lock.owned(MaintenanceRunCodec.read(picture.view()));
         return picture;
-    }
-
-    /** The data that the plan and the steps have stored, also in earlier calls. */
-    public Map<String, Object> data() {
-        return lock.owned(MaintenanceRunCodec.read(session.picture().view())).data();
-    }
-
-    /** Stores a JSON value with the run before it returns. */
-    public void save(String key, Object value) throws InterruptedException {
-        lock.update(run -> run.withData(key, value));
     }
 
     /** Prints a line below the title of the step. */

@@ -7,11 +7,13 @@ import io.matriarch.engine.codec.ClusterStore;
 import io.matriarch.engine.codec.MaintenanceRunCodec;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.MaintenanceRun;
+import io.matriarch.engine.procedure.Directive;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.Guard;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 
 /** The maintenance run in the config key. Every write is conditional. Thread-safe. */
@@ -40,10 +42,45 @@ final class RunStore {
      * @param change may be applied to its own result, after a write with an unknown outcome
      */
     void update(UnaryOperator<Optional<MaintenanceRun>> change) throws InterruptedException {
+        retry(() -> tryUpdate(change));
+    }
+
+    /**
+     * Gives the daemons an order.
+     *
+     * @param expected the run from which the order was planned; only its status may have changed
+     */
+    void replace(Optional<MaintenanceRun> expected, Directive.Write order)
+            throws InterruptedException {
+        retry(
+                () -> {
+                    ClusterView view = store.read();
+                    Optional<MaintenanceRun> stored = MaintenanceRunCodec.read(view);
+                    if (!stored.map(MaintenanceRun::data)
+                            .equals(expected.map(MaintenanceRun::data))) {
+                        // An earlier attempt may have had an unknown outcome. The caller sees what
+                        // the run does.
+                        if (stored.map(MaintenanceRun::revision)
+                                .equals(order.run().map(MaintenanceRun::revision))) {
+                            return true;
+                        }
+                        throw new CtlError(
+                                "the procedure has moved on since this plan was made; run the command again");
+                    }
+                    return store.config(
+                                    order.applyTo(
+                                            view.config()
+                                                    .orElseThrow(() -> new CtlError(NO_CONFIG))),
+                                    Guard.version(view.configVersion().orElseThrow()))
+                            .isApplied();
+                });
+    }
+
+    private void retry(BooleanSupplier attempt) throws InterruptedException {
         Poller poller = new Poller(nap, RETRY_LIMIT);
         while (true) {
             try {
-                if (tryUpdate(change)) {
+                if (attempt.getAsBoolean()) {
                     return;
                 }
                 if (!poller.next()) {

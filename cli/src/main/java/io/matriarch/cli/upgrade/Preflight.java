@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -48,14 +49,20 @@ final class Preflight {
             return Optional.empty();
         }
         String leader = view.leader().get();
+        List<UpgradeFindings> findings = checkMembers(leader);
+        Predicate<String> isAwaited =
+                name ->
+                        findings.stream()
+                                .anyMatch(it -> it.awaitedSlots().contains(SlotName.of(name)));
         Optional<String> spare =
                 chooseSpare(
+                        isAwaited,
                         members.registered().stream()
                                 .filter(name -> !name.equals(leader))
                                 .toList());
-        List<UpgradeFindings> findings = checkMembers(leader);
+
         if (members.responds(leader)) {
-            members.poolers(leader, "check", plan::note).forEach(plan::obstacle);
+            members.checkPoolers(leader, plan::note).forEach(plan::obstacle);
         }
         if (plan.hasObstacles()) {
             return Optional.empty();
@@ -86,7 +93,7 @@ final class Preflight {
                     "a switchover is pending or scheduled; wait for it, or cancel it with matriarchctl flush");
         }
         for (String name : members.registered()) {
-            if (!Participants.isInService(view, name)) {
+            if (!view.isInService(name)) {
                 plan.obstacle(
                         name
                                 + ": PostgreSQL is not "
@@ -165,7 +172,7 @@ final class Preflight {
     }
 
     /** The spare is stopped, so no commit and no other standby may depend on it. */
-    private Optional<String> chooseSpare(List<String> standbys) {
+    private Optional<String> chooseSpare(Predicate<String> isAwaited, List<String> standbys) {
         Set<String> upstreams =
                 view.members().values().stream()
                         .flatMap(member -> member.tags().replicatefrom().stream())
@@ -191,8 +198,17 @@ final class Preflight {
             spare =
                     possible.stream()
                             .filter(name -> leavesEnough(standbys, name))
-                            .min(Comparator.comparing(view.sync()::isVoter));
+                            .min(
+                                    Comparator.comparing(isAwaited::test)
+                                            .thenComparing(view.sync()::isVoter));
         }
+        spare.filter(isAwaited)
+                .ifPresent(
+                        name ->
+                                plan.obstacle(
+                                        "logical consumers would stall until --finish, because the spare "
+                                                + name
+                                                + " is in synchronized_standby_slots; remove it from that parameter, or use --no-spare"));
         plan.note(
                 spare.map(
                                 name ->

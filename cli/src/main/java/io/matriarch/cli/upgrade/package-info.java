@@ -1,5 +1,2 @@
-/**
- * The procedures of {@code matriarchctl upgrade}. The daemons do the work and keep the state; these
- * classes only choose the steps and their order.
- */
+/** Checks the cluster for a major upgrade, and gives the daemons the order to run it. */
 package io.matriarch.cli.upgrade;

@@ -56,23 +56,22 @@ class MaintenanceRunnerTest {
         Procedure failing =
                 around(
                         context -> {
-                            context.save("kept", 7);
                             throw new StepFailure("could not go on");
                         });
         assertThat(cluster.runner().run(failing, true)).isEqualTo(Verdict.REFUSED);
     }
 
     @Test
-    void aSecondCallResumesWithTheFailedStepAndItsData() throws Exception {
+    void aSecondCallResumesWithTheFailedStep() throws Exception {
         stopAtSecondStep();
         assertThat(cluster.session.picture().footer())
                 .containsExactly(
                         " The test has stopped at step 2 of 3 (second): could not go on",
                         " Run it again.");
 
-        Procedure resumed = around(context -> ran.add("b" + context.data().get("kept")));
+        Procedure resumed = working();
         assertThat(cluster.runner().run(resumed, true)).isEqualTo(Verdict.DONE);
-        assertThat(ran).containsExactly("a", "b7", "c");
+        assertThat(ran).containsExactly("a", "b", "c");
         assertThat(cluster.session.picture().view().config()).contains(Map.of("ttl", 30));
     }
 
@@ -154,13 +153,5 @@ class MaintenanceRunnerTest {
         cluster.delete("config");
         assertThat(cluster.runner().run(working(), true)).isEqualTo(Verdict.REFUSED);
         assertThat(cluster.session.picture().view().configVersion()).isEmpty();
-    }
-
-    @Test
-    void aKeptRunWaitsForTheOperator() throws Exception {
-        Procedure kept =
-                new Planned("test", plan -> plan.step("a", "a", context -> ran.add("a")).keepRun());
-        assertThat(cluster.runner().run(kept, true)).isEqualTo(Verdict.DONE);
-        assertThat(cluster.run().orElseThrow().summary()).endsWith("waiting for the operator");
     }
 }

@@ -201,7 +201,7 @@ public final class MemberProcess {
                 closing(new JournalFile(data, config.log().directory().map(Path::of)));
         HaMember member =
                 new HaMember(
-                        UpgradeService.holding(local, postgres),
+                        local.pausedWhile(postgres::isHeldByUpgrade),
                         decision,
                         metrics.store(),
                         postgres,
@@ -210,11 +210,18 @@ public final class MemberProcess {
         metrics.problems(member::problems);
         poolers.configure(config.poolers());
         member.usePoolers(poolers, poolers);
+        UpgradeService upgrade =
+                new UpgradeService(
+                        postgres,
+                        member,
+                        decision,
+                        new UpgradeConnections(member, store, () -> client));
         LeftOvers leftOvers = new LeftOvers(decision, System::gc);
         decision.watchedBy(
                 () -> {
                     MemberReport report = member.report();
                     metrics.see(report);
+                    upgrade.observe(report);
                     leftOvers.see(report.rule());
                     running.ifPresent(r -> r.rest().observe(report));
                 });
@@ -233,12 +240,7 @@ public final class MemberProcess {
                                 Clock.systemUTC(),
                                 metrics));
         relay.tell(rest);
-        rest.serve(
-                closing(
-                        new UpgradeService(
-                                postgres,
-                                member,
-                                new UpgradeConnections(member, store, () -> client))));
+        rest.serve(closing(upgrade));
         running = Optional.of(new Running(member, rest, poolers));
         member.start();
         member.monitorProblems(

@@ -4,15 +4,16 @@ import io.matriarch.engine.codec.ClusterStore;
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Member;
-import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.port.MemberControl;
 import io.matriarch.engine.port.MemberReport;
+import io.matriarch.engine.procedure.MemberProgress;
 import io.matriarch.engine.rest.Answer;
 import io.matriarch.engine.rest.RestClient;
 import io.matriarch.engine.rest.Unreachable;
 import io.matriarch.postgres.upgrade.UpgradeCluster;
 import io.matriarch.spi.DcsException;
+import io.matriarch.spi.Guard;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Base64;
@@ -24,6 +25,7 @@ import java.util.function.Supplier;
 final class UpgradeConnections implements UpgradeCluster {
     private static final Duration POLL = Duration.ofMillis(100);
     private static final Duration REQUEST_LIMIT = Duration.ofSeconds(30);
+    private static final Duration PROGRESS_LIMIT = Duration.ofSeconds(3);
 
     private final MemberControl member;
     private final ClusterStore store;
@@ -60,11 +62,7 @@ final class UpgradeConnections implements UpgradeCluster {
         retry(
                 () -> {
                     ClusterView view = store.read();
-                    Optional<String> rival =
-                            view.leader()
-                                    .filter(name -> !name.equals(me))
-                                    .map(name -> name + " holds the leader key")
-                                    .or(() -> otherPrimary(view, me));
+                    Optional<String> rival = view.otherPrimary(me);
                     if (rival.isPresent()) {
                         return rival;
                     }
@@ -72,14 +70,6 @@ final class UpgradeConnections implements UpgradeCluster {
                             ? Optional.empty()
                             : Optional.of("the cluster's keys keep changing");
                 });
-    }
-
-    private static Optional<String> otherPrimary(ClusterView view, String me) {
-        return view.members().values().stream()
-                .filter(other -> !other.name().equals(me) && other.isRunning())
-                .filter(other -> other.role().equals(Optional.of(Role.PRIMARY)))
-                .map(other -> other.name() + " runs a primary")
-                .findFirst();
     }
 
     /** Waits long enough for the keys of a dead member to expire. */
@@ -138,12 +128,31 @@ final class UpgradeConnections implements UpgradeCluster {
         return Base64.getDecoder().decode(String.valueOf(part.get("data")));
     }
 
+    /** Throws {@link DcsException} if the outcome is unknown. */
+    boolean writeConfig(ClusterView basis, Map<String, Object> config) {
+        return store.config(config, Guard.version(basis.configVersion().orElseThrow())).isApplied();
+    }
+
+    MemberProgress progress(Member other, boolean wake) throws IOException {
+        return MemberProgress.of(
+                request(other, Map.of("step", "progress", "wake", wake), PROGRESS_LIMIT));
+    }
+
     private Map<String, Object> request(String name, Map<String, Object> body) throws IOException {
-        String url =
+        return request(
                 member.report()
                         .lastView()
                         .map(view -> view.members().get(name))
-                        .flatMap(Member::apiUrl)
+                        .orElse(Member.named(name)),
+                body,
+                REQUEST_LIMIT);
+    }
+
+    private Map<String, Object> request(Member other, Map<String, Object> body, Duration limit)
+            throws IOException {
+        String name = other.name();
+        String url =
+                other.apiUrl()
                         .orElseThrow(
                                 () ->
                                         new IOException(
@@ -151,7 +160,7 @@ final class UpgradeConnections implements UpgradeCluster {
                                                         + name
                                                         + " is not registered in the DCS"));
         try {
-            Answer answer = client.get().post(url, "/upgrade", Json.compact(body), REQUEST_LIMIT);
+            Answer answer = client.get().post(url, "/upgrade", Json.compact(body), limit);
             if (answer.status() != 200) {
                 throw new IOException(
                         "%s responded with status %d: %s"

@@ -4,6 +4,7 @@ import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.UpgradeFindings;
 import io.matriarch.engine.model.UpgradePlan;
 import io.matriarch.engine.model.UpgradeState;
+import io.matriarch.engine.model.UpgradeStep;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -51,6 +52,7 @@ public final class UpgradeCodec {
                     json.putAll(write(it.plan()));
                     json.put("phase", it.phase().text());
                     json.put("old_bin_dir", it.oldBinDir());
+                    json.put("done", it.done().stream().map(UpgradeStep::text).toList());
                     it.checkpoint().ifPresent(lsn -> json.put("checkpoint", lsn.toString()));
                     it.cloneReason().ifPresent(reason -> json.put("clone_reason", reason));
                 });
@@ -68,7 +70,8 @@ public final class UpgradeCodec {
                         UpgradeState.Phase.valueOf(text(json, "phase").toUpperCase(Locale.ROOT)),
                         fields.text("old_bin_dir").orElse(""),
                         fields.text("checkpoint").map(Lsn::parse),
-                        fields.text("clone_reason")));
+                        fields.text("clone_reason"),
+                        optionalTexts(json, "done").stream().map(UpgradeStep::parse).toList()));
     }
 
     public static Map<String, Object> write(UpgradeFindings findings) {
@@ -82,7 +85,9 @@ public final class UpgradeCodec {
                 "obstacles",
                 findings.obstacles(),
                 "notes",
-                findings.notes());
+                findings.notes(),
+                "awaited_slots",
+                findings.awaitedSlots());
     }
 
     public static UpgradeFindings findings(Map<String, Object> json) {
@@ -92,7 +97,8 @@ public final class UpgradeCodec {
                 fields.integer("to"),
                 fields.truthy("checksums"),
                 texts(json, "obstacles"),
-                texts(json, "notes"));
+                texts(json, "notes"),
+                optionalTexts(json, "awaited_slots"));
     }
 
     /** A required scalar, as text. */
@@ -106,6 +112,11 @@ public final class UpgradeCodec {
             return list.stream().map(String::valueOf).toList();
         }
         throw missing(key);
+    }
+
+    /** A list of texts that an earlier release has not written. */
+    public static List<String> optionalTexts(Map<String, Object> json, String key) {
+        return json.containsKey(key) ? texts(json, key) : List.of();
     }
 
     private static IllegalArgumentException missing(String key) {

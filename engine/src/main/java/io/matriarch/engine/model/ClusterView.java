@@ -152,4 +152,37 @@ public record ClusterView(
                         lines -> lines.isEmpty() ? 1 : lines.get(lines.size() - 1).timeline() + 1)
                 .orElse(0);
     }
+
+    /**
+     * Whether the member is the leader and runs a primary, or else is a standby that replicates.
+     */
+    public boolean isInService(String name) {
+        Member member = members.getOrDefault(name, Member.named(name));
+        return member.isRunning()
+                && (isLeader(name)
+                        ? member.role().equals(Optional.of(Role.PRIMARY))
+                        : member.replicationState().equals(Optional.of("streaming"))
+                                || member.tags().nostream());
+    }
+
+    /**
+     * Says which member other than this one holds the leader key or runs a primary, if one does.
+     */
+    public Optional<String> otherPrimary(String me) {
+        return leader.filter(name -> !name.equals(me))
+                .map(name -> name + " holds the leader key")
+                .or(
+                        () ->
+                                members.values().stream()
+                                        .filter(
+                                                other ->
+                                                        !other.name().equals(me)
+                                                                && other.isRunning())
+                                        .filter(
+                                                other ->
+                                                        other.role()
+                                                                .equals(Optional.of(Role.PRIMARY)))
+                                        .map(other -> other.name() + " runs a primary")
+                                        .findFirst());
+    }
 }

@@ -14,7 +14,7 @@ import java.util.Optional;
  * @param hint a sentence that says how to continue or end the run
  * @param steps the plan, in order
  * @param data what the procedure needs in order to resume: JSON values, never secrets
- * @param owner the matriarchctl process that runs it; empty while none does
+ * @param owner the matriarchctl process that runs it, or {@link #DAEMONS}; empty while none does
  * @param ping a request to the owner, which clears it to show that it is alive
  * @param error why the run stopped
  */
@@ -30,6 +30,12 @@ public record MaintenanceRun(
     public static final String KEY = "maintenance_run";
 
     public static final String MAJOR_UPGRADE = "major upgrade";
+
+    /** The owner of a run that needs no matriarchctl. */
+    public static final String DAEMONS = "the daemons";
+
+    /** The entry of {@link #data} that changes whenever the daemons get another order. */
+    public static final String REVISION = "revision";
 
     /** Whether this dynamic configuration has the run of an unfinished major upgrade. */
     public static boolean isUpgradeIn(Map<String, Object> config) {
@@ -47,6 +53,18 @@ public record MaintenanceRun(
     public MaintenanceRun {
         steps = List.copyOf(steps);
         data = Collections.unmodifiableMap(new LinkedHashMap<>(data));
+    }
+
+    public boolean isRunByDaemons() {
+        return owner.equals(Optional.of(DAEMONS));
+    }
+
+    public String revision() {
+        return String.valueOf(data.get(REVISION));
+    }
+
+    public MaintenanceRun withStatus(Optional<String> reason, String remedy) {
+        return new MaintenanceRun(procedure, remedy, steps, data, owner, ping, reason);
     }
 
     public boolean isDone(String id) {

@@ -27,4 +27,9 @@ public record UpgradePlan(
     public UpgradePlan {
         members = List.copyOf(members);
     }
+
+    /** Whether the DCS no longer has the system identifier of the old version. */
+    public boolean hasSwitched(ClusterView view) {
+        return !view.systemId().equals(Optional.of(oldSystemId));
+    }
 }

@@ -4,6 +4,7 @@ import io.matriarch.engine.model.Tags;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /**
  * What the local configuration, merged with the dynamic one, says to the engine.
@@ -49,6 +50,25 @@ public record MemberOptions(
         /** Whether this member is in maintenance mode whatever the DCS says. Never blocks. */
         default boolean forcesPause() {
             return false;
+        }
+
+        /**
+         * These options, for an HA loop that is in maintenance mode while a procedure holds the
+         * member.
+         */
+        default Source pausedWhile(BooleanSupplier held) {
+            Source configured = this;
+            return new Source() {
+                @Override
+                public MemberOptions options(Map<String, Object> document) {
+                    return configured.options(document);
+                }
+
+                @Override
+                public boolean forcesPause() {
+                    return held.getAsBoolean();
+                }
+            };
         }
     }
 }

@@ -94,7 +94,7 @@ final class LeaderSlots {
         return text == null ? OptionalLong.empty() : OptionalLong.of(Long.parseLong(text));
     }
 
-    private Connection connect() throws SQLException {
+    Connection connect() throws SQLException {
         return Sql.monitor(
                 Addresses.remote(config, leader.connUrl().orElse(""), Addresses.rewind(config)));
     }

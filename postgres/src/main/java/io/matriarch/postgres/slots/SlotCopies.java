@@ -53,6 +53,7 @@ public final class SlotCopies {
     private Map<String, LeaderSlots.Saved> fetched = Map.of();
     private long fetchedAt;
     private boolean myTurn;
+    private int attemptsMajor;
 
     private record Attempt(int number, long at) {
         boolean isOver(long now) {
@@ -117,7 +118,13 @@ public final class SlotCopies {
     private Map<String, Decoding> due(Map<String, Decoding> missing) {
         Map<String, Decoding> due = new TreeMap<>(missing);
         long now = System.nanoTime();
+        int major = missing.isEmpty() ? 0 : instance.directory().major();
         synchronized (this) {
+            // Copies that were made before a major upgrade have not failed.
+            if (major != 0 && major != attemptsMajor) {
+                attempts.clear();
+                attemptsMajor = major;
+            }
             // A copy that has lasted is no reason to wait after the next rewind.
             attempts.entrySet()
                     .removeIf(

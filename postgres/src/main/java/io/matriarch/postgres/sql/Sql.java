@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.postgresql.Driver;
 import org.postgresql.PGConnection;
 import org.postgresql.PGProperty;
@@ -55,9 +56,18 @@ public final class Sql {
 
     /** Like {@link #monitor}, for CHECKPOINT, roles and the like: statements have no time limit. */
     public static Connection unhurried(Map<String, String> keys) throws SQLException {
+        return unhurried(keys, List.of());
+    }
+
+    /** The same with more settings of the form {@code name=value}. */
+    public static Connection unhurried(Map<String, String> keys, List<String> settings)
+            throws SQLException {
         Properties properties = properties(keys, "Patroni");
         PGProperty.OPTIONS.set(
-                properties, SessionSettings.options(List.of("synchronous_commit=local")));
+                properties,
+                SessionSettings.options(
+                        Stream.concat(Stream.of("synchronous_commit=local"), settings.stream())
+                                .toList()));
         return sessionOrWalSender(keys, properties);
     }
 

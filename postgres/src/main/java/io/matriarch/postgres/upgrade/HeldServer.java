@@ -12,6 +12,8 @@ import io.matriarch.postgres.conf.AwaitedStandbys;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.server.ControlFile;
 import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.PostmasterFile;
+import io.matriarch.postgres.slots.MissingSlots;
 import io.matriarch.postgres.sql.Addresses;
 import io.matriarch.postgres.sql.Sql;
 import java.io.IOException;
@@ -19,16 +21,20 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** Starts and stops the member's PostgreSQL while an upgrade holds it back from the HA loop. */
 public final class HeldServer {
     /** A rollback cancels a start that takes too long. */
-    private static final Duration START_LIMIT = Duration.ofDays(1);
+    static final Duration START_LIMIT = Duration.ofDays(1);
 
     /** How long a standby's replay may stand still before it counts as complete. */
     private static final Duration REPLAY_PATIENCE = Duration.ofSeconds(5);
+
+    private static final Duration SHUTDOWN_LIMIT = Duration.ofSeconds(10);
+    private static final Duration SLOT_LIMIT = Duration.ofMinutes(2);
 
     /** Runs an action on the thread of the HA loop's actions, and waits for it. */
     public interface ActionRunner {
@@ -94,6 +100,47 @@ public final class HeldServer {
                 cancellation);
     }
 
+    /** Ends a shutdown that has stalled, so that the server can be started again. */
+    void completeShutdown(Cancellation cancellation) throws IOException {
+        if (isRunning()
+                && PostmasterFile.read(instance.dataPath())
+                        .filter(file -> file.status().equals("stopping"))
+                        .isPresent()) {
+            stopSoon(cancellation);
+        }
+    }
+
+    /** Uses force if a clean shutdown takes too long. */
+    void stopSoon(Cancellation cancellation) throws IOException {
+        run(
+                "stop",
+                new PostgresAction.Stop(
+                        StopMode.FAST, false, Optional.of(SHUTDOWN_LIMIT), "major upgrade"),
+                cancellation);
+    }
+
+    /** Waits until this member has the logical slots that a failover needs. */
+    void awaitSlots(Predicate<String> isExpected, Cancellation cancellation)
+            throws IOException, SQLException {
+        long end = System.nanoTime() + SLOT_LIMIT.toNanos();
+        while (true) {
+            try (Connection server = connect()) {
+                Set<String> missing =
+                        MissingSlots.of(instance, server, cluster.settings(), cluster.read());
+                missing.removeIf(isExpected.negate());
+                if (missing.isEmpty()) {
+                    return;
+                }
+                if (System.nanoTime() - end > 0 || !cancellation.pause(Duration.ofSeconds(1))) {
+                    throw new IOException(
+                            "these logical slots are missing, so a failover would make their consumers miss changes: "
+                                    + String.join(", ", missing)
+                                    + "; see this member's log");
+                }
+            }
+        }
+    }
+
     void startStandby(Cancellation cancellation) throws IOException {
         if (!isRunning()) {
             configure();
@@ -105,7 +152,7 @@ public final class HeldServer {
     }
 
     /** Starts or promotes the server, after the DCS has been prepared for it. */
-    void becomePrimary(Cancellation cancellation) throws IOException {
+    void becomePrimary(Duration startLimit, Cancellation cancellation) throws IOException {
         boolean standby = instance.directory().standbyConfigured();
         if (isRunning() && !standby) {
             return;
@@ -124,7 +171,7 @@ public final class HeldServer {
         if (standby) {
             run("promote", new PostgresAction.Promote(control.timeline()), cancellation);
         } else {
-            run("start", new PostgresAction.StartPrimary(START_LIMIT), cancellation);
+            run("start", new PostgresAction.StartPrimary(startLimit), cancellation);
         }
     }
 

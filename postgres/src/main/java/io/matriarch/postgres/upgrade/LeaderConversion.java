@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -33,7 +34,9 @@ final class LeaderConversion {
                 tools,
                 Path.of(state.plan().binDir()),
                 directories.newData(),
-                ServerProfile.read(directory.profileFile()));
+                ServerProfile.read(directory.profileFile()),
+                state.plan().from(),
+                state.plan().to());
     }
 
     /** Exists while the new cluster is as initdb has left it. */
@@ -58,6 +61,10 @@ final class LeaderConversion {
     void run() throws IOException, SQLException {
         tools.endLeftovers();
         requireArchivedWal();
+        if (Files.notExists(directory.manifestFile())) {
+            throw new IOException(
+                    "an earlier release has stopped the leader without recording its files");
+        }
         directories.moveOldAside();
         directories.deactivateNew();
         if (!ServerFiles.read(unusedMarker()).equals(Optional.of(bootId()))) {
@@ -75,8 +82,17 @@ final class LeaderConversion {
         NewCluster cluster = newCluster();
         cluster.upgrade(oldBinDir, oldData);
         cluster.createPhysicalSlots();
+        Map<String, String> control = tools.controlData(cluster.binDir(), cluster.data());
+        FirstStart.record(directory, control);
+        // No process may write to a file after it has been compared with the manifest.
+        tools.endLeftovers();
         new PackageWriter(
-                        oldData, directories.newData(), state.plan(), cluster.checkpointSegments())
+                        oldData,
+                        cluster.data(),
+                        state.plan(),
+                        FileManifest.read(oldData, directory.manifestFile()),
+                        NewCluster.lastSegment(control),
+                        cluster.profile().copiedSlots())
                 .write(header, directory.packageFile());
     }
 

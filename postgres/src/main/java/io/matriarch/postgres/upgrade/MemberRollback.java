@@ -8,6 +8,7 @@ import io.matriarch.postgres.server.ControlFile;
 import io.matriarch.postgres.server.Instance;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,10 +43,12 @@ final class MemberRollback {
      * @param discardWrites whether the operator has agreed to lose what the new version has written
      */
     void revert(UpgradeState state, boolean discardWrites) throws IOException {
+        Files.deleteIfExists(directory.reserveFile());
         if (state.phase().hasOldData()) {
             if (!state.phase().isRollback()) {
                 directory.save(state.in(Phase.REVERTED));
             }
+            server.completeShutdown(cancellation);
             restoreDirectories(state);
             return;
         }
@@ -73,13 +76,13 @@ final class MemberRollback {
             throw MemberUpgrade.wrongPhase(state);
         }
         if (!state.plan().leader().equals(instance.setup().memberName())
-                && (state.checkpoint().isEmpty() || state.cloneReason().isPresent())) {
+                && !state.hasAllOldData()) {
             throw new IOException("this standby may lack commits of the old version");
         }
         restoreDirectories(state);
         directory.save(state.in(Phase.RESTORING));
         runHook(state, Role.PRIMARY);
-        server.becomePrimary(cancellation);
+        server.becomePrimary(HeldServer.START_LIMIT, cancellation);
     }
 
     /** Returns the member to the HA loop. Data of the new version is deleted. */

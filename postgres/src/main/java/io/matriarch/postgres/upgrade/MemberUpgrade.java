@@ -6,7 +6,10 @@ import io.matriarch.engine.model.UpgradeFindings;
 import io.matriarch.engine.model.UpgradePlan;
 import io.matriarch.engine.model.UpgradeState;
 import io.matriarch.engine.model.UpgradeState.Phase;
+import io.matriarch.engine.model.UpgradeStep;
+import io.matriarch.postgres.conf.DebianCluster;
 import io.matriarch.postgres.os.Cancellation;
+import io.matriarch.postgres.os.ServerProcess;
 import io.matriarch.postgres.server.ControlFile;
 import io.matriarch.postgres.server.Instance;
 import java.io.IOException;
@@ -26,8 +29,8 @@ import org.slf4j.LoggerFactory;
  * killed in the middle of it, and refuses to run in a phase that it does not belong to. A step that
  * fails throws an exception whose message is for the operator.
  *
- * <p>Call the steps from one thread at a time. {@link #state}, {@link #readPackage} and {@link
- * #cancel} may be called from any thread.
+ * <p>Call the steps from one thread at a time. {@link #state}, {@link #activity}, {@link
+ * #readPackage} and {@link #cancel} may be called from any thread.
  */
 public final class MemberUpgrade {
     private static final Logger log = LoggerFactory.getLogger(MemberUpgrade.class);
@@ -59,12 +62,38 @@ public final class MemberUpgrade {
         return directory.state();
     }
 
-    /**
-     * Makes a running step of this upgrade fail soon. The steps of a rollback are not cancelled.
-     */
-    public void cancel(String id) {
-        if (directory.belongsTo(id)) {
-            cancellation.cancel();
+    /** The new version does not serve. It has been stopped again, and has committed nothing. */
+    public static final class NothingCommitted extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        NothingCommitted(IOException cause) {
+            super(cause.getMessage(), cause);
+        }
+    }
+
+    public boolean belongsTo(String id) {
+        return directory.belongsTo(id);
+    }
+
+    /** Makes a running step fail soon. The steps of a rollback are not cancelled. */
+    public void cancel() {
+        cancellation.cancel();
+    }
+
+    /** As last seen. Reads no disk. */
+    public boolean serverRuns() {
+        return instance.lastSeen().filter(ServerProcess::alive).isPresent();
+    }
+
+    /** Changes while pg_upgrade works. */
+    public long activity() {
+        return tools().cpuSeconds();
+    }
+
+    /** Records that a step has succeeded. */
+    public void completed(UpgradeStep step) throws IOException {
+        if (state().isPresent()) {
+            directory.save(state().get().after(step));
         }
     }
 
@@ -77,7 +106,7 @@ public final class MemberUpgrade {
     private UpgradeState begin(String id, Phase earliest) throws IOException {
         cancellation = new Cancellation();
         UpgradeState state = current(id);
-        if (state.phase().isRollback() || state.phase().isBefore(earliest)) {
+        if (!state.hasReached(earliest)) {
             throw wrongPhase(state);
         }
         return state;
@@ -129,13 +158,7 @@ public final class MemberUpgrade {
             if (!FileTree.tablespaceDirectories(directory.data(), plan.to()).isEmpty()) {
                 throw new IOException("a tablespace already has a directory of the new version");
             }
-            UpgradeState first =
-                    new UpgradeState(
-                            plan,
-                            Phase.PREPARED,
-                            instance.binaries().directory(),
-                            Optional.empty(),
-                            Optional.empty());
+            UpgradeState first = UpgradeState.first(plan, instance.binaries().directory());
             requireRole(first);
             directory.create();
             directory.save(first);
@@ -145,9 +168,8 @@ public final class MemberUpgrade {
             return;
         }
         requireRole(state);
-        if (leads(state)) {
-            server.becomePrimary(cancellation);
-        } else {
+        unregisterOldPackages(plan);
+        if (!leads(state)) {
             server.startStandby(cancellation);
         }
         try (Connection connection = server.connect();
@@ -156,11 +178,22 @@ public final class MemberUpgrade {
                 instance.files()
                         .writeDurably(
                                 directory.profileFile(),
-                                ServerProfile.of(connection, plan.to()).toJson());
+                                ServerProfile.of(
+                                                connection, instance, cluster.settings(), plan.to())
+                                        .toJson());
                 conversion(state).initdb();
             }
             // Leaves little to write for the shutdown.
             statement.execute("CHECKPOINT");
+        }
+    }
+
+    private void unregisterOldPackages(UpgradePlan plan) throws IOException {
+        for (DebianCluster old : DebianCluster.endangering(directory.data(), plan.to())) {
+            if (old.isUsedBy(instance.config())) {
+                throw new IOException(old.danger() + "; " + old.remedy(instance.config()));
+            }
+            old.unregister();
         }
     }
 
@@ -183,6 +216,7 @@ public final class MemberUpgrade {
         if (control.state() != ControlFile.State.SHUT_DOWN) {
             throw new IOException("PostgreSQL was not shut down cleanly");
         }
+        FileManifest.record(directory.data(), state.plan().from(), directory.manifestFile());
         directory.save(state.stoppedAt(control.checkpoint()));
     }
 
@@ -241,10 +275,13 @@ public final class MemberUpgrade {
             runHook(state);
             // A DCS outage must fail this step while the old data directory is still usable.
             cluster.register(server.control().systemId());
+            if (cancellation.cancelled()) {
+                throw new IOException("the start was cancelled");
+            }
             state = directory.save(state.in(Phase.STARTED));
         }
         if (state.phase() == Phase.STARTED) {
-            server.becomePrimary(cancellation);
+            new FirstStart(directory, server, tools(), cancellation).run(state);
         }
     }
 
@@ -267,7 +304,7 @@ public final class MemberUpgrade {
     public byte[] readPackage(String id, long offset) throws IOException {
         UpgradeState state = current(id);
         requireLeader(state, true);
-        if (state.phase().isBefore(Phase.BUILT) || state.phase().isRollback()) {
+        if (!state.hasReached(Phase.BUILT)) {
             throw wrongPhase(state);
         }
         try (InputStream in = Files.newInputStream(directory.packageFile())) {
@@ -342,6 +379,16 @@ public final class MemberUpgrade {
         return directory.save(state.in(Phase.STARTED));
     }
 
+    /** See {@link HeldServer#awaitSlots}. */
+    public void verify(String id) throws IOException, SQLException {
+        // A permanent slot that the old version could not create is no reason to wait.
+        server.awaitSlots(
+                leads(begin(id, Phase.RELEASED))
+                        ? ServerProfile.read(directory.profileFile()).copiedSlots()::contains
+                        : name -> true,
+                cancellation);
+    }
+
     /** Collects the statistics that pg_upgrade has not kept. */
     public void analyze(String id) throws IOException {
         UpgradePlan plan = begin(id, Phase.RELEASED).plan();
@@ -351,7 +398,8 @@ public final class MemberUpgrade {
     /** Deletes what is left of the upgrade on this member. */
     public void finish(String id) throws IOException {
         if (state().isPresent()) {
-            begin(id, Phase.RELEASED);
+            // An earlier release may have begun this upgrade.
+            unregisterOldPackages(begin(id, Phase.RELEASED).plan());
             directory.remove();
         }
     }

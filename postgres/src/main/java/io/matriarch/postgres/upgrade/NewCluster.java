@@ -1,7 +1,6 @@
 package io.matriarch.postgres.upgrade;
 
 import io.matriarch.engine.model.Lsn;
-import io.matriarch.postgres.server.ServerFiles;
 import io.matriarch.postgres.sql.Sql;
 import java.io.IOException;
 import java.io.InputStream;
@@ -13,41 +12,39 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A cluster of the new version that no client can reach. Its server, and the servers that
- * pg_upgrade starts, listen only on a socket in the private working directory. They ignore the
- * member's configuration files, so they neither archive WAL nor wait for a standby.
+ * A cluster of the new version. Its server, and the servers that pg_upgrade starts, are private.
+ *
+ * @param from the old major version
+ * @param to the new major version
  */
-final class NewCluster {
-    /** Only names the socket file. */
-    private static final String PORT = "50432";
-
+record NewCluster(
+        UpgradeTools tools, Path binDir, Path data, ServerProfile profile, int from, int to) {
+    private static final String PORT = PrivateServer.PORT;
     private static final int MAX_JOBS = 8;
 
-    private final UpgradeTools tools;
-    private final Path binDir;
-    private final Path data;
-    private final ServerProfile profile;
+    /** The certificates may be in the data directory, which has been moved. */
+    private static final String NO_TLS = "ssl=off";
 
-    /** Runs SQL on the new cluster. */
-    interface Session {
-        void run(Connection server) throws SQLException;
+    NewCluster withoutConfiguration() {
+        return new NewCluster(tools, binDir, data, profile.withoutConfiguration(), from, to);
     }
 
-    NewCluster(UpgradeTools tools, Path binDir, Path data, ServerProfile profile) {
-        this.tools = tools;
-        this.binDir = binDir;
-        this.data = data;
-        this.profile = profile;
+    PrivateServer scratchServer() {
+        return server("fsync=off", "shared_buffers=32MB");
     }
 
-    /** The longest path that the servers need. */
-    static Path socketIn(Path directory) {
-        return directory.resolve(".s.PGSQL." + PORT);
+    private PrivateServer server(String... forced) {
+        return new PrivateServer(
+                tools,
+                binDir,
+                data,
+                to,
+                profile.superuser(),
+                profile.newSettings(),
+                List.of(forced));
     }
 
     /** pg_upgrade syncs the directory when it is done. */
@@ -63,94 +60,6 @@ final class NewCluster {
         tools.run(binDir.resolve("initdb"), arguments, Map.of());
     }
 
-    /** Options for a shell, as pg_ctl passes them on. They override ALTER SYSTEM, too. */
-    private String serverOptions() throws IOException {
-        Path config = Files.write(tools.directory().resolve("private.conf"), profile.libraries());
-        Path hba =
-                Files.writeString(
-                        tools.directory().resolve("private_hba.conf"), "local all all trust\n");
-        Path ident = Files.writeString(tools.directory().resolve("private_ident.conf"), "");
-        List<String> settings = new ArrayList<>(profile.limits());
-        settings.addAll(List.of("config_file=" + config, "hba_file=" + hba, "ident_file=" + ident));
-        settings.addAll(
-                List.of(
-                        // A subscription or an extension would write what the standbys never get.
-                        "max_worker_processes=0",
-                        "ssl=off",
-                        "archive_mode=off",
-                        "logging_collector=off",
-                        "synchronous_standby_names="));
-        return settings.stream()
-                .map(setting -> "-c '" + setting + "'")
-                .collect(Collectors.joining(" "));
-    }
-
-    /** Starts the server in binary upgrade mode, where nothing writes to the linked files. */
-    private void start(String moreOptions) throws IOException {
-        Path serverLog = tools.directory().resolve("private.log");
-        Files.deleteIfExists(serverLog);
-        String options =
-                serverOptions()
-                        + " -b -p "
-                        + PORT
-                        + " -h '' -k '"
-                        + tools.directory()
-                        + "'"
-                        + moreOptions;
-        List<String> start =
-                List.of(
-                        "start",
-                        "--wait",
-                        "--timeout=600",
-                        "-D",
-                        data.toString(),
-                        "-l",
-                        serverLog.toString(),
-                        "-o",
-                        options);
-        if (!tools.attempt(binDir.resolve("pg_ctl"), start, Map.of()).ok()) {
-            throw new IOException(
-                    "could not start the new version: "
-                            + UpgradeTools.lastLines(ServerFiles.read(serverLog).orElse("")));
-        }
-    }
-
-    private void stop() throws IOException {
-        tools.run(
-                binDir.resolve("pg_ctl"),
-                "stop",
-                "--wait",
-                "--timeout=600",
-                "--mode=fast",
-                "-D",
-                data.toString());
-    }
-
-    /** Fails if the new version cannot start with these authentication rules. */
-    void tryHbaFile(Path file) throws IOException {
-        start(" -c 'hba_file=" + file.toString().replace("'", "'\\''") + "'");
-        stop();
-    }
-
-    void withServer(Session session) throws IOException, SQLException {
-        start("");
-        Map<String, String> keys =
-                Map.of(
-                        "host",
-                        tools.directory().toString(),
-                        "port",
-                        PORT,
-                        "dbname",
-                        "template1",
-                        "user",
-                        profile.superuser());
-        try (Connection server = Sql.unhurried(keys)) {
-            session.run(server);
-        } finally {
-            stop();
-        }
-    }
-
     /** Runs pg_upgrade on a stopped cluster. */
     void upgrade(Path oldBinDir, Path oldData) throws IOException {
         int jobs = Math.min(MAX_JOBS, Runtime.getRuntime().availableProcessors());
@@ -158,7 +67,7 @@ final class NewCluster {
                 oldBinDir,
                 oldData,
                 List.of("--jobs=" + jobs, "--old-port=" + PORT, "--new-port=" + PORT),
-                Map.of());
+                Map.of("PGOPTIONS", LiveServer.clientOptions(from)));
     }
 
     /** Runs {@code pg_upgrade --check} on a running server. */
@@ -175,7 +84,15 @@ final class NewCluster {
     private void pgUpgrade(
             Path oldBinDir, Path oldData, List<String> more, Map<String, String> environment)
             throws IOException {
-        String options = serverOptions();
+        PrivateServer old =
+                new PrivateServer(
+                        tools,
+                        oldBinDir,
+                        oldData,
+                        from,
+                        profile.superuser(),
+                        profile.oldSettings(),
+                        Stream.concat(profile.limits().stream(), Stream.of(NO_TLS)).toList());
         List<String> arguments = new ArrayList<>(more);
         arguments.addAll(
                 List.of(
@@ -186,12 +103,12 @@ final class NewCluster {
                 List.of(
                         "--old-bindir=" + oldBinDir,
                         "--old-datadir=" + oldData,
-                        "--old-options=" + options));
+                        "--old-options=" + old.options()));
         arguments.addAll(
                 List.of(
                         "--new-bindir=" + binDir,
                         "--new-datadir=" + data,
-                        "--new-options=" + options));
+                        "--new-options=" + server(NO_TLS).options()));
         try {
             tools.run(binDir.resolve("pg_upgrade"), arguments, environment);
         } catch (IOException e) {
@@ -222,35 +139,34 @@ final class NewCluster {
 
     private static String tail(Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
-            in.skipNBytes(Math.max(0, Files.size(file) - 4096));
+            in.skipNBytes(Math.max(0, Files.size(file) - (64 << 10)));
             return new String(in.readAllBytes(), StandardCharsets.UTF_8);
         }
     }
 
     /** pg_upgrade drops these slots. They keep the WAL that the standbys need after their links. */
     void createPhysicalSlots() throws IOException, SQLException {
-        withServer(
-                server -> {
-                    for (String slot : profile.physicalSlots()) {
-                        ServerProfile.column(
-                                server,
-                                "SELECT pg_catalog.pg_create_physical_replication_slot("
-                                        + Sql.literal(slot)
-                                        + ", true)");
+        PrivateServer started = server(NO_TLS);
+        started.run(
+                PrivateServer.BINARY_UPGRADE,
+                () -> {
+                    try (Connection server = started.connect("template1")) {
+                        for (String slot : profile.physicalSlots()) {
+                            ServerProfile.column(
+                                    server,
+                                    "SELECT pg_catalog.pg_create_physical_replication_slot("
+                                            + Sql.literal(slot)
+                                            + ", true)");
+                        }
                     }
                 });
     }
 
-    /**
-     * The WAL segment of the shutdown checkpoint, and the next one if the record may cross over.
-     */
-    Set<String> checkpointSegments() throws IOException {
-        Map<String, String> control = tools.controlData(binDir, data);
+    /** The last WAL segment that the shutdown checkpoint may reach into. */
+    static String lastSegment(Map<String, String> control) {
         long size = Long.parseLong(control.get("Bytes per WAL segment"));
-        long start = Lsn.parse(control.get("Latest checkpoint location")).bytes();
+        long segment = (Lsn.parse(control.get("Latest checkpoint location")).bytes() + 1024) / size;
         long perLog = (1L << 32) / size;
-        return Stream.of(start / size, (start + 1024) / size)
-                .map(segment -> "%08X%08X%08X".formatted(1, segment / perLog, segment % perLog))
-                .collect(Collectors.toSet());
+        return "%08X%08X%08X".formatted(1, segment / perLog, segment % perLog);
     }
 }

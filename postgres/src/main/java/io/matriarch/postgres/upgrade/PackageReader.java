@@ -81,11 +81,12 @@ final class PackageReader {
         switch (kind) {
             case PackageWriter.DIRECTORY -> createDirectory(target);
             case PackageWriter.FILE -> copy(in, in.readLong(), target);
-            case PackageWriter.TABLESPACE -> {
-                if (!Files.isSymbolicLink(oldData.resolve(path))) {
-                    return Optional.of("it has no link \"" + path + "\"");
+            case PackageWriter.TABLESPACE, PackageWriter.MOVED_TABLESPACE -> {
+                Path link = kind == PackageWriter.TABLESPACE ? path : relative(in.readUTF());
+                if (!Files.isSymbolicLink(oldData.resolve(link))) {
+                    return Optional.of("it has no link \"" + link + "\"");
                 }
-                Files.createSymbolicLink(target, Files.readSymbolicLink(oldData.resolve(path)));
+                Files.createSymbolicLink(target, Files.readSymbolicLink(oldData.resolve(link)));
             }
             case PackageWriter.LINK -> {
                 return link(relative(in.readUTF()), in.readLong(), target);

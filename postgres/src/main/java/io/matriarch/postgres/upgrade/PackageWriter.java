@@ -12,13 +12,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.Deflater;
 import java.util.zip.GZIPOutputStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Describes the data directory that pg_upgrade has made, so that a standby can build the same from
@@ -40,6 +42,12 @@ final class PackageWriter {
     /** Followed by the path in the old data directory, and by the {@link #usedLength}. */
     static final int LINK = 4;
 
+    /**
+     * A {@link #TABLESPACE} that is followed by its old path. Before version 15, its OID changes.
+     */
+    static final int MOVED_TABLESPACE = 5;
+
+    private static final Logger LOG = LoggerFactory.getLogger(PackageWriter.class);
     private static final int PAGE = 8192;
     private static final ByteBuffer ZERO_PAGE = ByteBuffer.allocate(PAGE).asReadOnlyBuffer();
     private static final Pattern RELATION = Pattern.compile("(\\d+)(_fsm|_vm)?(\\.\\d+)?");
@@ -54,7 +62,9 @@ final class PackageWriter {
     private final Path oldData;
     private final Path newData;
     private final UpgradePlan plan;
-    private final Set<String> walSegments;
+    private final FileManifest manifest;
+    private final String lastSegment;
+    private final List<String> slots;
 
     /**
      * By inode. Only needed for files that pg_upgrade has renamed, as it does before version 15.
@@ -62,13 +72,22 @@ final class PackageWriter {
     private final Map<Object, Path> renamed = new HashMap<>();
 
     /**
-     * @param walSegments the names of the segments that contain the new cluster's checkpoint
+     * @param lastSegment the name of the last WAL segment in use
+     * @param slots the replication slots that the standbys get
      */
-    PackageWriter(Path oldData, Path newData, UpgradePlan plan, Set<String> walSegments) {
+    PackageWriter(
+            Path oldData,
+            Path newData,
+            UpgradePlan plan,
+            FileManifest manifest,
+            String lastSegment,
+            List<String> slots) {
         this.oldData = oldData;
         this.newData = newData;
         this.plan = plan;
-        this.walSegments = walSegments;
+        this.manifest = manifest;
+        this.lastSegment = lastSegment;
+        this.slots = slots;
     }
 
     void write(Header header, Path file) throws IOException {
@@ -104,8 +123,12 @@ final class PackageWriter {
         }
         if (Files.isDirectory(entry)) {
             boolean tablespace = Files.isSymbolicLink(entry);
-            out.writeByte(tablespace ? TABLESPACE : DIRECTORY);
+            boolean moved = tablespace && !oldLink(entry).equals(path);
+            out.writeByte(moved ? MOVED_TABLESPACE : tablespace ? TABLESPACE : DIRECTORY);
             out.writeUTF(path.toString());
+            if (moved) {
+                out.writeUTF(oldLink(entry).toString());
+            }
             for (Path child : FileTree.entries(entry)) {
                 if (!tablespace || FileTree.name(child).startsWith("PG_" + plan.to() + "_")) {
                     add(out, child);
@@ -114,6 +137,12 @@ final class PackageWriter {
             return;
         }
         Optional<Path> origin = origin(entry);
+        if (origin.isPresent() && !manifest.isUnchanged(origin.get())) {
+            LOG.info(
+                    "sending file \"{}\" to the standbys, because it has changed since the shutdown",
+                    path);
+            origin = Optional.empty();
+        }
         out.writeByte(origin.isPresent() ? LINK : FILE);
         out.writeUTF(path.toString());
         if (origin.isPresent()) {
@@ -125,14 +154,25 @@ final class PackageWriter {
         }
     }
 
+    private Path oldLink(Path tablespace) throws IOException {
+        for (Path link : FileTree.entries(oldData.resolve("pg_tblspc"))) {
+            if (Files.isSameFile(link, tablespace)) {
+                return oldData.relativize(link);
+            }
+        }
+        throw new IOException(
+                "the old cluster has no tablespace in \"" + tablespace.toRealPath() + "\"");
+    }
+
     private boolean isLeftOut(Path path) {
         String name = FileTree.name(path);
         String parent = path.getParent() == null ? "" : path.getParent().toString();
         return switch (parent) {
             case "" -> name.startsWith("postmaster.") || name.equals("pg_upgrade_output.d");
-            case "pg_replslot", "pg_wal/archive_status" -> true;
+            case "pg_replslot" -> !slots.contains(name);
+            case "pg_wal/archive_status" -> true;
             case "pg_wal" ->
-                    !walSegments.contains(name) && !Files.isDirectory(newData.resolve(path));
+                    name.compareTo(lastSegment) > 0 && !Files.isDirectory(newData.resolve(path));
             default -> isUnloggedData(newData.resolve(path));
         };
     }

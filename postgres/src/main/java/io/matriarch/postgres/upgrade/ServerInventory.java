@@ -2,13 +2,12 @@ package io.matriarch.postgres.upgrade;
 
 import io.matriarch.engine.model.ApplicationName;
 import io.matriarch.postgres.server.Instance;
-import io.matriarch.postgres.sql.Addresses;
 import io.matriarch.postgres.sql.Sql;
 import io.matriarch.spi.ErrorText;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -47,12 +46,24 @@ final class ServerInventory {
     private final Map<String, String> extensions = new TreeMap<>();
 
     private final Map<String, String> libraries = new TreeMap<>();
+    private final List<String> databases = new ArrayList<>();
     private long catalogBytes;
 
     ServerInventory(Instance instance, List<String> obstacles, List<String> notes) {
         this.instance = instance;
         this.obstacles = obstacles;
         this.notes = notes;
+    }
+
+    List<String> databases() {
+        return databases;
+    }
+
+    /** Logical consumers receive nothing while the standby of one of these slots is stopped. */
+    static List<String> awaitedSlots(Connection server) throws SQLException {
+        return ServerProfile.column(
+                server,
+                "SELECT pg_catalog.regexp_split_to_table(pg_catalog.lower(setting), '[ ,\"]+') FROM pg_catalog.pg_settings WHERE name = 'synchronized_standby_slots'");
     }
 
     long catalogBytes() {
@@ -104,9 +115,13 @@ final class ServerInventory {
         boolean usesArchive =
                 profile.archives()
                         || instance.config().recoveryConf().containsKey("restore_command");
-        if (usesArchive && UpgradeHook.command(instance).isEmpty()) {
+        if (usesArchive && UpgradeHook.command(instance, UpgradeHook.EVENT).isEmpty()) {
             obstacles.add(
                     "the new cluster starts on timeline 1 and must not share the WAL archive of the old one; set postgresql.callbacks.on_major_upgrade to a script that switches the archive");
+        }
+        if (usesArchive && UpgradeHook.command(instance, UpgradeHook.CHECK_EVENT).isEmpty()) {
+            notes.add(
+                    "the backup tool was not tried with the new version; set postgresql.callbacks.on_major_upgrade_check");
         }
         if (profile.archives()) {
             notes.add(
@@ -159,15 +174,15 @@ final class ServerInventory {
     }
 
     void readDatabases(Connection server) throws SQLException {
-        Map<String, String> keys =
-                new HashMap<>(Addresses.local(instance.config(), instance.config().superuser()));
+
         for (String name :
                 ServerProfile.column(
                         server,
                         "SELECT datname FROM pg_catalog.pg_database WHERE datallowconn AND datconnlimit <> -2")) {
-            keys.put("dbname", name);
+
             String user = "database \"" + name + "\"";
-            try (Connection database = Sql.unhurried(keys)) {
+            try (Connection database = new LiveServer(instance).connect(name)) {
+                databases.add(name);
                 ServerProfile.column(database, "SELECT extname FROM pg_catalog.pg_extension")
                         .forEach(extension -> extensions.putIfAbsent(extension, user));
                 ServerProfile.column(database, LIBRARIES)

@@ -2,6 +2,9 @@ package io.matriarch.postgres.upgrade;
 
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.codec.UpgradeCodec;
+import io.matriarch.engine.model.Settings;
+import io.matriarch.engine.model.SlotSettings;
+import io.matriarch.postgres.server.Instance;
 import io.matriarch.postgres.sql.Sql;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,23 +16,26 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * What the new cluster takes from the old one. It is read while the old server still runs.
  *
  * @param superuser the role that initdb has created
  * @param initdbOptions encoding, locale, checksums and WAL segment size
- * @param limits {@code name=value} of the parameters that pg_control records, and of the slot limit
- * @param libraries lines of a configuration file that load the extensions' libraries
+ * @param limits {@code name=value} of the old server's numeric limits and modes on its command line
  * @param physicalSlots the names of the physical replication slots
+ * @param copiedSlots the logical slots that the daemons copy to the standbys
  * @param archives whether archive_mode is on
  */
 record ServerProfile(
         String superuser,
         List<String> initdbOptions,
         List<String> limits,
-        List<String> libraries,
+        ServerSettings oldSettings,
+        ServerSettings newSettings,
         List<String> physicalSlots,
+        List<String> copiedSlots,
         boolean archives) {
 
     /** From this version on, initdb enables checksums by default. */
@@ -37,10 +43,8 @@ record ServerProfile(
 
     private static final String LIMITS =
             """
-            SELECT name || '=' || setting FROM pg_catalog.pg_settings WHERE name IN (
-                'max_connections', 'max_wal_senders', 'wal_level',
-                'max_prepared_transactions', 'max_locks_per_transaction', 'wal_log_hints',
-                'track_commit_timestamp', 'max_replication_slots')
+            SELECT name || '=' || setting FROM pg_catalog.pg_settings
+            WHERE source = 'command line' AND vartype <> 'string' AND name <> 'port'
             """;
 
     private static final String TEMPLATE =
@@ -56,7 +60,8 @@ record ServerProfile(
     /**
      * @param to the new major version
      */
-    static ServerProfile of(Connection server, int to) throws SQLException {
+    static ServerProfile of(Connection server, Instance instance, Settings settings, int to)
+            throws SQLException {
         List<String> options = new ArrayList<>(column(server, TEMPLATE));
         if (setting(server, "data_checksums").equals("on")) {
             options.add("--data-checksums");
@@ -66,28 +71,37 @@ record ServerProfile(
         if (setting(server, "data_directory_mode").equals("0750")) {
             options.add("--allow-group-access");
         }
-        List<String> libraries = new ArrayList<>();
-        for (String name : List.of("shared_preload_libraries", "dynamic_library_path")) {
-            libraries.add(
-                    name
-                            + " = '"
-                            + setting(server, name).replace("\\", "\\\\").replace("'", "''")
-                            + "'");
-        }
+        List<String> logical =
+                column(
+                        server,
+                        "SELECT slot_name FROM pg_catalog.pg_replication_slots s WHERE slot_type = 'logical' AND pg_catalog.to_jsonb(s) ->> 'failover' IS DISTINCT FROM 'true'");
+        logical.retainAll(
+                instance.config().useSlots()
+                        ? SlotSettings.of(settings.document()).permanent().keySet()
+                        : Set.of());
         return new ServerProfile(
                 column(server, "SELECT rolname FROM pg_catalog.pg_roles WHERE oid = 10").get(0),
                 options,
                 column(server, LIMITS),
-                libraries,
+                ServerSettings.of(server, instance, instance.directory().major()),
+                ServerSettings.of(server, instance, to),
                 column(
                         server,
                         "SELECT slot_name FROM pg_catalog.pg_replication_slots WHERE slot_type = 'physical' AND NOT temporary"),
+                logical,
                 !setting(server, "archive_mode").equals("off"));
     }
 
-    ServerProfile withoutLibraries() {
+    ServerProfile withoutConfiguration() {
         return new ServerProfile(
-                superuser, initdbOptions, limits, List.of(), physicalSlots, archives);
+                superuser,
+                initdbOptions,
+                limits,
+                oldSettings,
+                new ServerSettings(limits),
+                physicalSlots,
+                copiedSlots,
+                archives);
     }
 
     String toJson() {
@@ -99,8 +113,12 @@ record ServerProfile(
                         initdbOptions,
                         "limits",
                         limits,
-                        "libraries",
-                        libraries,
+                        "old_settings",
+                        oldSettings.lines(),
+                        "new_settings",
+                        newSettings.lines(),
+                        "copied_slots",
+                        copiedSlots,
                         "slots",
                         physicalSlots,
                         "archives",
@@ -113,9 +131,18 @@ record ServerProfile(
                 UpgradeCodec.text(json, "superuser"),
                 UpgradeCodec.texts(json, "initdb"),
                 UpgradeCodec.texts(json, "limits"),
-                UpgradeCodec.texts(json, "libraries"),
+                settings(json, "old_settings"),
+                settings(json, "new_settings"),
                 UpgradeCodec.texts(json, "slots"),
+                UpgradeCodec.optionalTexts(json, "copied_slots"),
                 Boolean.TRUE.equals(json.get("archives")));
+    }
+
+    /** An earlier release has stored only the libraries and the limits. */
+    private static ServerSettings settings(Map<String, Object> json, String key) {
+        List<String> keys = json.containsKey(key) ? List.of(key) : List.of("libraries", "limits");
+        return new ServerSettings(
+                keys.stream().flatMap(it -> UpgradeCodec.texts(json, it).stream()).toList());
     }
 
     static String setting(Connection server, String name) throws SQLException {

@@ -3,14 +3,13 @@ package io.matriarch.postgres.upgrade;
 import io.matriarch.engine.config.PostgresConfig;
 import io.matriarch.engine.config.guc.PostgresParameters;
 import io.matriarch.engine.model.Role;
+import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.model.UpgradeFindings;
+import io.matriarch.postgres.conf.DebianCluster;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.Commands;
 import io.matriarch.postgres.server.DataDirectory;
 import io.matriarch.postgres.server.Instance;
-import io.matriarch.postgres.server.PostmasterFile;
-import io.matriarch.postgres.sql.Addresses;
-import io.matriarch.postgres.sql.Sql;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -21,17 +20,15 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Finds everything on this member that would make a major upgrade fail. It creates an empty cluster
- * of the new version beside the data directory, and deletes it again.
+ * Finds everything on this member that would make a major upgrade fail. It creates a scratch
+ * cluster of the new version beside the data directory, and deletes it again.
  */
 final class UpgradeCheck {
     private static final List<String> PROGRAMS =
@@ -60,8 +57,8 @@ final class UpgradeCheck {
     private final UpgradeDirectory directory;
     private final Path binDir;
     private final UpgradeTools tools;
-    private final List<String> obstacles = new ArrayList<>();
-    private final List<String> notes = new ArrayList<>();
+    private final CheckReport report = new CheckReport();
+    private final List<String> awaitedSlots = new ArrayList<>();
 
     UpgradeCheck(
             Instance instance, UpgradeDirectory directory, Path binDir, Cancellation cancellation) {
@@ -73,54 +70,47 @@ final class UpgradeCheck {
         this.tools = new UpgradeTools(instance, scratch, cancellation);
     }
 
-    /** One check. Its failure is an obstacle, and does not keep the other checks from running. */
-    private interface Check {
-        void run() throws IOException, SQLException;
-    }
-
-    private boolean passes(String subject, Check check) {
-        try {
-            check.run();
-            return true;
-        } catch (IOException | SQLException e) {
-            obstacles.add(subject + ErrorText.of(e));
-            return false;
-        }
-    }
-
     UpgradeFindings run(UpgradeCluster cluster, String leader, boolean dropLogicalSlots)
             throws IOException {
         boolean leads = leader.equals(instance.setup().memberName());
         int from = instance.directory().major();
         int to = newVersion(from);
-        if (!leads) {
-            passes("cannot download files from the leader: ", () -> cluster.checkAccess(leader));
+        for (String other : cluster.read().members().keySet()) {
+            if (!other.equals(instance.setup().memberName())) {
+                report.passes(
+                        "cannot send upgrade requests to " + other + ": ",
+                        () -> cluster.checkAccess(other));
+            }
         }
         tools.endLeftovers();
         DataDirectory.deleteTree(tools.directory());
         boolean usable =
-                passes(
+                report.passes(
                                 "cannot create a directory beside the data directory: ",
                                 () -> FileTree.createPrivate(tools.directory()))
-                        && passes("", this::checkPaths);
+                        && report.passes("", this::checkPaths);
         try {
-            passes("", () -> checkLinks(to));
-            passes("", directory::requireOwnership);
-            passes(
+            report.passes("", () -> checkLinks(to));
+            report.passes("", directory::requireOwnership);
+
+            report.passes(
                     "could not query PostgreSQL: ",
-                    () -> checkServer(leads, dropLogicalSlots, usable ? to : 0));
+                    () ->
+                            checkServer(
+                                    cluster.settings(), leads, dropLogicalSlots, usable ? to : 0));
         } finally {
             tools.endLeftovers();
             DataDirectory.deleteTree(tools.directory());
         }
         boolean checksums = !"0".equals(instance.control().get(StandbyConversion.CHECKSUMS));
-        return new UpgradeFindings(from, to, checksums, obstacles, notes);
+        return new UpgradeFindings(
+                from, to, checksums, report.obstacles, report.notes, awaitedSlots);
     }
 
     /** Zero if the binaries cannot be used. */
     private int newVersion(int from) throws IOException {
         if (!instance.config().binNames().isEmpty()) {
-            obstacles.add(
+            report.obstacles.add(
                     "postgresql.bin_name is set, but pg_upgrade needs the standard names of the programs");
         }
         List<String> missing =
@@ -128,7 +118,7 @@ final class UpgradeCheck {
                         .filter(name -> !Files.isExecutable(binDir.resolve(name)))
                         .toList();
         if (!missing.isEmpty()) {
-            obstacles.add(
+            report.obstacles.add(
                     "directory \"%s\" lacks %s; install the new PostgreSQL version there"
                             .formatted(
                                     binDir,
@@ -145,7 +135,7 @@ final class UpgradeCheck {
                                 Duration.ofSeconds(30));
         int to = DataDirectory.majorIn(version.output()).orElse(0);
         if (to <= from) {
-            obstacles.add(
+            report.obstacles.add(
                     "directory \"%s\" has no later major version than %d: %s"
                             .formatted(binDir, from, version.lastLine()));
             return 0;
@@ -163,7 +153,7 @@ final class UpgradeCheck {
                                 + "\", which contains a quote, a backslash, a comma or a dollar sign");
             }
         }
-        if (NewCluster.socketIn(tools.directory())
+        if (PrivateServer.socketIn(tools.directory())
                         .toString()
                         .getBytes(StandardCharsets.UTF_8)
                         .length
@@ -193,40 +183,64 @@ final class UpgradeCheck {
             if (!Files.isSymbolicLink(link)
                     || !Files.readSymbolicLink(link).isAbsolute()
                     || link.toRealPath().startsWith(data)) {
-                obstacles.add(
+                report.obstacles.add(
                         "\""
                                 + link
                                 + "\" must be a symbolic link with an absolute target outside the data directory");
             }
         }
         if (new DataDirectory(Path.of(instance.config().pgpass())).realPath().startsWith(data)) {
-            obstacles.add("postgresql.pgpass must be outside the data directory");
+            report.obstacles.add("postgresql.pgpass must be outside the data directory");
         }
         for (String point : MountPoints.inside(data)) {
-            obstacles.add(
+            report.obstacles.add(
                     "\"%s\" is a mount point inside the data directory; mount it elsewhere, and link to it"
                             .formatted(point));
         }
         if (Files.isSymbolicLink(data.resolve("base"))) {
-            obstacles.add("\"" + data.resolve("base") + "\" must not be a symbolic link");
+            report.obstacles.add("\"" + data.resolve("base") + "\" must not be a symbolic link");
         }
         for (Path taken : FileTree.tablespaceDirectories(data, to)) {
-            obstacles.add(
+            report.obstacles.add(
                     "tablespace directory \""
                             + taken.toRealPath()
                             + "\" already exists; remove it if no other cluster uses it");
         }
     }
 
-    private void checkServer(boolean leads, boolean dropLogicalSlots, int to)
+    private void checkPackages(Connection server, int to) throws IOException, SQLException {
+        List<String> files =
+                ServerProfile.column(
+                        server,
+                        "SELECT DISTINCT pg_catalog.unnest(ARRAY[sourcefile, setting]) FROM pg_catalog.pg_file_settings WHERE setting IS NOT NULL");
+        for (DebianCluster old : DebianCluster.endangering(directory.data(), to)) {
+            if (old.isUsedBy(instance.config()) || !Files.isWritable(old.directory())) {
+                report.obstacles.add(old.danger() + "; " + old.remedy(instance.config()));
+            } else if (files.stream().anyMatch(file -> file.startsWith(old.directory() + "/"))) {
+                report.obstacles.add(
+                        old.danger()
+                                + ", and PostgreSQL still reads files there; remove the references that pg_file_settings shows, or restart a server that was taken over while it ran");
+            } else {
+                report.notes.add(
+                        old.danger()
+                                + "; the upgrade renames the unused postgresql.conf there to prevent that");
+            }
+        }
+    }
+
+    private void checkServer(Settings settings, boolean leads, boolean dropLogicalSlots, int to)
             throws IOException, SQLException {
-        ServerInventory inventory = new ServerInventory(instance, obstacles, notes);
+        ServerInventory inventory = new ServerInventory(instance, report.obstacles, report.notes);
+        int from = instance.directory().major();
         ServerProfile profile;
         Path hba;
-        try (Connection server =
-                Sql.unhurried(Addresses.local(instance.config(), instance.config().superuser()))) {
-            profile = ServerProfile.of(server, to);
-            hba = Path.of(ServerProfile.column(server, "SHOW hba_file").get(0));
+        try (Connection server = new LiveServer(instance).connect(instance.config().database())) {
+            profile = ServerProfile.of(server, instance, settings, Math.max(from, to));
+            hba = Path.of(ServerProfile.setting(server, "hba_file"));
+            awaitedSlots.addAll(ServerInventory.awaitedSlots(server));
+            report.passes(
+                    "could not read the clusters of the PostgreSQL packages: ",
+                    () -> checkPackages(server, to));
             inventory.checkReplication(server, leads);
             inventory.checkArchiving(server, profile);
             if (leads) {
@@ -234,32 +248,24 @@ final class UpgradeCheck {
             }
             inventory.readDatabases(server);
         }
-        if (to == 0) {
-            return;
-        }
-        passes(
-                "could not determine the free disk space: ",
-                () -> checkSpace(inventory.catalogBytes()));
-        passes("", () -> checkParameters(to));
-        Path data = tools.directory().resolve("new");
-        NewCluster cluster = new NewCluster(tools, binDir, data, profile);
-        if (!passes("", cluster::initdb)) {
-            return;
-        }
-        boolean starts = passes("", () -> cluster.withServer(inventory::checkExtensions));
-        // A missing preloaded library must not hide the other obstacles.
-        NewCluster working =
-                starts ? cluster : new NewCluster(tools, binDir, data, profile.withoutLibraries());
-        if (!starts && !passes("", () -> working.withServer(inventory::checkExtensions))) {
-            return;
-        }
-        passes("the new version rejects pg_hba.conf: ", () -> working.tryHbaFile(hba));
-        if (leads) {
-            checkWithPgUpgrade(working, profile);
+        // The rehearsal must not fill the disk of the live server.
+        if (to > 0 && hasSpace(inventory.catalogBytes())) {
+            noteRemovedParameters(to);
+            new UpgradeRehearsal(instance, inventory, report)
+                    .run(
+                            new NewCluster(
+                                    tools,
+                                    binDir,
+                                    tools.directory().resolve("new"),
+                                    profile,
+                                    from,
+                                    to),
+                            hba,
+                            leads);
         }
     }
 
-    private void checkSpace(long catalogBytes) throws IOException {
+    private boolean hasSpace(long catalogBytes) throws IOException {
         Path data = directory.data();
         long transactions =
                 FileTree.size(data.resolve("pg_xact"))
@@ -271,38 +277,17 @@ final class UpgradeCheck {
         for (Map.Entry<Path, Long> place : needed.entrySet()) {
             long free = place.getKey().toFile().getUsableSpace();
             if (free < place.getValue()) {
-                obstacles.add(
+                report.obstacles.add(
                         "the file system of \"%s\" has %d MB free, but the upgrade needs about %d MB"
                                 .formatted(place.getKey(), free >> 20, place.getValue() >> 20));
+                return false;
             }
         }
+        return true;
     }
 
-    /**
-     * The daemon leaves out its own parameters that a version lacks, but not those of the files.
-     */
-    private void checkParameters(int to) throws IOException {
+    private void noteRemovedParameters(int to) {
         PostgresConfig config = instance.configured();
-        Path included =
-                Path.of(config.configDir())
-                        .resolve(
-                                config.customConf().orElse(config.configBaseName() + ".base.conf"));
-        Commands.Result result =
-                tools.attempt(
-                        binDir.resolve("postgres"),
-                        List.of(
-                                "-D",
-                                directory.data().toString(),
-                                "--config-file=" + included,
-                                "--lc_messages=C",
-                                "-C",
-                                "port"),
-                        Map.of());
-        if (!result.ok()) {
-            obstacles.add(
-                    "PostgreSQL %d rejects the configuration files: %s"
-                            .formatted(to, UpgradeTools.lastLines(result.output())));
-        }
         Set<String> names = new TreeSet<>();
         for (Role role : List.of(Role.PRIMARY, Role.REPLICA)) {
             String scope = instance.setup().scope();
@@ -314,57 +299,9 @@ final class UpgradeCheck {
                     .forEach(names::add);
         }
         if (!names.isEmpty()) {
-            notes.add(
+            report.notes.add(
                     "PostgreSQL %d does not have these parameters, which will be left out: %s"
                             .formatted(to, String.join(", ", names)));
-        }
-    }
-
-    /** pg_upgrade reaches a running server only through the first of its Unix sockets. */
-    private void checkWithPgUpgrade(NewCluster cluster, ServerProfile profile) {
-        Optional<PostmasterFile> running =
-                PostmasterFile.read(directory.data())
-                        .filter(file -> file.sockets().startsWith("/"));
-        Optional<String> password = instance.config().superuser().password();
-        Optional<String> reason =
-                running.isEmpty()
-                        ? Optional.of("PostgreSQL has no Unix socket")
-                        : socketRefusal(running.get(), profile, password);
-        if (reason.isPresent()) {
-            notes.add(
-                    "pg_upgrade --check could not run in advance (%s). If its checks fail during the upgrade, the old version is started again"
-                            .formatted(reason.get()));
-            return;
-        }
-        passes(
-                "",
-                () ->
-                        cluster.check(
-                                UpgradeTools.resolve(instance.binaries().directory()),
-                                directory.data(),
-                                running.get().port(),
-                                Map.of("PGPASSWORD", password.orElse(Commands.UNSET))));
-    }
-
-    private static Optional<String> socketRefusal(
-            PostmasterFile server, ServerProfile profile, Optional<String> password) {
-        Map<String, String> keys =
-                new HashMap<>(
-                        Map.of(
-                                "host",
-                                server.sockets(),
-                                "port",
-                                Integer.toString(server.port()),
-                                "dbname",
-                                "template1",
-                                "user",
-                                profile.superuser()));
-        password.ifPresent(text -> keys.put("password", text));
-        try {
-            Sql.unhurried(keys).close();
-            return Optional.empty();
-        } catch (SQLException e) {
-            return Optional.of(ErrorText.of(e));
         }
     }
 }

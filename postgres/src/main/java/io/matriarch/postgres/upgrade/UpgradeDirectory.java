@@ -23,6 +23,8 @@ public final class UpgradeDirectory {
     /** Shows that the directory is ours to delete. */
     private static final String MARKER = "matriarch.owner";
 
+    private static final int RESERVE_BYTES = 1 << 20;
+
     private final Instance instance;
     private final Path data;
     private volatile Optional<UpgradeState> state = Optional.empty();
@@ -36,7 +38,7 @@ public final class UpgradeDirectory {
         damage.ifPresent(log::error);
         if (damage.isEmpty() && isHeld()) {
             log.warn(
-                    "a major upgrade is in phase {} on this member, which stays in maintenance mode until matriarchctl upgrade releases it",
+                    "a major upgrade is in phase {} on this member, which stays in maintenance mode until the upgrade releases it",
                     state.orElseThrow().phase().text());
         }
     }
@@ -72,8 +74,10 @@ public final class UpgradeDirectory {
         instance.files()
                 .writeDurably(
                         stateFile(), Json.spaced(UpgradeCodec.write(Optional.of(next))) + "\n");
+        if (state.filter(it -> it.phase() == next.phase()).isEmpty()) {
+            log.info("the major upgrade has reached phase {} on this member", next.phase().text());
+        }
         state = Optional.of(next);
-        log.info("the major upgrade has reached phase {} on this member", next.phase().text());
         return next;
     }
 
@@ -82,6 +86,7 @@ public final class UpgradeDirectory {
         remove();
         FileTree.createPrivate(path());
         Files.createFile(path().resolve(MARKER));
+        Files.write(reserveFile(), new byte[RESERVE_BYTES]);
         FileTree.sync(path().getParent());
     }
 
@@ -127,6 +132,15 @@ public final class UpgradeDirectory {
 
     Path packageFile() {
         return path().resolve("package");
+    }
+
+    /** Deleting it lets a rollback save its phase after pg_upgrade has filled the disk. */
+    Path reserveFile() {
+        return path().resolve("reserve");
+    }
+
+    Path manifestFile() {
+        return path().resolve("manifest");
     }
 
     Path profileFile() {

@@ -11,18 +11,23 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/**
- * The callback {@code on_major_upgrade}. Unlike for the other callbacks, the daemon waits for it.
- */
+/** The callbacks of a major upgrade. Unlike for the other callbacks, the daemon waits for them. */
 final class UpgradeHook {
-    private static final String EVENT = "on_major_upgrade";
+    static final String EVENT = "on_major_upgrade";
+
+    /** A setting of its own, because an existing script for the other event would really run. */
+    static final String CHECK_EVENT = "on_major_upgrade_check";
+
+    private static final Logger LOG = LoggerFactory.getLogger(UpgradeHook.class);
     private static final Duration LIMIT = Duration.ofMinutes(10);
 
     private UpgradeHook() {}
 
-    static Optional<String> command(Instance instance) {
-        return Optional.ofNullable(instance.config().callbacks().get(EVENT))
+    static Optional<String> command(Instance instance, String event) {
+        return Optional.ofNullable(instance.config().callbacks().get(event))
                 .filter(command -> !command.isBlank());
     }
 
@@ -31,17 +36,63 @@ final class UpgradeHook {
      */
     static void run(Instance instance, Role role, int major, Cancellation cancellation)
             throws IOException {
-        Optional<String> command = command(instance);
-        if (command.isEmpty()) {
+        run(
+                instance,
+                EVENT,
+                role,
+                Map.of("PGDATA", instance.config().dataDir(), "PG_MAJOR", Integer.toString(major)),
+                cancellation);
+    }
+
+    /** Lets the operator's script try the backup tool on the stopped scratch cluster. */
+    static void tryOut(Instance instance, Role role, PrivateServer scratch) throws IOException {
+        Optional<String> missing =
+                words(instance, EVENT).stream().findFirst().flatMap(Commands::missing);
+        if (missing.isPresent()) {
+            throw new IOException("callback " + EVENT + " would fail: " + missing.get());
+        }
+        run(
+                instance,
+                CHECK_EVENT,
+                role,
+                Map.of(
+                        "PGDATA",
+                        scratch.data().toString(),
+                        "PG_MAJOR",
+                        Integer.toString(scratch.major())),
+                new Cancellation());
+    }
+
+    private static List<String> words(Instance instance, String event) {
+        return command(instance, event).map(ShellWords::split).orElse(List.of());
+    }
+
+    private static void run(
+            Instance instance,
+            String event,
+            Role role,
+            Map<String, String> environment,
+            Cancellation cancellation)
+            throws IOException {
+        List<String> words = new ArrayList<>(words(instance, event));
+        if (words.isEmpty()) {
             return;
         }
-        List<String> words = new ArrayList<>(ShellWords.split(command.get()));
-        words.addAll(List.of(EVENT, role.callbackText(), instance.setup().scope()));
-        Map<String, String> environment =
-                Map.of("PGDATA", instance.config().dataDir(), "PG_MAJOR", Integer.toString(major));
-        Commands.Result result = instance.commands().run(words, environment, LIMIT, cancellation);
+        words.addAll(List.of(event, role.callbackText(), instance.setup().scope()));
+        Commands.Result result =
+                instance.commands()
+                        .run(
+                                words,
+                                environment,
+                                LIMIT,
+                                cancellation,
+                                () -> {},
+                                line -> LOG.info("{}: {}", event, line));
         if (!result.ok()) {
-            throw new IOException("callback " + EVENT + " failed: " + result.lastLine());
+            throw new IOException(
+                    "callback %s failed: exit code %d: %s"
+                            .formatted(
+                                    event, result.code(), UpgradeTools.lastLines(result.output())));
         }
     }
 }

@@ -12,9 +12,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +34,14 @@ final class UpgradeTools {
 
     private static final Duration LEFTOVER_LIMIT = Duration.ofMinutes(2);
     private static final int REPORTED_LINES = 8;
+
+    /** The text may be stored in the DCS. */
+    private static final int REPORTED_CHARACTERS = 2000;
+
+    /** pg_upgrade's successful checks, and what pg_dump puts before a statement. */
+    private static final Pattern NOISE =
+            Pattern.compile(
+                    "|\\^|--.*|.* ok|Performing .*|Failure, exiting|SELECT pg_catalog\\.binary_upgrade_.*");
 
     private final Instance instance;
     private final Path directory;
@@ -111,15 +122,49 @@ final class UpgradeTools {
         return run(program, List.of(arguments), Map.of());
     }
 
-    /** The end of a program's output on one line, without pg_upgrade's successful checks. */
+    /** The error in a program's output, or else its end, on one line. */
     static String lastLines(String output) {
         List<String> lines =
                 output.lines()
                         .map(line -> line.strip().replaceAll("\\s+", " "))
-                        .filter(line -> !line.matches("-*|.* ok|Performing .*|Failure, exiting"))
+                        .filter(line -> !NOISE.matcher(line).matches())
                         .toList();
-        return String.join(
-                " ", lines.subList(Math.max(0, lines.size() - REPORTED_LINES), lines.size()));
+        int end = Math.max(0, lines.size() - REPORTED_LINES);
+        int first =
+                IntStream.range(0, end)
+                        .filter(i -> lines.get(i).matches(".*\\b(ERROR|FATAL|PANIC): .*"))
+                        .findFirst()
+                        .orElse(end);
+        String text =
+                String.join(
+                        " ", lines.subList(first, Math.min(lines.size(), first + REPORTED_LINES)));
+        return text.substring(0, Math.min(text.length(), REPORTED_CHARACTERS));
+    }
+
+    /** The whole seconds of CPU time that the running programs and their children have used. */
+    long cpuSeconds() {
+        return processes().alive().stream()
+                        .flatMap(
+                                process ->
+                                        Stream.concat(
+                                                Stream.of(process.pid()),
+                                                ProcFs.children(process.pid()).stream()))
+                        .distinct()
+                        .flatMap(pid -> ProcFs.text(ProcFs.of(pid, "stat")).stream())
+                        // utime, stime, cutime and cstime, in hundredths of a second
+                        .flatMap(
+                                stat ->
+                                        Arrays.stream(
+                                                stat.substring(stat.lastIndexOf(')')).split(" "),
+                                                12,
+                                                16))
+                        .mapToLong(Long::parseLong)
+                        .sum()
+                / 100;
+    }
+
+    private SignedProcesses processes() {
+        return new SignedProcesses(VARIABLE + "=" + directory);
     }
 
     Map<String, String> controlData(Path binDir, Path data) throws IOException {
@@ -131,7 +176,7 @@ final class UpgradeTools {
      * recovery of the old cluster would empty its unlogged tables.
      */
     void endLeftovers() throws IOException {
-        SignedProcesses leftovers = new SignedProcesses(VARIABLE + "=" + directory);
+        SignedProcesses leftovers = processes();
         long end = System.nanoTime() + LEFTOVER_LIMIT.toNanos();
         Cancellation wait = new Cancellation();
         for (List<ServerProcess> left = leftovers.alive();

@@ -10,13 +10,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class UpgradePackageTest {
     private static final String PAGE = "x".repeat(8192);
+    private static final String CHANGED = "y".repeat(8192);
     private static final String ZEROS = "\0".repeat(8192);
     private static final PackageWriter.Header HEADER =
             new PackageWriter.Header("7000000000", new Lsn(4096), "1");
@@ -45,13 +45,23 @@ class UpgradePackageTest {
         write("new/pg_wal/RECYCLED", "not needed");
         write("new/pg_replslot/node2/state", "the leader's");
         write("new/postgresql.conf", "the leader's");
+        link("base/7/500", "base/7/500", PAGE);
+        FileManifest.record(root.resolve("old"), 13, root.resolve("manifest"));
+        write("old/base/7/500", CHANGED);
+        write("new/pg_replslot/feed/state", "logical");
         UpgradePlan plan =
                 new UpgradePlan(
                         "id", "node1", Optional.empty(), List.of(), "/bin", "7000000000", 13, 14);
-        new PackageWriter(root.resolve("old"), root.resolve("new"), plan, Set.of("CHECKPOINT"))
+        new PackageWriter(
+                        root.resolve("old"),
+                        root.resolve("new"),
+                        plan,
+                        FileManifest.read(root.resolve("old"), root.resolve("manifest")),
+                        "CHECKPOINT",
+                        List.of("feed"))
                 .write(HEADER, root.resolve("package"));
 
-        for (String path : List.of("base/5/100", "base/5/200", SPACED)) {
+        for (String path : List.of("base/5/100", "base/5/200", "base/7/500", SPACED)) {
             write("standby/" + path, PAGE);
         }
     }
@@ -87,7 +97,9 @@ class UpgradePackageTest {
         assertThat(root.resolve("built/base/5").toFile().list()).containsOnly("100", "300_init");
         assertThat(root.resolve("built/global/pg_control")).hasContent("new control");
         assertThat(root.resolve("built/pg_wal").toFile().list()).containsOnly("CHECKPOINT");
-        assertThat(root.resolve("built/pg_replslot")).isEmptyDirectory();
+        assertThat(root.resolve("built/pg_replslot").toFile().list()).containsOnly("feed");
+        assertThat(root.resolve("built/base/7/500")).hasContent(CHANGED);
+        assertThat(root.resolve("standby/base/7/500")).hasContent(PAGE);
         assertThat(root.resolve("built/postgresql.conf")).doesNotExist();
     }
 

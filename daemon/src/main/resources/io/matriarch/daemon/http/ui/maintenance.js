@@ -18,6 +18,6 @@ export function maintenance(run) {
     element("h2", capitalized(run.summary)),
     element("ol", ...steps),
     run.error && element("p", icon("warning"), ` ${capitalized(run.error)}`),
-    !run.owner && element("p", run.hint),
+    (!run.owner || run.error) && element("p", run.hint),
   );
 }

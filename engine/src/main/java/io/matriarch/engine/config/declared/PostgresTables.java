@@ -104,6 +104,7 @@ final class PostgresTables {
             on_reload | text | | reload | Runs after the configuration has been reloaded.
             on_role_change | text | | reload | Runs after a promotion or a demotion.
             on_major_upgrade | text | | reload | Runs before PostgreSQL starts on another major version, to switch the WAL archive. The upgrade waits for it.
+            on_major_upgrade_check | text | | reload | Runs in the check of a major upgrade, to try the backup tool on a scratch cluster of the new version. A failure is an obstacle.
             """;
 
     private PostgresTables() {}

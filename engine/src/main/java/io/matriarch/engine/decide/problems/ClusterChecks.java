@@ -12,6 +12,7 @@ import static io.matriarch.engine.model.ProblemCode.POSTGRES_DOWN;
 
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.MaintenanceRun;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.model.PeerStatus;
@@ -20,6 +21,7 @@ import io.matriarch.engine.model.ServerState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -47,6 +49,7 @@ final class ClusterChecks {
         if (s.settings().pause()) {
             findings.add(maintenanceMode());
         }
+        blockedProcedure().ifPresent(findings::add);
         Optional<ClusterView> known = s.view().or(s::lastView);
         known.ifPresent(view -> findings.addAll(withoutKey(view)));
         if (known.isPresent() && facts.surveyed()) {
@@ -57,6 +60,21 @@ final class ClusterChecks {
             leadership(cluster).ifPresent(findings::add);
         }
         return findings;
+    }
+
+    private Optional<Finding> blockedProcedure() {
+        if (s.settings().document().get(MaintenanceRun.KEY) instanceof Map<?, ?> run
+                && MaintenanceRun.DAEMONS.equals(run.get("owner"))
+                && run.get("error") instanceof String error) {
+            return Optional.of(
+                    Finding.of(
+                                    ProblemCode.PROCEDURE_BLOCKED,
+                                    "the " + run.get("procedure") + " cannot go on")
+                            .criticalIf(s.unlocked())
+                            .withEvidence(error)
+                            .withRemedy(String.valueOf(run.get("hint"))));
+        }
+        return Optional.empty();
     }
 
     private Finding maintenanceMode() {

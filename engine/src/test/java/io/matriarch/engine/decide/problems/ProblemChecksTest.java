@@ -158,6 +158,24 @@ class ProblemChecksTest {
                         "b holds the leader lease",
                         "a major upgrade is unfinished"),
                 new Row(
+                        onPrimary()
+                                .where(
+                                        s ->
+                                                s.configured(
+                                                        "maintenance_run",
+                                                        Map.of(
+                                                                "procedure",
+                                                                "major upgrade",
+                                                                "owner",
+                                                                "the daemons",
+                                                                "error",
+                                                                "no response from b",
+                                                                "hint",
+                                                                "run --skip b"))),
+                        "warning procedure_blocked",
+                        "no response from b",
+                        "run --skip b"),
+                new Row(
                         onPrimary().where(Situations::paused),
                         "warning maintenance_mode",
                         "",

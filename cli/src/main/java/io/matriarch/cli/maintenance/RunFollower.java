@@ -1,0 +1,118 @@
+package io.matriarch.cli.maintenance;
+
+import io.matriarch.cli.client.CtlSession;
+import io.matriarch.cli.client.Surroundings;
+import io.matriarch.cli.terminal.Console;
+import io.matriarch.cli.terminal.Verdict;
+import io.matriarch.engine.codec.MaintenanceRunCodec;
+import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.MaintenanceRun;
+import io.matriarch.engine.procedure.MemberProgress;
+import io.matriarch.spi.DcsException;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Prints the progress of a run that the daemons carry out. The run does not depend on it. */
+final class RunFollower {
+    private static final Duration POLL = Duration.ofMillis(250);
+    private static final Duration DCS_LIMIT = Duration.ofMinutes(5);
+
+    private final Surroundings surroundings;
+    private final Console console;
+    private final CtlSession session;
+    private final Plan.Delegation delegation;
+    private final Set<String> printed = new HashSet<>();
+    private final Set<String> revisions = new HashSet<>();
+
+    RunFollower(Surroundings surroundings, CtlSession session, Plan.Delegation delegation) {
+        this.surroundings = surroundings;
+        this.console = surroundings.console();
+        this.session = session;
+        this.delegation = delegation;
+    }
+
+    /** Returns when the run has ended, or needs the operator. */
+    Verdict follow() throws InterruptedException {
+        console.line("The daemons run these steps, also if this command is interrupted.");
+        MaintenanceRun run = delegation.run();
+        print(run);
+        while (true) {
+            surroundings.nap().take(POLL);
+            ClusterView view = read();
+            Optional<MaintenanceRun> stored = MaintenanceRunCodec.read(view);
+            if (stored.isEmpty()) {
+                return removed(run, view);
+            }
+            if (!stored.get().equals(run)) {
+                run = stored.get();
+                print(run);
+                printWarnings(delegation.members().apply(view));
+            }
+            if (!run.isRunByDaemons() || run.error().isPresent()) {
+                return verdict(run.error(), run, " " + run.hint());
+            }
+        }
+    }
+
+    /**
+     * The daemons remove a run when no member has a state left, but so can a replaced
+     * configuration.
+     */
+    private Verdict removed(MaintenanceRun last, ClusterView view) {
+        List<MemberProgress> members = delegation.members().apply(view);
+        printWarnings(members);
+        boolean unfinished = members.stream().anyMatch(member -> !member.state().isEmpty());
+        return verdict(
+                Optional.of("the run was removed from the DCS; run this command again")
+                        .filter(any -> unfinished),
+                last,
+                "");
+    }
+
+    private Verdict verdict(Optional<String> error, MaintenanceRun run, String hint) {
+        Optional<String> failure = error.or(() -> delegation.deviation().apply(run));
+        String text = failure.map("Failed: "::concat).orElse("Success: all steps are done");
+        console.line(hint.isEmpty() ? text : text + "." + hint);
+        return failure.isPresent() ? Verdict.REFUSED : Verdict.DONE;
+    }
+
+    private void print(MaintenanceRun run) {
+        revisions.add(run.revision());
+        delegation.deviation().apply(run).ifPresent(reason -> printOnce("      " + reason));
+        List<MaintenanceRun.Step> steps = run.steps();
+        int current = run.next().map(steps::indexOf).orElse(steps.size() - 1);
+        for (int i = 0; i <= current; i++) {
+            printOnce("[%d/%d] %s".formatted(i + 1, steps.size(), steps.get(i).title()));
+        }
+    }
+
+    private void printWarnings(List<MemberProgress> members) {
+        members.stream()
+                .filter(member -> revisions.contains(member.revision()))
+                .flatMap(member -> member.warnings().stream())
+                .forEach(text -> printOnce("      " + text));
+    }
+
+    private void printOnce(String line) {
+        if (printed.add(line)) {
+            console.line(line);
+        }
+    }
+
+    private ClusterView read() throws InterruptedException {
+        Poller poller = new Poller(surroundings.nap(), DCS_LIMIT);
+        while (true) {
+            try {
+                return session.store().read();
+            } catch (DcsException e) {
+                printOnce("      waiting: the DCS is unavailable");
+                if (!poller.next()) {
+                    throw e;
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,164 @@
+package io.matriarch.daemon.wiring;
+
+import io.matriarch.engine.codec.UpgradeCodec;
+import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.Member;
+import io.matriarch.engine.model.UpgradeStep;
+import io.matriarch.engine.port.Scheduler;
+import io.matriarch.engine.procedure.Directive;
+import io.matriarch.engine.procedure.MemberProgress;
+import io.matriarch.engine.procedure.ProcedurePort;
+import io.matriarch.engine.procedure.StepResult;
+import io.matriarch.postgres.upgrade.MemberUpgrade;
+import io.matriarch.spi.ErrorText;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Does the I/O of the upgrade's runner on threads, which exist only once they are needed. */
+final class UpgradePort implements ProcedurePort, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(UpgradePort.class);
+    private static final Duration ACTIVITY_INTERVAL = Duration.ofSeconds(3);
+
+    /** Runs one step at a time. */
+    final ExecutorService steps = Executors.newSingleThreadExecutor(Threads.named("upgrade"));
+
+    final ExecutorService requests = Executors.newCachedThreadPool(Threads.named("upgrade-query"));
+    final UpgradeStepExecutor executor;
+
+    private final MemberUpgrade upgrade;
+    private final UpgradeConnections cluster;
+    private final Scheduler scheduler;
+    private volatile boolean closed;
+    private long activity;
+    private Scheduler.Cancellable sampling = () -> {};
+
+    UpgradePort(
+            MemberUpgrade upgrade,
+            UpgradeStepExecutor executor,
+            UpgradeConnections cluster,
+            Scheduler scheduler) {
+        this.upgrade = upgrade;
+        this.executor = executor;
+        this.cluster = cluster;
+        this.scheduler = scheduler;
+    }
+
+    @Override
+    public void read(Consumer<Optional<ClusterView>> to) {
+        request(cluster::read, to);
+    }
+
+    @Override
+    public void write(ClusterView basis, Map<String, Object> config, Consumer<Boolean> applied) {
+        request(
+                () -> cluster.writeConfig(basis, config),
+                result -> applied.accept(result.orElse(false)));
+    }
+
+    @Override
+    public void ask(Member member, boolean wake, Consumer<Optional<MemberProgress>> to) {
+        request(() -> cluster.progress(member, wake), to);
+    }
+
+    /** The runner repeats a request that has failed, and reports a lasting failure. */
+    private <T> void request(Callable<T> call, Consumer<Optional<T>> to) {
+        submit(
+                requests,
+                () -> {
+                    try {
+                        return Optional.of(call.call());
+                    } catch (Exception e) {
+                        LOG.debug("a request of the major upgrade has failed: {}", ErrorText.of(e));
+                        return Optional.empty();
+                    }
+                },
+                to);
+    }
+
+    @Override
+    public void run(Directive.Run step, Consumer<StepResult> to) {
+        sampleActivity();
+        submit(
+                steps,
+                () -> {
+                    try {
+                        return executor.run(UpgradeStep.parse(step.step()), step.arguments());
+                    } catch (RuntimeException e) {
+                        LOG.error(
+                                "step \"{}\" of the major upgrade failed unexpectedly",
+                                step.step(),
+                                e);
+                        return StepResult.failed(ErrorText.of(e), false);
+                    }
+                },
+                result -> {
+                    sampling.cancel();
+                    to.accept(result);
+                });
+    }
+
+    private void sampleActivity() {
+        sampling =
+                scheduler.after(
+                        ACTIVITY_INTERVAL,
+                        () -> {
+                            request(upgrade::activity, value -> activity = value.orElse(activity));
+                            sampleActivity();
+                        });
+    }
+
+    private synchronized <T> void submit(Executor thread, Supplier<T> work, Consumer<T> to) {
+        if (!closed) {
+            thread.execute(
+                    () -> {
+                        T result = work.get();
+                        if (!closed) {
+                            scheduler.execute(() -> to.accept(result));
+                        }
+                    });
+        }
+    }
+
+    @Override
+    public void cancel() {
+        upgrade.cancel();
+    }
+
+    @Override
+    public Map<String, Object> state() {
+        try {
+            return UpgradeCodec.write(upgrade.state());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public long activity() {
+        return activity;
+    }
+
+    @Override
+    public boolean serverRuns() {
+        return upgrade.serverRuns();
+    }
+
+    /** A step that is cut short here has not failed: the next daemon repeats it. */
+    @Override
+    public synchronized void close() {
+        closed = true;
+        steps.shutdownNow();
+        requests.shutdownNow();
+    }
+}

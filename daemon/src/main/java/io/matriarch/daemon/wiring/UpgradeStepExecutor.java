@@ -1,0 +1,129 @@
+package io.matriarch.daemon.wiring;
+
+import io.matriarch.engine.codec.UpgradeCodec;
+import io.matriarch.engine.model.Lsn;
+import io.matriarch.engine.model.UpgradeState;
+import io.matriarch.engine.model.UpgradeState.Phase;
+import io.matriarch.engine.model.UpgradeStep;
+import io.matriarch.engine.port.MemberControl;
+import io.matriarch.engine.port.PoolerControl;
+import io.matriarch.engine.port.PoolerStatus;
+import io.matriarch.engine.procedure.StepResult;
+import io.matriarch.postgres.upgrade.MemberUpgrade;
+import io.matriarch.spi.ErrorText;
+import java.io.IOException;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs one step of a major upgrade on PostgreSQL and on the poolers. */
+record UpgradeStepExecutor(MemberUpgrade upgrade, MemberControl member) {
+    private static final Logger LOG = LoggerFactory.getLogger(UpgradeStepExecutor.class);
+
+    /**
+     * Blocks until the step has ended.
+     *
+     * @throws IllegalArgumentException if an argument is missing
+     */
+    StepResult run(UpgradeStep step, Map<String, Object> arguments) {
+        List<String> warnings = new ArrayList<>();
+        try {
+            LOG.info("began step \"{}\" of the major upgrade", step.text());
+            dispatch(step, arguments, warnings);
+            upgrade.completed(step);
+            warnings.forEach(LOG::warn);
+            return StepResult.done(warnings);
+        } catch (IOException | SQLException e) {
+            LOG.error(
+                    "could not run step \"{}\" of the major upgrade: {}",
+                    step.text(),
+                    ErrorText.of(e));
+            return StepResult.failed(ErrorText.of(e), e instanceof MemberUpgrade.NothingCommitted);
+        } finally {
+            member.wake();
+        }
+    }
+
+    private void dispatch(UpgradeStep step, Map<String, Object> arguments, List<String> warnings)
+            throws IOException, SQLException {
+        String id = UpgradeCodec.text(arguments, "id");
+        Predicate<String> flag = key -> Boolean.TRUE.equals(arguments.get(key));
+        PoolerControl poolers = member.poolers();
+        switch (step) {
+            case PREPARE -> upgrade.prepare(UpgradeCodec.plan(arguments));
+            case STOP_LEADER -> {
+                pausePoolers(warnings);
+                upgrade.stopLeader(id);
+            }
+            case STOP_STANDBY ->
+                    upgrade.stopStandby(id, Lsn.parse(UpgradeCodec.text(arguments, "checkpoint")));
+            case CONVERT -> upgrade.convert(id);
+            case START -> upgrade.start(id);
+            // The daemons also resume them when maintenance mode ends, so an error stops nothing.
+            case RESUME_POOLERS -> warnings.addAll(errors(poolers.release(), warnings));
+            case LINK -> {
+                upgrade.link(id, flag.test("leader_is_gone"));
+                upgrade.state()
+                        .flatMap(UpgradeState::cloneReason)
+                        .ifPresent(
+                                reason ->
+                                        warnings.add(
+                                                member.report().name()
+                                                        + " needs a new base backup because "
+                                                        + reason
+                                                        + "; it cannot be used for a rollback"));
+            }
+            case RELEASE -> upgrade.release(id);
+            case VERIFY -> {
+                warnings.addAll(errors(poolers.reconnect(), warnings));
+                upgrade.verify(id);
+            }
+            case ANALYZE -> analyze(id, warnings);
+            case FINISH -> upgrade.finish(id);
+            case TRY_OLD_VERSION -> upgrade.tryOldVersion(id);
+            case REVERT -> upgrade.revert(id, flag.test("discard_writes"));
+            case RESTORE -> upgrade.restore(id);
+            case GIVE_UP_ROLLBACK -> upgrade.giveUpRollback(id);
+            case REJOIN -> {
+                warnings.addAll(errors(poolers.reconnect(), warnings));
+                upgrade.rejoin(id);
+            }
+        }
+    }
+
+    private void pausePoolers(List<String> warnings) throws IOException {
+        if (upgrade.state().filter(state -> state.phase() == Phase.PREPARED).isPresent()) {
+            List<String> errors = errors(member.poolers().hold(), warnings);
+            if (!errors.isEmpty()) {
+                throw new IOException(String.join("; ", errors));
+            }
+        }
+    }
+
+    private static List<String> errors(
+            CompletionStage<List<PoolerStatus>> operation, List<String> warnings) {
+        List<PoolerStatus> statuses = operation.toCompletableFuture().join();
+        statuses.forEach(status -> status.warning().ifPresent(warnings::add));
+        return statuses.stream().flatMap(status -> status.error().stream()).toList();
+    }
+
+    /** The new version is in service, so a failure only needs the operator's attention. */
+    private void analyze(String id, List<String> warnings) throws IOException {
+        try {
+            upgrade.analyze(id);
+        } catch (IOException e) {
+            if (Thread.currentThread().isInterrupted()) {
+                throw e;
+            }
+            warnings.add(
+                    "could not collect statistics: "
+                            + ErrorText.of(e)
+                            + "; run vacuumdb --all --analyze-in-stages yourself");
+        }
+    }
+}

@@ -1,0 +1,48 @@
+package io.matriarch.engine.procedure;
+
+import io.matriarch.engine.codec.MaintenanceRunCodec;
+import io.matriarch.engine.model.MaintenanceRun;
+import java.util.Map;
+import java.util.Optional;
+
+/** What a procedure tells the runner to do. */
+public sealed interface Directive {
+    Directive WAIT = new Wait();
+
+    /** Nothing to do until something changes. */
+    record Wait() implements Directive {}
+
+    /** Makes the running step fail soon. */
+    record Cancel() implements Directive {}
+
+    /** Runs a step on this member. It must be safe to repeat. */
+    record Run(String step, Map<String, Object> arguments) implements Directive {}
+
+    /**
+     * Changes the config key, unless it has changed since the facts were read.
+     *
+     * @param run empty removes the run
+     * @param pause turns maintenance mode on or off in the same write
+     */
+    record Write(Optional<MaintenanceRun> run, Optional<Boolean> pause) implements Directive {
+        public static Write of(MaintenanceRun run) {
+            return new Write(Optional.of(run), Optional.empty());
+        }
+
+        public Write pausing(boolean on) {
+            return new Write(run, Optional.of(on));
+        }
+
+        /** The dynamic configuration after this write. */
+        public Map<String, Object> applyTo(Map<String, Object> config) {
+            Map<String, Object> changed = MaintenanceRunCodec.write(config, run);
+            pause.ifPresent(on -> changed.compute("pause", (key, old) -> on ? true : null));
+            return changed;
+        }
+    }
+
+    /**
+     * Runs the step only if the write is known to be applied, which proves that the run is current.
+     */
+    record WriteThenRun(Write write, Run run) implements Directive {}
+}

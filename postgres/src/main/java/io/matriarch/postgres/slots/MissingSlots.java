@@ -1,0 +1,68 @@
+package io.matriarch.postgres.slots;
+
+import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.Member;
+import io.matriarch.engine.model.Settings;
+import io.matriarch.engine.model.Tags;
+import io.matriarch.postgres.server.Instance;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Finds the logical slots that a failover to this member would lose. */
+public final class MissingSlots {
+    private MissingSlots() {}
+
+    /**
+     * The permanent slots, and the slots that PostgreSQL synchronizes, that are not usable here.
+     */
+    public static Set<String> of(
+            Instance instance, Connection local, Settings settings, ClusterView view)
+            throws SQLException {
+        String me = instance.setup().memberName();
+        Set<String> names = new TreeSet<>();
+        if (instance.config().useSlots() && isSet(local, "wal_level", "logical")) {
+            WantedSlots.of(me, instance.role(), settings, view)
+                    .forEach((name, slot) -> slot.decoding().ifPresent(any -> names.add(name)));
+        }
+        Tags tags = view.members().getOrDefault(me, Member.named(me)).tags();
+        boolean synchronizes =
+                isSet(local, "sync_replication_slots", "on")
+                        && tags.replicatefrom().isEmpty()
+                        && !tags.nostream()
+                        && !tags.nofailover();
+        if (!view.isLeader(me) && (synchronizes || !names.isEmpty())) {
+            Member leader =
+                    view.leaderMember()
+                            .orElseThrow(() -> new SQLException("the cluster has no leader"));
+            try (Connection remote = new LeaderSlots(instance.config(), leader).connect()) {
+                Map<String, Slot> ofLeader = Slot.list(remote);
+                names.retainAll(ofLeader.keySet());
+                ofLeader.forEach(
+                        (name, slot) -> {
+                            if (slot.serversOwn() && synchronizes && !slot.lost()) {
+                                names.add(name);
+                            } else if (slot.serversOwn() || slot.lost()) {
+                                names.remove(name);
+                            }
+                        });
+            }
+        }
+        Map<String, Slot> present = Slot.list(local);
+        names.removeIf(name -> present.containsKey(name) && !present.get(name).lost());
+        return names;
+    }
+
+    private static boolean isSet(Connection server, String name, String value) throws SQLException {
+        try (Statement statement = server.createStatement();
+                ResultSet row =
+                        statement.executeQuery(
+                                "SELECT pg_catalog.current_setting('" + name + "', true)")) {
+            return row.next() && value.equals(row.getString(1));
+        }
+    }
+}

@@ -1,0 +1,119 @@
+package io.matriarch.postgres.upgrade;
+
+import io.matriarch.engine.config.guc.PostgresParameters;
+import io.matriarch.engine.model.Role;
+import io.matriarch.postgres.conf.ConfigFiles;
+import io.matriarch.postgres.conf.ConfigLine;
+import io.matriarch.postgres.server.Instance;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/**
+ * A server's whole configuration, without its includes.
+ *
+ * @param lines of a configuration file; the last line for a parameter counts
+ */
+record ServerSettings(List<String> lines) {
+    /** They name the member's own files. */
+    private static final Pattern PATHS =
+            Pattern.compile("data_directory|(config|hba|ident|external_pid)_file");
+
+    /**
+     * A private server must not reach or disturb anything else, and nothing may interrupt its work.
+     */
+    private static final Pattern NOT_PRIVATE =
+            Pattern.compile(
+                    String.join(
+                            "|",
+                            "port|listen_addresses|unix_socket_.*|bonjour|cluster_name|stats_temp_directory",
+                            "log_.*|logging_collector|lc_messages",
+                            "archive_.*|restore_command|recovery_.*|primary_.*|synchron.*|max_slot_wal_keep_size",
+                            "\\w*_buffers|\\w*work_mem|huge_page.*|min_dynamic_shared_memory",
+                            "\\w*_timeout|default_transaction_.*|default_tablespace|temp_tablespaces"));
+
+    private static final String FILES =
+            """
+    SELECT pg_catalog.lower(name), setting, sourcefile = pg_catalog.current_setting('config_file'),
+           sourcefile LIKE '%/postgresql.auto.conf'
+    FROM pg_catalog.pg_file_settings WHERE name IS NOT NULL AND setting IS NOT NULL ORDER BY seqno
+    """;
+
+    /**
+     * Login triggers, and the parameter that disables all event triggers, came with this version.
+     */
+    private static final int LOGIN_TRIGGERS = 17;
+
+    /** What a primary of this version gets when the daemon starts it. */
+    static ServerSettings of(Connection server, Instance instance, int major) throws SQLException {
+        Map<String, String> values = new LinkedHashMap<>();
+        Map<String, String> alterSystem = new LinkedHashMap<>();
+        ConfigFiles files = new ConfigFiles(instance);
+        boolean mainIsGenerated = files.readInstead().isEmpty();
+        try (Statement statement = server.createStatement();
+                ResultSet row = statement.executeQuery(FILES)) {
+            while (row.next()) {
+                if (!(mainIsGenerated && row.getBoolean(3))) {
+                    (row.getBoolean(4) ? alterSystem : values)
+                            .put(row.getString(1), row.getString(2));
+                }
+            }
+        }
+        Map<String, String> configured = new TreeMap<>(configured(instance, major));
+        // The daemon leaves out the values that PostgreSQL has already rejected.
+        Set<String> rejected =
+                new HashSet<>(configured(instance, instance.directory().major()).keySet());
+        rejected.removeAll(files.parameters(Role.PRIMARY).keySet());
+        configured.keySet().removeAll(rejected);
+        values.putAll(configured);
+        alterSystem
+                .keySet()
+                .removeIf(
+                        name ->
+                                configured.containsKey(name)
+                                        && !PostgresParameters.commandLine(Map.of(name, ""))
+                                                .isEmpty());
+        values.putAll(alterSystem);
+        values.putIfAbsent("ssl_cert_file", "server.crt");
+        values.putIfAbsent("ssl_key_file", "server.key");
+        values.replaceAll(
+                (name, value) ->
+                        name.matches("ssl_.*_(file|dir)") && !value.isEmpty()
+                                ? instance.dataPath().resolve(value).toString()
+                                : value);
+        return new ServerSettings(
+                        values.entrySet().stream()
+                                .map(it -> ConfigLine.write(it.getKey(), it.getValue()).strip())
+                                .toList())
+                .without(PATHS);
+    }
+
+    private static Map<String, String> configured(Instance instance, int major) {
+        return PostgresParameters.forVersion(
+                instance.configured(), major, instance.setup().scope(), Role.PRIMARY);
+    }
+
+    /** As {@code name=value}. A login trigger would write to the database. */
+    static List<String> withoutLoginTriggers(int major) {
+        return major >= LOGIN_TRIGGERS ? List.of("event_triggers=off") : List.of();
+    }
+
+    ServerSettings forPrivateServer() {
+        return without(NOT_PRIVATE);
+    }
+
+    private ServerSettings without(Pattern names) {
+        return new ServerSettings(
+                lines.stream()
+                        .filter(line -> !names.matcher(line.split("[ =]", 2)[0]).matches())
+                        .toList());
+    }
+}
