@@ -592,6 +592,12 @@ final class Server {
         world.trace(name, "snapshot restored, which ends at " + position);
     }
 
+    /** A major upgrade exchanges the directory of the stopped server. */
+    void replaceData(DataImage image) {
+        restoreSnapshot(image);
+        setBack = false;
+    }
+
     /** Its data is from a backup or a snapshot, and has neither caught up nor led since. */
     boolean isSetBack() {
         return setBack;

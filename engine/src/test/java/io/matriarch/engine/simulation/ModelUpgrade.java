@@ -1,0 +1,386 @@
+package io.matriarch.engine.simulation;
+
+import io.matriarch.engine.codec.UpgradeCodec;
+import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.Lsn;
+import io.matriarch.engine.model.Settings;
+import io.matriarch.engine.model.StandbyNames;
+import io.matriarch.engine.model.UpgradePlan;
+import io.matriarch.engine.model.UpgradeState;
+import io.matriarch.engine.model.UpgradeState.Phase;
+import io.matriarch.engine.model.UpgradeStep;
+import io.matriarch.engine.port.ActionProgress;
+import io.matriarch.engine.port.ActionResult;
+import io.matriarch.engine.port.MemberReport;
+import io.matriarch.engine.port.PostgresAction;
+import io.matriarch.engine.port.PostgresPort;
+import io.matriarch.engine.port.StopMode;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+
+/**
+ * The steps of a major upgrade on one simulated member. A fault can strike between any two parts of
+ * a step.
+ */
+final class ModelUpgrade {
+    /** What survives the daemon. */
+    static final class Disk {
+        Optional<UpgradeState> state = Optional.empty();
+        Optional<DataImage> oldData = Optional.empty();
+        Optional<DataImage> newData = Optional.empty();
+
+        boolean isHeld() {
+            return state.filter(it -> it.phase() != Phase.RELEASED).isPresent();
+        }
+    }
+
+    /** Fails the running step. */
+    static final class Failure extends RuntimeException {
+        final boolean nothingCommitted;
+
+        Failure(String reason, boolean nothingCommitted) {
+            super(reason);
+            this.nothingCommitted = nothingCommitted;
+        }
+    }
+
+    private final UpgradeSimulation simulation;
+    private final Node node;
+    private final Server server;
+    private final Disk disk;
+    private final PostgresPort postgres;
+    private final List<BooleanSupplier> parts = new ArrayList<>();
+
+    ModelUpgrade(UpgradeSimulation simulation, Node node, PostgresPort postgres) {
+        this.simulation = simulation;
+        this.node = node;
+        this.server = node.server();
+        this.disk = simulation.disk(node.name());
+        this.postgres = postgres;
+    }
+
+    /** The parts of the step. Each is called until it returns true. */
+    List<BooleanSupplier> plan(UpgradeStep step, Map<String, Object> arguments) {
+        switch (step) {
+            case PREPARE -> prepare(UpgradeCodec.plan(arguments));
+            case STOP_LEADER -> {
+                stop();
+                then(
+                        () -> {
+                            require(server.control().equals("shut down"), "no clean shutdown");
+                            save(state().stoppedAt(new Lsn(server.checkpoint())));
+                        });
+            }
+            case STOP_STANDBY -> {
+                Lsn checkpoint = Lsn.parse(arguments.get("checkpoint").toString());
+                stop();
+                then(
+                        () ->
+                                save(
+                                        server.position() == checkpoint.bytes()
+                                                ? state().stoppedAt(checkpoint)
+                                                : state().in(Phase.STOPPED)
+                                                        .needingClone("it is behind")));
+            }
+            case CONVERT -> {
+                then(this::moveOldAside);
+                then(
+                        () ->
+                                disk.newData =
+                                        Optional.of(
+                                                simulation.ledger.convert(
+                                                        disk.oldData.orElseThrow())));
+                enter(Phase.BUILT);
+            }
+            case START -> start();
+            case LINK -> link(Boolean.TRUE.equals(arguments.get("leader_is_gone")));
+            case RELEASE -> release();
+            case TRY_OLD_VERSION -> {
+                if (disk.oldData.isEmpty()) {
+                    startStandby();
+                    stop();
+                }
+            }
+            case REVERT -> revert(Boolean.TRUE.equals(arguments.get("discard_writes")));
+            case RESTORE -> {
+                enter(Phase.RESTORING);
+                becomePrimary();
+            }
+            case REJOIN -> {
+                if (state().phase() == Phase.ABANDONED) {
+                    stop();
+                    deleteData(true);
+                }
+                awaitHaLoop();
+                then(() -> disk.state = Optional.empty());
+            }
+            case GIVE_UP_ROLLBACK -> giveUp();
+            case FINISH -> then(() -> disk.state = Optional.empty());
+            case VERIFY, ANALYZE, RESUME_POOLERS ->
+                    then(() -> require(server.isUp(), "PostgreSQL is down"));
+        }
+        then(() -> disk.state = disk.state.map(it -> it.after(step)));
+        return parts;
+    }
+
+    private void prepare(UpgradePlan plan) {
+        boolean leads = plan.leader().equals(node.name());
+        then(
+                () -> {
+                    require(
+                            server.hasData() && leads != server.standbySignal(),
+                            "the leader has changed");
+                    disk.oldData = Optional.empty();
+                    save(UpgradeState.first(plan, ""));
+                });
+        if (!leads) {
+            startStandby();
+        }
+        then(() -> require(server.isUp(), "PostgreSQL is down"));
+    }
+
+    private void start() {
+        if (state().phase() == Phase.BUILT) {
+            then(this::activateNew);
+            register();
+            enter(Phase.STARTED);
+        }
+        becomePrimary();
+        if (simulation.ledger.newVersionRefusesLogins) {
+            stop();
+            then(
+                    () -> {
+                        throw new Failure("no login", true);
+                    });
+        }
+    }
+
+    private void link(boolean leaderIsGone) {
+        String leader = state().plan().leader();
+        then(
+                () -> {
+                    if (leaderIsGone || state().checkpoint().isEmpty()) {
+                        save(state().needingClone("it has missed a part"));
+                    } else {
+                        require(simulation.reaches(node, leader), "no package");
+                        disk.newData = simulation.disk(leader).newData;
+                    }
+                });
+        enter(Phase.BUILT);
+    }
+
+    private void release() {
+        if (state().phase() == Phase.BUILT) {
+            then(() -> require(!isOld(view()), "the leader has not started the new version"));
+            stop();
+            if (state().cloneReason().isEmpty()) {
+                then(this::moveOldAside);
+                then(this::activateNew);
+            }
+            enter(Phase.STARTED);
+        }
+        if (state().cloneReason().isPresent()) {
+            deleteData(false);
+        }
+        awaitHaLoop();
+        enter(Phase.RELEASED);
+    }
+
+    private void revert(boolean discards) {
+        if (!state().phase().hasOldData()) {
+            then(
+                    () ->
+                            require(
+                                    discards || state().phase() == Phase.ABANDONED,
+                                    "it may have accepted writes"));
+            enter(Phase.ABANDONED);
+            stop();
+            return;
+        }
+        enter(Phase.REVERTED);
+        parts.add(() -> server.isUp() || !server.isAlive());
+        then(
+                () -> {
+                    disk.oldData.ifPresent(server::replaceData);
+                    disk.oldData = Optional.empty();
+                });
+    }
+
+    private void giveUp() {
+        then(() -> require(!isOld(view()), "the cluster has returned to the old version"));
+        awaitHaLoop();
+        then(
+                () ->
+                        save(
+                                state().phase() == Phase.ABANDONED
+                                                && server.systemId().equals(view().systemId())
+                                        ? state().in(Phase.RELEASED)
+                                        : state().needingClone("a rollback was given up")
+                                                .in(Phase.STARTED)));
+    }
+
+    private void moveOldAside() {
+        require(!server.isAlive(), "PostgreSQL is running");
+        if (disk.oldData.isEmpty()) {
+            disk.oldData = Optional.of(server.image());
+            server.wipe();
+        }
+    }
+
+    private void activateNew() {
+        DataImage built = disk.newData.orElseThrow();
+        DataImage own = disk.oldData.orElseThrow();
+        server.replaceData(
+                new DataImage(
+                        built.systemId(),
+                        built.wal(),
+                        1,
+                        built.control(),
+                        built.checkpoint(),
+                        false,
+                        own.configuration(),
+                        own.daemonFiles()));
+    }
+
+    private void deleteData(boolean forOldVersion) {
+        then(
+                () -> {
+                    ClusterView view = view();
+                    require(
+                            isOld(view) == forOldVersion
+                                    && view.leader()
+                                            .filter(
+                                                    name ->
+                                                            !name.equals(node.name())
+                                                                    && view.isInService(name))
+                                            .isPresent(),
+                            "no primary to clone");
+                    server.wipe();
+                });
+    }
+
+    private void becomePrimary() {
+        if (server.isAlive() && !server.standbySignal()) {
+            return;
+        }
+        register();
+        if (server.standbySignal()) {
+            startStandby();
+        }
+        then(
+                () -> {
+                    Settings.Synchronous mode = report().settings().synchronous();
+                    server.commits()
+                            .await(
+                                    mode.strict()
+                                            ? StandbyNames.nobody(
+                                                    mode.mode() == Settings.SynchronousMode.QUORUM)
+                                            : StandbyNames.OFF);
+                });
+        act(
+                server.standbySignal()
+                        ? new PostgresAction.Promote(server.timeline().number())
+                        : new PostgresAction.StartPrimary(Duration.ofDays(1)));
+    }
+
+    private void register() {
+        parts.add(
+                () -> {
+                    if (!simulation.reachesDcs(node)) {
+                        return false;
+                    }
+                    ClusterView view = view();
+                    return view.otherPrimary(node.name()).isEmpty()
+                            && simulation.dcs.prepareForPrimary(
+                                    view, node.name(), server.systemId().orElseThrow());
+                });
+    }
+
+    private void awaitHaLoop() {
+        parts.add(
+                () -> {
+                    node.control().orElseThrow().wake();
+                    return simulation.reachesDcs(node)
+                            && report().local()
+                                    .filter(it -> it.systemId().equals(server.systemId()))
+                                    .isPresent()
+                            && report().view()
+                                    .filter(it -> it.systemId().equals(view().systemId()))
+                                    .isPresent();
+                });
+    }
+
+    private void startStandby() {
+        if (!server.isAlive()) {
+            act(new PostgresAction.StartStandby(Optional.empty(), Duration.ofDays(1), "upgrade"));
+        }
+    }
+
+    private void stop() {
+        act(new PostgresAction.Stop(StopMode.FAST, false, Optional.empty(), "upgrade"));
+    }
+
+    /** The action queues behind one of the HA loop. */
+    private void act(PostgresAction action) {
+        List<ActionResult> results = new ArrayList<>();
+        parts.add(() -> report().action().isEmpty());
+        then(
+                () ->
+                        postgres.start(
+                                action,
+                                new PostgresPort.ActionListener() {
+                                    @Override
+                                    public void progress(ActionProgress progress) {}
+
+                                    @Override
+                                    public void finished(ActionResult result) {
+                                        results.add(result);
+                                    }
+                                }));
+        parts.add(() -> !results.isEmpty());
+        then(() -> require(results.get(0).succeeded(), action.title() + " failed"));
+    }
+
+    private ClusterView view() {
+        require(simulation.reachesDcs(node), "no DCS");
+        return simulation.dcs.read();
+    }
+
+    private boolean isOld(ClusterView view) {
+        return view.systemId().equals(Optional.of(state().plan().oldSystemId()));
+    }
+
+    private MemberReport report() {
+        return node.control().orElseThrow().report();
+    }
+
+    private UpgradeState state() {
+        return disk.state.orElseThrow();
+    }
+
+    private void save(UpgradeState state) {
+        disk.state = Optional.of(state);
+    }
+
+    private void enter(Phase phase) {
+        then(() -> save(state().in(phase)));
+    }
+
+    private void then(Runnable part) {
+        parts.add(
+                () -> {
+                    part.run();
+                    return true;
+                });
+    }
+
+    static void require(boolean condition, String failure) {
+        if (!condition) {
+            throw new Failure(failure, false);
+        }
+    }
+}

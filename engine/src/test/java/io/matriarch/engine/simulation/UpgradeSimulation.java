@@ -1,0 +1,297 @@
+package io.matriarch.engine.simulation;
+
+import io.matriarch.engine.codec.ClusterStore;
+import io.matriarch.engine.codec.MaintenanceRunCodec;
+import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.MaintenanceRun;
+import io.matriarch.engine.model.Tags;
+import io.matriarch.engine.model.UpgradePlan;
+import io.matriarch.engine.model.UpgradeState;
+import io.matriarch.engine.model.UpgradeState.Phase;
+import io.matriarch.engine.port.MemberOptions;
+import io.matriarch.engine.port.PeerPort;
+import io.matriarch.engine.port.PostgresPort;
+import io.matriarch.engine.port.Scheduler;
+import io.matriarch.engine.port.StorePort;
+import io.matriarch.engine.procedure.DaemonProcedure;
+import io.matriarch.engine.procedure.Directive;
+import io.matriarch.engine.upgrade.OrderPlanner;
+import io.matriarch.engine.upgrade.UpgradeOrder;
+import io.matriarch.spi.DcsSettings;
+import io.matriarch.spi.Guard;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** One major upgrade with faults, and then its finish or rollback, beside the real HA loop. */
+final class UpgradeSimulation {
+    private static final List<String> NAMES = List.of("a", "b", "c");
+    private static final Duration STALL_TIMEOUT = Duration.ofMinutes(3);
+    private static final Pattern COMMAND =
+            Pattern.compile("off, and run: matriarchctl upgrade (\\S+).* --skip (\\w+)");
+
+    enum Outcome {
+        UPGRADED,
+        ROLLED_BACK,
+        BLOCKED
+    }
+
+    final World world;
+    final Cluster cluster;
+    final ClusterStore dcs;
+    final UpgradeFaults faults;
+    final UpgradeLedger ledger;
+    final Map<String, ModelProcedurePort> ports = new HashMap<>();
+    private final Map<String, ModelUpgrade.Disk> disks = new HashMap<>();
+    private final DaemonProcedure procedure;
+    private final RandomStream random;
+
+    UpgradeSimulation(long seed, DaemonProcedure procedure, int traceLines) {
+        this.procedure = procedure;
+        world = new World(seed, traceLines);
+        random = world.noise("operator", "choices");
+        cluster = new Cluster(world, this::member, Cluster.Wrapping.NONE, 20_000, true);
+        StoreService store = cluster.store();
+        dcs =
+                new ClusterStore(
+                        store.provider()
+                                .open(
+                                        store.config(
+                                                Optional.empty(), DcsSettings.defaults(), world),
+                                        hint -> {}),
+                        store.scope(),
+                        world,
+                        () -> Duration.ofSeconds(1));
+        faults = new UpgradeFaults(this, seed);
+        Map<String, Object> mode = random.chance(0.25) ? Map.of() : random.pick(Timing.SYNCHRONOUS);
+        ledger = new UpgradeLedger(this, !mode.isEmpty());
+        ledger.newVersionRefusesLogins = random.chance(0.05);
+        NAMES.forEach(
+                name ->
+                        cluster.add(
+                                        name,
+                                        Tags.NONE,
+                                        Timing.COMMON.get(0).with(mode).document(false))
+                                .startDaemon());
+        world.trace("operator", "upgrade with " + mode);
+    }
+
+    private ManagedMember member(
+            MemberOptions.Source options,
+            Scheduler lane,
+            StorePort store,
+            PostgresPort postgres,
+            PeerPort peers) {
+        Node node = cluster.find(options.options(Map.of()).name()).orElseThrow();
+        ports.put(node.name(), new ModelProcedurePort(this, node, lane, postgres, procedure));
+        return RealMember.FACTORY.create(
+                options.pausedWhile(disk(node.name())::isHeld), lane, store, postgres, peers);
+    }
+
+    ModelUpgrade.Disk disk(String member) {
+        return disks.computeIfAbsent(member, any -> new ModelUpgrade.Disk());
+    }
+
+    boolean reaches(Node from, String member) {
+        return cluster.find(member).orElseThrow().isDaemonRunning()
+                && cluster.network().talks(from.name(), member);
+    }
+
+    boolean reachesDcs(Node node) {
+        return cluster.store().serves() && node.storeLink().isWhole();
+    }
+
+    boolean write(String writer, ClusterView basis, Map<String, Object> config) {
+        boolean applied =
+                dcs.config(config, Guard.version(basis.configVersion().orElseThrow())).isApplied();
+        if (applied) {
+            world.trace(
+                    writer,
+                    "upgrade run: "
+                            + stored().map(
+                                            run ->
+                                                    run.summary()
+                                                            + " "
+                                                            + run.error().orElse("")
+                                                            + " "
+                                                            + UpgradeOrder.in(run)
+                                                                    .orElseThrow()
+                                                                    .goal())
+                                    .orElse("removed")
+                            + ", pause "
+                            + config.get("pause"));
+        }
+        return applied;
+    }
+
+    private void write(Directive.Write write) {
+        ClusterView view = dcs.read();
+        write("operator", view, write.applyTo(view.config().orElseThrow()));
+    }
+
+    void resume() {
+        write(new Directive.Write(stored(), Optional.of(false)));
+    }
+
+    private Optional<MaintenanceRun> stored() {
+        return MaintenanceRunCodec.read(dcs.read());
+    }
+
+    /**
+     * As matriarchctl: plans, waits for the confirmation, and writes the order unless another has
+     * come first.
+     */
+    void command(Function<OrderPlanner, OrderPlanner.Result> command, List<String> skipped) {
+        Map<String, UpgradeState> states = new TreeMap<>();
+        for (Node node : cluster.nodes()) {
+            if (!skipped.contains(node.name())) {
+                if (!node.isDaemonRunning()) {
+                    return;
+                }
+                disk(node.name()).state.ifPresent(state -> states.put(node.name(), state));
+            }
+        }
+        OrderPlanner planner = new OrderPlanner(dcs.read(), states, skipped, STALL_TIMEOUT);
+        if (planner.unfinished().isEmpty()) {
+            return;
+        }
+        OrderPlanner.Result result = command.apply(planner);
+        Optional<Map<String, Object>> basis = stored().map(MaintenanceRun::data);
+        if (result instanceof OrderPlanner.Accepted accepted) {
+            world.after(
+                    random.millis(0, 3_000),
+                    () -> {
+                        if (stored().map(MaintenanceRun::data).equals(basis)) {
+                            if (accepted.notes().toString().contains("WILL BE LOST")) {
+                                ledger.acceptLoss(
+                                        accepted.order().rollback().orElseThrow().source());
+                            }
+                            write(accepted.order().begin());
+                        }
+                    });
+        } else if (!skipped.isEmpty() && isBlocked()) {
+            world.violated("U3", "the suggested command is refused: " + result);
+        }
+    }
+
+    Outcome run() {
+        await(this::isHealthy, 300);
+        world.runFor(Duration.ofSeconds(25));
+        world.watch(ledger);
+        cluster.fleet().afterSettling(ledger::collectAcknowledgements);
+        String leader = cluster.servingPrimary().orElseThrow().name();
+        Optional<String> spare =
+                NAMES.stream()
+                        .filter(name -> !name.equals(leader) && random.chance(0.6))
+                        .findFirst();
+        UpgradePlan plan =
+                new UpgradePlan(
+                        "id",
+                        leader,
+                        spare,
+                        NAMES,
+                        "/new",
+                        cluster.store().systemId().orElseThrow(),
+                        15,
+                        17);
+        write(
+                new OrderPlanner(dcs.read(), Map.of(), List.of(), STALL_TIMEOUT)
+                        .begin(plan)
+                        .order()
+                        .begin());
+        if (!awaitEnd()) {
+            return Outcome.BLOCKED;
+        }
+        if (!faults.hasLostNode()) {
+            command(random.chance(0.5) ? OrderPlanner::finish : OrderPlanner::rollback, List.of());
+            if (!awaitEnd()) {
+                return Outcome.BLOCKED;
+            }
+        }
+        if (!faults.hasLostNode() && !await(this::isHealthy, 300)) {
+            world.violated("U3", "the cluster is not healthy: " + cluster.fleet().describe());
+        }
+        return cluster.store().systemId().equals(Optional.of(plan.oldSystemId()))
+                ? Outcome.ROLLED_BACK
+                : Outcome.UPGRADED;
+    }
+
+    /** U3: only a lost node, or a new version that does not serve, may need the operator. */
+    private boolean awaitEnd() {
+        BooleanSupplier ended =
+                () -> faults.areOver() && stored().filter(MaintenanceRun::isRunByDaemons).isEmpty();
+        world.runFor(Duration.ofSeconds(4));
+        await(
+                () ->
+                        ended.getAsBoolean()
+                                || faults.areOver() && faults.hasLostNode() && isBlocked(),
+                1200);
+        if (await(ended, 120)) {
+            return true;
+        }
+        String hint = stored().map(MaintenanceRun::hint).orElse("");
+        if (!isBlocked()
+                || !hint.contains("matriarchctl")
+                || !faults.hasLostNode() && !ledger.newVersionRefusesLogins) {
+            world.violated("U3", "the run has not ended: " + cluster.fleet().describe());
+        }
+        Matcher named = COMMAND.matcher(hint);
+        if (world.violation().isPresent() || !named.find()) {
+            return false;
+        }
+        await(faults::areOver, 300);
+        if (hint.equals(stored().map(MaintenanceRun::hint).orElse(""))
+                && cluster.nodes().stream().filter(node -> !node.isDaemonRunning()).count() == 1
+                && hint.indexOf("--skip") == hint.lastIndexOf("--skip")) {
+            command(
+                    switch (named.group(1)) {
+                        case "--finish" -> OrderPlanner::finish;
+                        case "--rollback" -> OrderPlanner::rollback;
+                        default -> planner -> planner.resume("/new");
+                    },
+                    List.of(named.group(2)));
+        } else if (world.nanos() > Duration.ofHours(1).toNanos()) {
+            world.violated("U3", "a daemon has exited");
+        }
+        return awaitEnd();
+    }
+
+    private boolean isBlocked() {
+        return stored().filter(run -> run.isRunByDaemons() && run.error().isPresent()).isPresent();
+    }
+
+    /** The spare is stopped until the upgrade is finished. */
+    private boolean isHealthy() {
+        ClusterView view = dcs.read();
+        return cluster.servingPrimary().isPresent()
+                && view.config().filter(it -> !it.containsKey("pause")).isPresent()
+                && NAMES.stream()
+                        .allMatch(
+                                name ->
+                                        disk(name).isHeld()
+                                                ? disk(name)
+                                                        .state
+                                                        .filter(
+                                                                state ->
+                                                                        state.phase() == Phase.BUILT
+                                                                                && stored().isPresent())
+                                                        .isPresent()
+                                                : view.isInService(name));
+    }
+
+    private boolean await(BooleanSupplier condition, int seconds) {
+        for (int i = 0;
+                i < seconds && world.violation().isEmpty() && !condition.getAsBoolean();
+                i++) {
+            world.runFor(Duration.ofSeconds(1));
+        }
+        return condition.getAsBoolean();
+    }
+}

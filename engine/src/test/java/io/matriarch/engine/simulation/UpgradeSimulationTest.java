@@ -1,0 +1,97 @@
+package io.matriarch.engine.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.engine.model.MaintenanceRun;
+import io.matriarch.engine.procedure.DaemonProcedure;
+import io.matriarch.engine.procedure.Directive;
+import io.matriarch.engine.procedure.RunFacts;
+import io.matriarch.engine.upgrade.UpgradeProcedure;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** {@code -Dupgrade.first=SEED -Dupgrade.runs=N} chooses the runs of the long test. */
+class UpgradeSimulationTest {
+    private static List<String> violations(long first, long runs, DaemonProcedure procedure) {
+        Quiet.engine();
+        List<String> violations = new ArrayList<>();
+        Map<UpgradeSimulation.Outcome, Integer> outcomes = new TreeMap<>();
+        for (long seed = first; seed < first + runs; seed++) {
+            UpgradeSimulation simulation =
+                    new UpgradeSimulation(seed, procedure, runs == 1 ? 100_000 : 1);
+            outcomes.merge(simulation.run(), 1, Integer::sum);
+            if (simulation.world.violation().isPresent()) {
+                violations.add("seed " + seed + ": " + simulation.world.violation().get());
+            }
+            if (runs == 1 && !violations.isEmpty()) {
+                simulation.world.traceLines().forEach(System.out::println);
+            }
+        }
+        violations.forEach(System.out::println);
+        System.out.println("outcomes: " + outcomes);
+        return violations;
+    }
+
+    @Test
+    @Tag("slow")
+    void survivesAFaultAtEachPoint() {
+        assertThat(violations(0, 100, new UpgradeProcedure())).isEmpty();
+    }
+
+    /** The run named a command that was refused (185, 351), or left the spare stopped (461). */
+    @ParameterizedTest
+    @ValueSource(longs = {185, 351, 461})
+    @Tag("slow")
+    void survivesTheSeedsThatHaveFailed(long seed) {
+        assertThat(violations(seed, 1, new UpgradeProcedure())).isEmpty();
+    }
+
+    @Test
+    @Tag("long")
+    void survivesManyRuns() {
+        assertThat(
+                        violations(
+                                Long.getLong("upgrade.first", 100),
+                                Long.getLong("upgrade.runs", 2000),
+                                new UpgradeProcedure()))
+                .as("violations")
+                .isEmpty();
+    }
+
+    @Test
+    @Tag("long")
+    void findsAStartThatIsNotRecordedInTheDcs() {
+        DaemonProcedure real = new UpgradeProcedure();
+        DaemonProcedure planted =
+                new DaemonProcedure() {
+                    @Override
+                    public String name() {
+                        return real.name();
+                    }
+
+                    @Override
+                    public List<String> members(MaintenanceRun run) {
+                        return real.members(run);
+                    }
+
+                    @Override
+                    public Directive next(RunFacts facts) {
+                        Directive next = real.next(facts);
+                        return next instanceof Directive.WriteThenRun both ? both.run() : next;
+                    }
+                };
+        // The leader starts the new version at about these points of a run.
+        assertThat(
+                        IntStream.range(0, 20)
+                                .mapToObj(i -> violations(100L * i + 32, 12, planted).toString())
+                                .anyMatch(found -> found.matches(".*U[12].*")))
+                .isTrue();
+    }
+}
