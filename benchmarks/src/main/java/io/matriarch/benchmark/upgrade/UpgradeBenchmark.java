@@ -14,10 +14,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -27,7 +29,7 @@ import picocli.CommandLine.Option;
         name = "upgrade",
         mixinStandardHelpOptions = true,
         description =
-                "Measure the write outage of a major upgrade, and the bytes sent to a standby, for two database sizes.",
+                "Measure the write outage of a major upgrade, and the bytes sent to a standby, for two database sizes or numbers of tables.",
         exitCodeListHeading = "Exit codes:%n",
         exitCodeList = {
             "0:all targets are met",
@@ -36,7 +38,7 @@ import picocli.CommandLine.Option;
         })
 public final class UpgradeBenchmark implements Callable<Integer> {
     private static final double MAX_GROWTH = 1.5;
-    private static final double MAX_OVERHEAD_SECONDS = 5;
+    private static final double MAX_OVERHEAD_SECONDS = 3;
     private static final int MB_PER_SCALE = 15;
     private static final Duration PATIENCE = Duration.ofMinutes(20);
     private static final String CREDENTIALS =
@@ -63,8 +65,22 @@ public final class UpgradeBenchmark implements Callable<Integer> {
             description = "Size of the large database (default: ${DEFAULT-VALUE}).")
     private int large = 2000;
 
+    @Option(
+            names = "--tables",
+            arity = "2",
+            paramLabel = "N",
+            description =
+                    "Compare two numbers of tables in a database of the small size, instead of the sizes.")
+    private int[] tables;
+
     /** Times are in seconds. */
-    private record Result(double outage, double bareOutage, long bytes, long lostCommits) {}
+    private record Result(
+            double outage,
+            double bareOutage,
+            long bytes,
+            long lostCommits,
+            double checkTime,
+            ResourceUse use) {}
 
     /** Made by the command line. */
     public UpgradeBenchmark() {}
@@ -74,18 +90,12 @@ public final class UpgradeBenchmark implements Callable<Integer> {
         try {
             Environment.describe(System.getProperty("matriarch.commit", "unknown"))
                     .forEach((name, value) -> say("- %s: %s", Environment.label(name), value));
-            Result first = measure(small);
-            Result second = measure(large);
+            Result first = measure(small, tables == null ? 0 : tables[0]);
+            Result second = tables == null ? measure(large, 0) : measure(small, tables[1]);
             boolean met =
-                    target(
-                            "growth of the bytes sent",
-                            (double) second.bytes() / first.bytes(),
-                            MAX_GROWTH);
-            met &=
-                    target(
-                            "growth of the write outage",
-                            second.outage() / first.outage(),
-                            MAX_GROWTH);
+                    tables == null
+                            ? ignoresSize(first, second)
+                            : growsWithTables(first, second, (double) tables[1] / tables[0]);
             for (Result result : List.of(first, second)) {
                 met &=
                         target(
@@ -101,6 +111,31 @@ public final class UpgradeBenchmark implements Callable<Integer> {
         }
     }
 
+    private static boolean growsWithTables(Result few, Result many, double factor) {
+        return target("growth of the check's time", many.checkTime() / few.checkTime(), factor)
+                & target(
+                        "growth of the check's memory",
+                        many.use().checkMegabytes / few.use().checkMegabytes,
+                        factor)
+                & target(
+                        "growth of a daemon's memory",
+                        many.use().daemonMegabytes / few.use().daemonMegabytes,
+                        factor)
+                & target(
+                        "growth of a daemon's CPU time",
+                        many.use().daemonCpuSeconds / few.use().daemonCpuSeconds,
+                        factor);
+    }
+
+    private static boolean ignoresSize(Result first, Result second) {
+        return target(
+                        "growth of the bytes sent",
+                        (double) second.bytes() / first.bytes(),
+                        MAX_GROWTH)
+                & target(
+                        "growth of the write outage", second.outage() / first.outage(), MAX_GROWTH);
+    }
+
     private static boolean target(String what, double value, double limit) {
         say(
                 "%s: %.2f (target: at most %.1f, %s)",
@@ -108,7 +143,7 @@ public final class UpgradeBenchmark implements Callable<Integer> {
         return value <= limit;
     }
 
-    private Result measure(int megabytes)
+    private Result measure(int megabytes, int tableCount)
             throws LabException, IOException, SQLException, InterruptedException {
         LabPlan plan =
                 LabPlan.three()
@@ -116,6 +151,12 @@ public final class UpgradeBenchmark implements Callable<Integer> {
                         .customized(
                                 (name, yaml) ->
                                         yaml.replace("\nrestapi:\n", "\nrestapi:\n" + CREDENTIALS)
+                                                .replace(
+                                                        "shared_buffers:",
+                                                        "max_locks_per_transaction: 1024\n        shared_buffers:")
+                                                .replace(
+                                                        "unix_socket_directories: ''",
+                                                        "unix_socket_directories: /tmp")
                                                 .replace(
                                                         "    loop_wait:",
                                                         "    synchronous_mode: true\n    loop_wait:"));
@@ -135,7 +176,10 @@ public final class UpgradeBenchmark implements Callable<Integer> {
                             "-q",
                             "-s",
                             Integer.toString(Math.max(1, megabytes / MB_PER_SCALE))));
+            createTables(lab, leader, tableCount);
             double bare = bareOutage(lab, leader);
+            ResourceUse use = new ResourceUse(lab);
+            double checkTime = check(lab, use);
 
             Ledger ledger = new Ledger();
             try (Connection connection =
@@ -155,6 +199,7 @@ public final class UpgradeBenchmark implements Callable<Integer> {
                             binDir.toString(),
                             "--force"));
             double outage = ledger.outageNanos(begun, System.nanoTime()) / 1e9;
+            use.sampleDaemons();
             ending.tell();
             Thread.sleep(1000);
             try (Connection connection =
@@ -164,15 +209,61 @@ public final class UpgradeBenchmark implements Callable<Integer> {
                                 outage,
                                 bare,
                                 bytesReceived(lab),
-                                ledger.lost(true, MemberWriter.ids(connection)));
+                                ledger.lost(true, MemberWriter.ids(connection)),
+                                checkTime,
+                                use);
                 say(
-                        "%d MB: write outage %.1f s, bare pg_upgrade %.1f s, %.1f MB sent to a standby, %d lost commits",
-                        megabytes, outage, bare, result.bytes() / 1e6, result.lostCommits());
+                        "%d MB, %d more tables: write outage %.1f s, bare pg_upgrade %.1f s, %.1f MB sent to a standby, %d lost commits",
+                        megabytes,
+                        tableCount,
+                        outage,
+                        bare,
+                        result.bytes() / 1e6,
+                        result.lostCommits());
+                say(
+                        "  check: %.1f s and %.0f MB; largest daemon: %.0f MB at its peak, %.1f s of CPU since the check began",
+                        checkTime, use.checkMegabytes, use.daemonMegabytes, use.daemonCpuSeconds);
                 return result;
             }
         } finally {
             ending.tell();
         }
+    }
+
+    private static void createTables(Lab lab, LabMember leader, int count) throws SQLException {
+        try (Connection connection =
+                        MemberWriter.connectPatiently(leader.postgresPort(), lab.password());
+                Statement statement = connection.createStatement()) {
+            statement.execute("SET synchronous_commit = off");
+            for (int i = 0; i < count; i++) {
+                statement.execute(
+                        "CREATE TABLE t%1$d (id int PRIMARY KEY); INSERT INTO t%1$d VALUES (1)"
+                                .formatted(i));
+            }
+        }
+    }
+
+    /** Returns the seconds that the check takes. */
+    private double check(Lab lab, ResourceUse use)
+            throws LabException, IOException, InterruptedException {
+        long begun = System.nanoTime();
+        Process check =
+                lab.startBeside(
+                        lab.toolOf(
+                                LabPlan.Product.MATRIARCH,
+                                "upgrade",
+                                "--bin-dir",
+                                binDir.toString(),
+                                "--check"),
+                        "check.log");
+        while (!check.waitFor(250, TimeUnit.MILLISECONDS)) {
+            use.sampleCheck();
+        }
+        String output = Files.readString(lab.directory().resolve("check.log"));
+        if (check.exitValue() != 0 || output.contains("was not rehearsed")) {
+            throw new LabException("the check failed:\n" + output);
+        }
+        return (System.nanoTime() - begun) / 1e9;
     }
 
     /** Stops, upgrades and starts a copy of the primary that has no standbys and no daemon. */
@@ -185,7 +276,7 @@ public final class UpgradeBenchmark implements Callable<Integer> {
         String prepare =
                 """
                 $old/pg_basebackup -h 127.0.0.1 -p %d -U replicator -c fast -D bare-old
-                : > bare-old/postgresql.conf
+                echo max_locks_per_transaction = 1024 > bare-old/postgresql.conf
                 $old/pg_ctl start -w -D bare-old -l bare.log -o "$options"
                 $new/initdb -U postgres -E UTF8 -k -D bare-new
                 """
