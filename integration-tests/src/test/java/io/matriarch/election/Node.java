@@ -75,7 +75,7 @@ public final class Node {
     }
 
     /** Replaces text in the configuration file. The daemon reads the file at its next start. */
-    void editConfiguration(String text, String replacement) throws IOException {
+    public void editConfiguration(String text, String replacement) throws IOException {
         String yaml = Files.readString(configuration());
         assertThat(yaml).contains(text);
         Files.writeString(configuration(), yaml.replace(text, replacement));
@@ -116,7 +116,7 @@ public final class Node {
     }
 
     /** Starts the daemon of another distribution than the one under test. */
-    void start(Path distribution) throws LabException {
+    public void start(Path distribution) throws LabException {
         // The lab appends its own command. The script replaces the first word of that command.
         String launcher = distribution.resolve("bin/matriarch").toString();
         lab.startDaemon(member, List.of("sh", "-c", "shift; exec \"$0\" \"$@\"", launcher));

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /** The earlier releases. Each is built once, from the Git history. */
-enum OldRelease {
+public enum OldRelease {
     /** Has no synchronous mode. */
     FIRST("72babd6"),
     /** The last release whose election has no terms. */
@@ -29,7 +29,7 @@ enum OldRelease {
      * Its distribution, in the cache directory that the scripts in {@code dev/} also use. The first
      * call builds all releases, so that no build takes the CPU from the cluster of a parallel test.
      */
-    Path home() throws IOException, InterruptedException {
+    public Path home() throws IOException, InterruptedException {
         String xdg = System.getenv().getOrDefault("XDG_CACHE_HOME", "");
         Path caches =
                 xdg.isEmpty() ? Path.of(System.getProperty("user.home"), ".cache") : Path.of(xdg);

@@ -23,7 +23,7 @@ class MajorUpgradeTest {
     private final TestCluster cluster = lab.cluster;
 
     /** The commands of one section of the manual. */
-    private static List<String> runbook(String heading) throws Exception {
+    static List<String> runbook(String heading) throws Exception {
         String page = Files.readString(Path.of("../docs/upgrade.md"));
         String section =
                 page.substring(page.indexOf("\n## " + heading + "\n") + 1).split("\n## ")[0];

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.matriarch.election.Node;
 import io.matriarch.election.Plans;
 import io.matriarch.election.TestCluster;
+import io.matriarch.engine.codec.Json;
 import io.matriarch.lab.LabException;
 import io.matriarch.lab.LabPlan;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -18,11 +20,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.extension.AfterEachCallback;
@@ -60,6 +64,7 @@ public final class UpgradeLab implements AfterEachCallback {
     private final AtomicLong ids = new AtomicLong();
     private String checksum = "";
     private int commands;
+    private int members = 3;
 
     UpgradeLab() {
         this(new TestCluster());
@@ -94,16 +99,18 @@ public final class UpgradeLab implements AfterEachCallback {
     /**
      * Returns the primary, which is node1.
      *
-     * @param dynamicLines of the dynamic configuration, or parameters for the WAL and its archive
+     * @param dynamicLines of the dynamic configuration, or parameters for limits, the WAL and its
+     *     archive
      */
     public Node start(LabPlan.Store store, int major, String... dynamicLines) throws Exception {
         String binDir = binDir(major);
         LabPlan plan =
                 Plans.withDynamic(
-                        LabPlan.three().on(store).timed(30, 5, 10), "synchronous_mode: true");
+                        LabPlan.three().withMembers(members).on(store).timed(30, 5, 10),
+                        "synchronous_mode: true");
         for (String line : dynamicLines) {
             plan =
-                    line.startsWith("wal_") || line.startsWith("archive_")
+                    line.matches("(wal|archive|max)_.*")
                             ? Plans.replace(
                                     plan, "shared_buffers:", line + "\n        shared_buffers:")
                             : Plans.withDynamic(plan, line);
@@ -116,6 +123,12 @@ public final class UpgradeLab implements AfterEachCallback {
         Path tool = directory().resolve("ctl.yml");
         Files.writeString(tool, Files.readString(tool).replace("ctl:\n", "ctl:\n" + CREDENTIALS));
         shell("mkdir node1-space");
+        for (Node node : cluster.nodes()) {
+            cluster.lab()
+                    .house(
+                            node.name(),
+                            List.of("env", "PG_CLUSTER_CONF_ROOT=" + directory().resolve("etc")));
+        }
         // The standbys map the tablespace in their base backup, so it must exist before that.
         Node first = cluster.node("node1");
         first.start();
@@ -127,13 +140,84 @@ public final class UpgradeLab implements AfterEachCallback {
         first.execute("vacuum");
         first.execute("create table commits (id bigint primary key)");
         checksum = first.value(CHECKSUM);
-        cluster.awaitSynchronous(first, cluster.others(first));
+        awaitSettled();
         for (Node node : cluster.nodes()) {
             writers.add(new Thread(() -> write(node), "writer-" + node.name()));
         }
         writers.forEach(Thread::start);
         awaitCommit();
         return first;
+    }
+
+    UpgradeLab withMembers(int count) {
+        members = count;
+        return this;
+    }
+
+    /** Returns the primary. */
+    Node awaitSettled() {
+        Node leader = cluster.awaitHealthy();
+        if (members > 1) {
+            cluster.awaitSynchronous(leader, cluster.others(leader));
+        }
+        return leader;
+    }
+
+    /** Runs {@code matriarchctl upgrade} without a confirmation. */
+    Command upgrade(String... options) throws Exception {
+        return ctl(
+                Stream.concat(Stream.of("upgrade", "demo", "--force"), Stream.of(options))
+                        .toArray(String[]::new));
+    }
+
+    /**
+     * Changes the section postgresql of the dynamic configuration, and waits until all members have
+     * applied it.
+     */
+    void configure(Map<String, Object> postgresql) throws Exception {
+        Path file =
+                Files.writeString(
+                        directory().resolve("change.yml"),
+                        Json.spaced(Map.of("postgresql", postgresql)));
+        ctl("edit-config", "demo", "--force", "--apply", file.toString()).succeed();
+        for (Node node : cluster.nodes()) {
+            cluster.await(
+                    "the configuration on " + node.name(),
+                    () ->
+                            Json.object(node.request("GET", "/config?applied=true", "").body())
+                                    .get("postgresql")
+                                    .equals(
+                                            Json.object(node.request("GET", "/config", "").body())
+                                                    .get("postgresql")));
+        }
+    }
+
+    Path script(String name, String text) throws IOException {
+        Path file =
+                Files.writeString(
+                        directory().resolve(name),
+                        text.startsWith("#!") ? text : "#!/bin/sh -e\n" + text);
+        return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
+    }
+
+    /** Binaries whose pg_upgrade first runs the script, except in a check. */
+    String binDirWith(int major, String script) throws Exception {
+        String real = binDir(major);
+        shell("mkdir bin; ln -s " + real + "/* bin; rm bin/pg_upgrade");
+        return script(
+                        "bin/pg_upgrade",
+                        "case $1 in --jobs*)\n%s\nesac\nexec %s/pg_upgrade \"$@\""
+                                .formatted(script, real))
+                .getParent()
+                .toString();
+    }
+
+    /** The run as the REST API shows it; empty if there is none. */
+    Map<?, ?> run(Node node) throws Exception {
+        return Json.object(node.request("GET", "/cluster", "").body()).get("maintenance_run")
+                        instanceof Map<?, ?> run
+                ? run
+                : Map.of();
     }
 
     private static String customize(String name, String yaml, String binDir) {
@@ -221,6 +305,11 @@ public final class UpgradeLab implements AfterEachCallback {
             return process.exitValue();
         }
 
+        String fail() throws IOException, InterruptedException {
+            assertThat(await()).as(output()).isEqualTo(3);
+            return output();
+        }
+
         public String succeed() throws IOException, InterruptedException {
             assertThat(await()).as(output()).isZero();
             return output();
@@ -228,7 +317,7 @@ public final class UpgradeLab implements AfterEachCallback {
     }
 
     /** Returns at the first output. On a busy machine, matriarchctl may need several attempts. */
-    private Command begin(List<String> words) throws Exception {
+    Command begin(List<String> words) throws Exception {
         for (int attempt = 1; ; attempt++) {
             String log = "command-%03d.log".formatted(++commands);
             Command command =
