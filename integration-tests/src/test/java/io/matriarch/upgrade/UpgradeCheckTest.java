@@ -88,11 +88,19 @@ class UpgradeCheckTest {
                 "create database \"it's \"\"a=b\"\" ü\" tablespace extra template template0 encoding 'SQL_ASCII' locale 'C'");
         leader.execute(
                 "create role app login; alter role app set work_mem = '1MB'; create extension hstore; create materialized view m as select 1");
+        leader.execute(
+                "create table \"Parted\" (n int) partition by list (n); create table part partition of \"Parted\" default; insert into part values (1)");
         leader.execute("create database frozen");
+        leader.execute("alter database frozen set role app");
         leader.execute("alter database frozen set default_transaction_read_only = on");
         leader.execute("alter system set shared_buffers = '4TB'");
 
         assertThat(check(17)).contains("Plan for", "\"de-x-icu\"", "REINDEX", "not rehearsed");
+
+        leader.execute("alter system reset all");
+        assertThat(lab.upgrade("--bin-dir", UpgradeLab.binDir(17)).succeed())
+                .doesNotContain("could not");
+        assertThat(leader.column("select tablename from pg_stats")).contains("Parted");
     }
 
     @Test

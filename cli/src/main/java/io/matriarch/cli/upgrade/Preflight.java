@@ -202,6 +202,9 @@ final class Preflight {
                                     Comparator.comparing(isAwaited::test)
                                             .thenComparing(view.sync()::isVoter));
         }
+        if (spare.isPresent() && !leavesEnough(standbys, spare.get())) {
+            plan.note("no standby can take over until --finish, so there is no automatic failover");
+        }
         spare.filter(isAwaited)
                 .ifPresent(
                         name ->

@@ -113,10 +113,10 @@ record UpgradeStepExecutor(MemberUpgrade upgrade, MemberControl member) {
     }
 
     /** The new version is in service, so a failure only needs the operator's attention. */
-    private void analyze(String id, List<String> warnings) throws IOException {
+    private void analyze(String id, List<String> warnings) throws IOException, SQLException {
         try {
             upgrade.analyze(id);
-        } catch (IOException e) {
+        } catch (IOException | SQLException e) {
             if (Thread.currentThread().isInterrupted()) {
                 throw e;
             }

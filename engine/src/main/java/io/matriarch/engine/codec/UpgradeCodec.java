@@ -52,7 +52,9 @@ public final class UpgradeCodec {
                     json.putAll(write(it.plan()));
                     json.put("phase", it.phase().text());
                     json.put("old_bin_dir", it.oldBinDir());
-                    json.put("done", it.done().stream().map(UpgradeStep::text).toList());
+                    if (!it.done().isEmpty()) {
+                        json.put("done", it.done().stream().map(UpgradeStep::text).toList());
+                    }
                     it.checkpoint().ifPresent(lsn -> json.put("checkpoint", lsn.toString()));
                     it.cloneReason().ifPresent(reason -> json.put("clone_reason", reason));
                 });

@@ -236,6 +236,9 @@ final class UpgradeSimulation {
         if (await(ended, 120)) {
             return true;
         }
+        if (!faults.areOver() && world.violation().isEmpty()) {
+            return awaitEnd();
+        }
         String hint = stored().map(MaintenanceRun::hint).orElse("");
         if (!isBlocked()
                 || !hint.contains("matriarchctl")
@@ -246,10 +249,8 @@ final class UpgradeSimulation {
         if (world.violation().isPresent() || !named.find()) {
             return false;
         }
-        await(faults::areOver, 300);
-        if (hint.equals(stored().map(MaintenanceRun::hint).orElse(""))
-                && cluster.nodes().stream().filter(node -> !node.isDaemonRunning()).count() == 1
-                && hint.indexOf("--skip") == hint.lastIndexOf("--skip")) {
+        // Otherwise the hint still names a member that has just come back.
+        if (hint.indexOf("--skip") == hint.lastIndexOf("--skip")) {
             command(
                     switch (named.group(1)) {
                         case "--finish" -> OrderPlanner::finish;

@@ -10,9 +10,14 @@ import java.sql.SQLException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Builds the leader's new data directory with pg_upgrade, and the package for the standbys. */
 final class LeaderConversion {
+    private static final Logger LOG = LoggerFactory.getLogger(LeaderConversion.class);
+
     private final UpgradeDirectory directory;
     private final DirectorySwitch directories;
     private final UpgradeTools tools;
@@ -80,7 +85,11 @@ final class LeaderConversion {
                         state.checkpoint().orElseThrow(),
                         tools.controlData(oldBinDir, oldData).get(StandbyConversion.CHECKSUMS));
         NewCluster cluster = newCluster();
+        long begun = System.nanoTime();
         cluster.upgrade(oldBinDir, oldData);
+        LOG.info(
+                "pg_upgrade has succeeded after {} ms",
+                TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun));
         cluster.createPhysicalSlots();
         Map<String, String> control = tools.controlData(cluster.binDir(), cluster.data());
         FirstStart.record(directory, control);

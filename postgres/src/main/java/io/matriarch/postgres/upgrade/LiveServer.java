@@ -4,14 +4,15 @@ import io.matriarch.postgres.os.Commands;
 import io.matriarch.postgres.server.Instance;
 import io.matriarch.postgres.sql.Addresses;
 import io.matriarch.postgres.sql.ConnInfo;
+import io.matriarch.postgres.sql.SessionSettings;
 import io.matriarch.postgres.sql.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** The member's running server, as the check reads it. */
 record LiveServer(Instance instance) {
@@ -27,6 +28,15 @@ record LiveServer(Instance instance) {
         return Sql.unhurried(
                 address(database),
                 ServerSettings.withoutLoginTriggers(instance.directory().major()));
+    }
+
+    /** The databases that accept connections. */
+    List<String> databases() throws SQLException {
+        try (Connection server = connect(instance.config().database())) {
+            return ServerProfile.column(
+                    server,
+                    "SELECT datname FROM pg_catalog.pg_database WHERE datallowconn AND datconnlimit <> -2");
+        }
     }
 
     /** For a command line, and so without the passwords. */
@@ -46,13 +56,10 @@ record LiveServer(Instance instance) {
     }
 
     static String clientOptions(int major) {
-        return Stream.concat(
-                        Stream.of(
-                                "synchronous_commit=off",
-                                "statement_timeout=0",
-                                "default_transaction_read_only=off"),
-                        ServerSettings.withoutLoginTriggers(major).stream())
-                .map("-c "::concat)
-                .collect(Collectors.joining(" "));
+        return SessionSettings.forVersion(major)
+                + " -c synchronous_commit=off"
+                + ServerSettings.withoutLoginTriggers(major).stream()
+                        .map(" -c "::concat)
+                        .collect(Collectors.joining());
     }
 }

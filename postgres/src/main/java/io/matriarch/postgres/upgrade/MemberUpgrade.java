@@ -390,7 +390,7 @@ public final class MemberUpgrade {
     }
 
     /** Collects the statistics that pg_upgrade has not kept. */
-    public void analyze(String id) throws IOException {
+    public void analyze(String id) throws IOException, SQLException {
         UpgradePlan plan = begin(id, Phase.RELEASED).plan();
         OptimizerStatistics.collect(instance, tools(), plan);
     }

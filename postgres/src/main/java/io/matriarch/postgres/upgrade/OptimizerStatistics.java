@@ -3,7 +3,9 @@ package io.matriarch.postgres.upgrade;
 import io.matriarch.engine.model.UpgradePlan;
 import io.matriarch.postgres.server.Instance;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -12,10 +14,14 @@ final class OptimizerStatistics {
     /** pg_upgrade keeps most statistics from this version on. */
     private static final int KEEPS_STATISTICS = 18;
 
+    /** Neither vacuumdb nor autovacuum analyzes a partitioned table. */
+    private static final String PARTITIONED =
+            "SELECT 'ANALYZE ' || oid::regclass FROM pg_class WHERE relkind = 'p' AND NOT relispartition AND relpersistence <> 't' \\gexec";
+
     private OptimizerStatistics() {}
 
     static void collect(Instance instance, UpgradeTools tools, UpgradePlan plan)
-            throws IOException {
+            throws IOException, SQLException {
         LiveServer server = new LiveServer(instance);
         // The second pass restores the counters by which autovacuum chooses tables.
         List<List<String>> passes =
@@ -31,6 +37,17 @@ final class OptimizerStatistics {
                     "--maintenance-db="
                             + server.connectionString(instance.config().database(), plan.to()));
             tools.run(Path.of(plan.binDir(), "vacuumdb"), arguments, server.environment());
+        }
+        Path script = Files.writeString(tools.directory().resolve("partitioned.sql"), PARTITIONED);
+        for (String database : server.databases()) {
+            tools.run(
+                    Path.of(plan.binDir(), "psql"),
+                    List.of(
+                            "--no-psqlrc",
+                            "--set=ON_ERROR_STOP=on",
+                            "--file=" + script,
+                            "--dbname=" + server.connectionString(database, plan.to())),
+                    server.environment());
         }
     }
 }

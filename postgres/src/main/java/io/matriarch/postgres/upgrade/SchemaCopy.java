@@ -42,7 +42,7 @@ record SchemaCopy(LiveServer live, PrivateServer scratch, CheckReport report) {
             report.passes(
                     "the new version cannot take the schema of database \""
                             + name
-                            + "\"; change or drop the object: ",
+                            + "\"; change, rename or drop the object that the error names: ",
                     () -> {
                         if (fitsLockTable(name)) {
                             copy(name);

@@ -103,7 +103,7 @@ final class ServerInventory {
                 server,
                 "EXISTS (SELECT FROM pg_catalog.pg_settings WHERE name = 'max_slot_wal_keep_size' AND setting <> '-1')")) {
             notes.add(
-                    "max_slot_wal_keep_size limits the WAL that is kept for the spare; beyond it, the spare needs matriarchctl reinit after --finish");
+                    "max_slot_wal_keep_size limits the WAL that is kept for a stopped standby, such as a spare; beyond it, that standby needs matriarchctl reinit");
         }
         if (!instance.config().useSlots()) {
             notes.add(
@@ -173,15 +173,11 @@ final class ServerInventory {
         }
     }
 
-    void readDatabases(Connection server) throws SQLException {
-
-        for (String name :
-                ServerProfile.column(
-                        server,
-                        "SELECT datname FROM pg_catalog.pg_database WHERE datallowconn AND datconnlimit <> -2")) {
-
+    void readDatabases() throws SQLException {
+        LiveServer live = new LiveServer(instance);
+        for (String name : live.databases()) {
             String user = "database \"" + name + "\"";
-            try (Connection database = new LiveServer(instance).connect(name)) {
+            try (Connection database = live.connect(name)) {
                 databases.add(name);
                 ServerProfile.column(database, "SELECT extname FROM pg_catalog.pg_extension")
                         .forEach(extension -> extensions.putIfAbsent(extension, user));

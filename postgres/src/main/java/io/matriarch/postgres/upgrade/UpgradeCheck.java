@@ -246,7 +246,7 @@ final class UpgradeCheck {
             if (leads) {
                 inventory.checkLogicalReplication(server, dropLogicalSlots);
             }
-            inventory.readDatabases(server);
+            inventory.readDatabases();
         }
         // The rehearsal must not fill the disk of the live server.
         if (to > 0 && hasSpace(inventory.catalogBytes())) {

@@ -38,10 +38,12 @@ final class UpgradeTools {
     /** The text may be stored in the DCS. */
     private static final int REPORTED_CHARACTERS = 2000;
 
-    /** pg_upgrade's successful checks, and what pg_dump puts before a statement. */
+    /**
+     * pg_upgrade's successful checks, a private server's routine lines, and pg_dump's preambles.
+     */
     private static final Pattern NOISE =
             Pattern.compile(
-                    "|\\^|--.*|.* ok|Performing .*|Failure, exiting|SELECT pg_catalog\\.binary_upgrade_.*");
+                    "|\\^|--.*|.* ok|Performing .*|Failure, exiting|.*(background workers|max_worker_processes|LOG: (starting|listening)).*|SELECT pg_catalog\\.binary_upgrade_.*");
 
     private final Instance instance;
     private final Path directory;
