@@ -57,7 +57,7 @@ public final class Node {
         return Files.readAllLines(log()).stream().filter(line -> line.contains(part)).toList();
     }
 
-    void clearLog() throws IOException {
+    public void clearLog() throws IOException {
         Files.writeString(log(), "");
     }
 

@@ -57,6 +57,7 @@ class InterruptedUpgradeTest {
                 new ArrayDeque<>(
                         List.of(
                                 "prepare",
+                                "pause-poolers",
                                 "stop-leader",
                                 "convert",
                                 "start",
@@ -65,7 +66,9 @@ class InterruptedUpgradeTest {
                                 "verify",
                                 "analyze"));
         upgradeWithKills(leader, steps, leader::killDaemon, "--no-spare");
-        lab.upgrade("--finish").succeed();
+        UpgradeLab.Command finish = lab.upgrade("--finish");
+        killInSteps(finish, leader, new ArrayDeque<>(List.of("finish")), leader::killDaemon);
+        finish.succeed();
         verifyAll(17);
     }
 
@@ -97,7 +100,8 @@ class InterruptedUpgradeTest {
     @Test
     void rollsBackWithoutALostLeader() throws Exception {
         Node leader = lab.start(LabPlan.Store.ETCD3, 15);
-        UpgradeLab.Command command = beginUpgrade();
+        String binDir = lab.binDirWith(17, "while kill -0 $PPID; do sleep 1; done; exit 1");
+        UpgradeLab.Command command = lab.upgrade("--bin-dir", binDir);
         awaitStep(command, 3);
         lab.killNode(leader);
 
@@ -111,7 +115,7 @@ class InterruptedUpgradeTest {
 
         lab.restart(leader);
         assertThat(leader.isPrimary()).isFalse();
-        assertThat(beginUpgrade().fail()).contains("complete it with --rollback");
+        assertThat(lab.upgrade("--bin-dir", binDir).fail()).contains("complete it with --rollback");
         lab.upgrade("--rollback").succeed();
         assertThat(lab.verify(15, cluster.nodes())).isSameAs(primary);
         lab.verifyClean(15);
@@ -223,6 +227,7 @@ class InterruptedUpgradeTest {
             throws Exception {
         while (true) {
             int remaining = steps.size();
+            victim.clearLog();
             lab.awaitSettled();
             UpgradeLab.Command command = lab.upgrade("--bin-dir", UpgradeLab.binDir(17), option);
             killInSteps(command, victim, steps, kill);

@@ -102,7 +102,7 @@ class UpgradeBackupTest {
         cluster.await(
                 "the failed method",
                 () ->
-                        !standby.logLines("the copy has system identifier").isEmpty()
+                        !standby.logLines("the restored backup has system identifier").isEmpty()
                                 || !cluster.lab().daemon("node2").isAlive());
         cluster.lab().checkDaemons();
         lab.verify(17, cluster.nodes());

@@ -408,6 +408,7 @@ public final class UpgradeLab implements AfterEachCallback {
     public Node verify(int major, List<Node> nodes) throws Exception {
         Node primary = cluster.awaitPrimary(nodes);
         awaitCommit();
+        cluster.await("autovacuum", () -> primary.value("show autovacuum").equals("on"));
         Set<Long> expected = commits();
         String position = primary.value("select pg_current_wal_lsn()");
         for (Node node : nodes) {

@@ -125,6 +125,7 @@ class UpgradeSafetyTest {
     void rollsBackANewVersionThatDoesNotStartOrServe() throws Exception {
         Node leader = lab.withMembers(2).start(LabPlan.Store.ETCD3, 15);
         lab.configure(Map.of("callbacks", Map.of("on_major_upgrade", lab.directory() + "/hook")));
+        lab.configure(Map.of("parameters", Map.of("autovacuum_naptime", 1)));
         for (String kind : List.of("shared", "session")) {
             // The library goes missing after the check.
             lab.script(

@@ -317,6 +317,7 @@ public final class LocalPostgres implements PostgresPort {
                         instance,
                         this::runForUpgrade,
                         settings -> apply(settings, Optional.empty()),
+                        this::reload,
                         awaited,
                         cluster);
         return new MemberUpgrade(instance, upgradeDirectory, server, cluster);

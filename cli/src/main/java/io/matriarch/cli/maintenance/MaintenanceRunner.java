@@ -187,7 +187,6 @@ public final class MaintenanceRunner {
 
     private static MaintenanceRun newRun(
             Procedure procedure, Plan plan, Optional<MaintenanceRun> earlier, String owner) {
-
         Map<String, Object> data = new LinkedHashMap<>();
         earlier.ifPresent(run -> data.putAll(run.data()));
         data.putAll(plan.data);

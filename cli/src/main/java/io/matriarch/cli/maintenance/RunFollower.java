@@ -36,7 +36,7 @@ final class RunFollower {
 
     /** Returns when the run has ended, or needs the operator. */
     Verdict follow() throws InterruptedException {
-        console.line("The daemons run these steps, also if this command is interrupted.");
+        console.line("The daemons run these steps, even if this command is interrupted.");
         MaintenanceRun run = delegation.run();
         print(run);
         while (true) {

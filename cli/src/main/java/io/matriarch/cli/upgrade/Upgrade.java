@@ -50,7 +50,6 @@ public final class Upgrade implements Procedure {
         }
         members.requireAll(planner.unfinished(), plan);
         if (planner.unfinished().isEmpty() && options.action() == UpgradeOptions.Action.UPGRADE) {
-
             return new Preflight(members, picture, options, plan)
                     .run(ownsPause(earlier))
                     .map(upgrade -> add(planner.begin(upgrade), plan))

@@ -126,7 +126,7 @@ final class UpgradeService implements UpgradeSteps, AutoCloseable {
                     UpgradeStep step = UpgradeStep.parse(String.valueOf(request.get("step")));
                     if (isRunByDaemons(cluster.read())) {
                         throw new IOException(
-                                "the daemons run this upgrade, and take no steps from a client");
+                                "the daemons run this upgrade, and do not accept steps from a client");
                     }
                     Optional<String> failure = port.executor.run(step, request).failure();
                     if (failure.isPresent()) {

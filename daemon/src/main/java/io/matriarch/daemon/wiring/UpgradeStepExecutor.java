@@ -3,7 +3,6 @@ package io.matriarch.daemon.wiring;
 import io.matriarch.engine.codec.UpgradeCodec;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.UpgradeState;
-import io.matriarch.engine.model.UpgradeState.Phase;
 import io.matriarch.engine.model.UpgradeStep;
 import io.matriarch.engine.port.MemberControl;
 import io.matriarch.engine.port.PoolerControl;
@@ -56,10 +55,8 @@ record UpgradeStepExecutor(MemberUpgrade upgrade, MemberControl member) {
         PoolerControl poolers = member.poolers();
         switch (step) {
             case PREPARE -> upgrade.prepare(UpgradeCodec.plan(arguments));
-            case STOP_LEADER -> {
-                pausePoolers(warnings);
-                upgrade.stopLeader(id);
-            }
+            case PAUSE_POOLERS -> pausePoolers(warnings);
+            case STOP_LEADER -> upgrade.stopLeader(id);
             case STOP_STANDBY ->
                     upgrade.stopStandby(id, Lsn.parse(UpgradeCodec.text(arguments, "checkpoint")));
             case CONVERT -> upgrade.convert(id);
@@ -97,11 +94,10 @@ record UpgradeStepExecutor(MemberUpgrade upgrade, MemberControl member) {
     }
 
     private void pausePoolers(List<String> warnings) throws IOException {
-        if (upgrade.state().filter(state -> state.phase() == Phase.PREPARED).isPresent()) {
-            List<String> errors = errors(member.poolers().hold(), warnings);
-            if (!errors.isEmpty()) {
-                throw new IOException(String.join("; ", errors));
-            }
+
+        List<String> errors = errors(member.poolers().hold(), warnings);
+        if (!errors.isEmpty()) {
+            throw new IOException(String.join("; ", errors));
         }
     }
 

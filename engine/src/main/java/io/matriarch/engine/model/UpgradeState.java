@@ -11,7 +11,8 @@ import java.util.stream.Stream;
  * @param oldBinDir the binaries that the member used before; empty text for the PATH
  * @param checkpoint the leader's shutdown checkpoint, if this member has stopped exactly there
  * @param cloneReason why this standby needs a base backup instead of links
- * @param done the steps that it has completed in this phase
+ * @param done the steps that it has completed in this phase. A rollback keeps the one that has
+ *     begun the outage.
  */
 public record UpgradeState(
         UpgradePlan plan,
@@ -71,6 +72,11 @@ public record UpgradeState(
         return phase.hasOldData() && checkpoint.isPresent() && cloneReason.isEmpty();
     }
 
+    /** The leader begins the outage only when all members are held. */
+    public boolean hasBegunOutage() {
+        return checkpoint.isPresent() || hasDone(UpgradeStep.PAUSE_POOLERS);
+    }
+
     public UpgradeState after(UpgradeStep step) {
         return new UpgradeState(
                 plan,
@@ -82,7 +88,13 @@ public record UpgradeState(
     }
 
     public UpgradeState in(Phase next) {
-        return new UpgradeState(plan, next, oldBinDir, checkpoint, cloneReason, List.of());
+        return new UpgradeState(
+                plan,
+                next,
+                oldBinDir,
+                checkpoint,
+                cloneReason,
+                done.stream().filter(UpgradeStep.PAUSE_POOLERS::equals).toList());
     }
 
     public UpgradeState stoppedAt(Lsn location) {

@@ -6,6 +6,7 @@ import java.util.Locale;
 /** What a member can do in a major upgrade, and then in its rollback. */
 public enum UpgradeStep {
     PREPARE,
+    PAUSE_POOLERS,
     STOP_LEADER,
     STOP_STANDBY,
     CONVERT,

@@ -44,7 +44,10 @@ final class ForwardSteps {
 
     private static Directive ofLeader(UpgradeFacts f, UpgradeState own) {
         return switch (own.phase()) {
-            case PREPARED -> f.runIf(f.all(f::isPrepared), UpgradeStep.STOP_LEADER);
+            case PREPARED ->
+                    own.hasBegunOutage()
+                            ? f.run(UpgradeStep.STOP_LEADER)
+                            : f.runIf(f.all(f::isPrepared), UpgradeStep.PAUSE_POOLERS);
             case STOPPED -> f.run(UpgradeStep.CONVERT);
             case BUILT ->
                     f.all(name -> f.hasReached(name, Phase.STOPPED)) ? start(f) : Directive.WAIT;

@@ -144,7 +144,11 @@ public record OrderPlanner(
         Optional<String> source =
                 source().filter(
                                 name ->
-                                        !(hasAnyLeft() && states.get(name).checkpoint().isPresent())
+                                        !(hasAnyLeft()
+                                                        && states.containsKey(name)
+                                                        && states.get(name)
+                                                                .checkpoint()
+                                                                .isPresent())
                                                 && !isSuperseded(name));
         if (source.isEmpty() && (hasSwitched() || started && !hasAnyLeft() && view.isUnlocked())) {
             return new Refused(
@@ -203,6 +207,10 @@ public record OrderPlanner(
     /** The member that has all commits of the old version. A repeated rollback chooses the same. */
     private Optional<String> source() {
         String leader = plan().leader();
+        if (states.isEmpty() && !hasSwitched() && !skipped.contains(leader)) {
+            // The upgrade goes on while the operator reads the plan.
+            return Optional.of(leader);
+        }
         return states.keySet().stream()
                 .filter(
                         name ->

@@ -12,10 +12,13 @@ final class RollbackSteps {
     private RollbackSteps() {}
 
     static Directive next(UpgradeFacts f, UpgradeOrder.Rollback rollback) {
-        if (f.own().isEmpty()) {
-            return Directive.WAIT;
-        }
+
         boolean isSource = rollback.source().equals(Optional.of(f.me()));
+        if (f.own().isEmpty()) {
+            return isSource && !rollback.resumed() && f.order().starts() == 0
+                    ? resume(f, rollback)
+                    : Directive.WAIT;
+        }
         if (isSource && !rollback.resumed()) {
             return ofSource(f, f.own().get(), rollback);
         }
@@ -54,18 +57,24 @@ final class RollbackSteps {
                             || own.hasDone(UpgradeStep.TRY_OLD_VERSION);
             return f.run(tried ? UpgradeStep.REVERT : UpgradeStep.TRY_OLD_VERSION);
         }
-        Directive resume =
-                f.order().with(rollback.resuming()).storeIn(f.raw().run()).pausing(false);
-        if (own.checkpoint().isEmpty() && !f.all(f.states()::containsKey)) {
+
+        if (!own.hasBegunOutage()) {
             // A member that was never held may have been promoted, so the HA loop decides.
-            return resume;
+            return resume(f, rollback);
         }
         if (!f.isPaused()) {
             return f.setPause(true);
         }
-        if (rollback.discardsNewData() && own.phase() != Phase.RESTORING && !f.all(f::isReverted)) {
+        // Before an automatic rollback, only the leader can have run the new version.
+        boolean stopped =
+                rollback.cause().isPresent() ? f.isReverted(f.leader()) : f.all(f::isReverted);
+        if (rollback.discardsNewData() && own.phase() != Phase.RESTORING && !stopped) {
             return Directive.WAIT;
         }
-        return f.bringUpPrimary(UpgradeStep.RESTORE).orElse(resume);
+        return f.bringUpPrimary(UpgradeStep.RESTORE).orElseGet(() -> resume(f, rollback));
+    }
+
+    private static Directive resume(UpgradeFacts f, UpgradeOrder.Rollback rollback) {
+        return f.order().with(rollback.resuming()).storeIn(f.raw().run()).pausing(false);
     }
 }

@@ -120,7 +120,7 @@ final class ModelUpgrade {
             }
             case GIVE_UP_ROLLBACK -> giveUp();
             case FINISH -> then(() -> disk.state = Optional.empty());
-            case VERIFY, ANALYZE, RESUME_POOLERS ->
+            case PAUSE_POOLERS, VERIFY, ANALYZE, RESUME_POOLERS ->
                     then(() -> require(server.isUp(), "PostgreSQL is down"));
         }
         then(() -> disk.state = disk.state.map(it -> it.after(step)));

@@ -36,6 +36,12 @@ class UpgradeSimulationTest {
         }
         violations.forEach(System.out::println);
         System.out.println("outcomes: " + outcomes);
+        if (runs >= 100) {
+            assertThat(outcomes.get(UpgradeSimulation.Outcome.UPGRADED))
+                    .isGreaterThan((int) runs / 4);
+            assertThat(outcomes.get(UpgradeSimulation.Outcome.ROLLED_BACK))
+                    .isGreaterThan((int) runs / 4);
+        }
         return violations;
     }
 

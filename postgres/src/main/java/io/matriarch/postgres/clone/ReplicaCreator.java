@@ -116,21 +116,21 @@ public final class ReplicaCreator {
         try {
             return method.equals(BASEBACKUP)
                     ? new BaseBackup(instance, source, target).make()
-                    : new CustomCopy(instance, source, target).make(method).or(this::foreignCopy);
+                    : new CustomCopy(instance, source, target).make(method).or(this::foreignBackup);
         } catch (IOException | IllegalArgumentException e) {
             return Optional.of(ErrorText.of(e));
         }
     }
 
     /** A backup from before a major upgrade is of no use, and would make the daemon exit. */
-    private Optional<String> foreignCopy() {
+    private Optional<String> foreignBackup() {
         Optional<String> expected = instance.view().flatMap(ClusterView::systemId);
         return ControlFile.head(instance)
                 .map(ControlFile.Head::systemId)
                 .filter(id -> expected.isPresent() && !id.equals(expected.get()))
                 .map(
                         id ->
-                                "the copy has system identifier %s, but the cluster has %s; after a major upgrade, take a new backup"
+                                "the restored backup has system identifier %s, but the cluster has %s; after a major upgrade, take a new backup"
                                         .formatted(id, expected.get()));
     }
 

@@ -53,6 +53,7 @@ public final class Instance {
     private volatile boolean replayPaused;
     private volatile Optional<Instant> receiverExitedAt = Optional.empty();
     private volatile boolean writesHeld;
+    private volatile boolean autovacuumHeld;
     private volatile Optional<StandbyNames> awaited = Optional.empty();
     private long awaitSwitches;
     private volatile boolean synchronousMode;
@@ -437,5 +438,14 @@ public final class Instance {
         pendingRestart = Map.of();
         startPending = Map.copyOf(fromControl);
         reached(Reach.of(configured));
+    }
+
+    public boolean autovacuumHeld() {
+        return autovacuumHeld;
+    }
+
+    /** Turns autovacuum off in the configuration files that are written from now on. */
+    public void holdAutovacuum(boolean held) {
+        autovacuumHeld = held;
     }
 }

@@ -42,6 +42,8 @@ record FirstStart(
     }
 
     void run(UpgradeState state) throws IOException {
+        // Its transactions would look like those of clients.
+        server.holdAutovacuum();
         try {
             server.becomePrimary(
                     Files.exists(file(directory)) ? START_LIMIT : HeldServer.START_LIMIT,
@@ -53,6 +55,8 @@ record FirstStart(
                             || Files.notExists(file(directory))
                     ? e
                     : examine(state, e);
+        } finally {
+            server.releaseAutovacuum();
         }
         Files.deleteIfExists(file(directory));
     }

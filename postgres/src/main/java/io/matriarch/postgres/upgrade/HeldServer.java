@@ -44,6 +44,7 @@ public final class HeldServer {
     private final Instance instance;
     private final ActionRunner actions;
     private final Consumer<Settings> configure;
+    private final Runnable reload;
     private final AwaitedStandbys awaited;
     private final UpgradeCluster cluster;
 
@@ -55,11 +56,13 @@ public final class HeldServer {
             Instance instance,
             ActionRunner actions,
             Consumer<Settings> configure,
+            Runnable reload,
             AwaitedStandbys awaited,
             UpgradeCluster cluster) {
         this.instance = instance;
         this.actions = actions;
         this.configure = configure;
+        this.reload = reload;
         this.awaited = awaited;
         this.cluster = cluster;
     }
@@ -98,6 +101,15 @@ public final class HeldServer {
                 new PostgresAction.Stop(
                         StopMode.FAST, checkpointFirst, Optional.empty(), "major upgrade"),
                 cancellation);
+    }
+
+    void holdAutovacuum() {
+        instance.holdAutovacuum(true);
+    }
+
+    void releaseAutovacuum() {
+        instance.holdAutovacuum(false);
+        reload.run();
     }
 
     /** Ends a shutdown that has stalled, so that the server can be started again. */

@@ -11,11 +11,12 @@ import java.util.Set;
 
 /** Copies the roles and each database's schema into the scratch cluster, as pg_upgrade will. */
 record SchemaCopy(LiveServer live, PrivateServer scratch, CheckReport report) {
-    /** pg_dump locks all tables of a database at once. */
+    /** pg_dump locks all tables of a database at once. The clients' locks get room to double. */
     private static final String LOCKS =
             """
     SELECT pg_catalog.count(*) FROM pg_catalog.pg_class WHERE relkind IN ('r', 'p')
-    HAVING pg_catalog.count(*) > pg_catalog.current_setting('max_locks_per_transaction')::bigint
+    HAVING pg_catalog.count(*) + 2 * (SELECT pg_catalog.count(*) FROM pg_catalog.pg_locks)
+                > pg_catalog.current_setting('max_locks_per_transaction')::bigint
         * (pg_catalog.current_setting('max_connections')::int
            + pg_catalog.current_setting('max_prepared_transactions')::int)
     """;
@@ -40,9 +41,9 @@ record SchemaCopy(LiveServer live, PrivateServer scratch, CheckReport report) {
         List<String> copied = new ArrayList<>();
         for (String name : databases) {
             report.passes(
-                    "the new version cannot take the schema of database \""
+                    "could not restore the schema of database \""
                             + name
-                            + "\"; change, rename or drop the object that the error names: ",
+                            + "\" on the new version; change, rename or drop the object that the error names: ",
                     () -> {
                         if (fitsLockTable(name)) {
                             copy(name);
