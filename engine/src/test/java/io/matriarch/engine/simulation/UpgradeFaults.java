@@ -1,6 +1,7 @@
 package io.matriarch.engine.simulation;
 
 import io.matriarch.engine.upgrade.OrderPlanner;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -34,6 +35,7 @@ final class UpgradeFaults {
     private final Set<Long> due = new HashSet<>();
     private long points;
     private int active;
+    private long lastEndedAt;
     private Optional<Node> lost = Optional.empty();
 
     /** Consecutive seeds have their first fault at consecutive points. */
@@ -50,6 +52,10 @@ final class UpgradeFaults {
 
     boolean areOver() {
         return active == 0;
+    }
+
+    boolean areOverFor(Duration time) {
+        return areOver() && simulation.world.nanos() - lastEndedAt >= time.toNanos();
     }
 
     boolean hasLostNode() {
@@ -124,6 +130,7 @@ final class UpgradeFaults {
                 random.millis(3_000, random.chance(0.5) ? 10_000 : 130_000),
                 () -> {
                     active--;
+                    lastEndedAt = simulation.world.nanos();
                     end.run();
                 });
     }

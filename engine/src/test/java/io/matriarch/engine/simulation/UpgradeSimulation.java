@@ -236,7 +236,8 @@ final class UpgradeSimulation {
         if (await(ended, 120)) {
             return true;
         }
-        if (!faults.areOver() && world.violation().isEmpty()) {
+        // A restarted daemon needs a minute to report a lost member again.
+        if (!faults.areOverFor(Duration.ofSeconds(90)) && world.violation().isEmpty()) {
             return awaitEnd();
         }
         String hint = stored().map(MaintenanceRun::hint).orElse("");
