@@ -19,12 +19,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Kills a process in each step. The daemons must go on or roll back, without another command. */
-@Tag("long")
 class InterruptedUpgradeTest {
     @RegisterExtension final UpgradeLab lab = new UpgradeLab();
     private final TestCluster cluster = lab.cluster;
 
     @Test
+    @Tag("long")
     void survivesTheDeathOfTheCli() throws Exception {
         Node leader = lab.start(LabPlan.Store.ETCD3, 15);
         Set<Long> before = lab.commits();
@@ -51,6 +51,7 @@ class InterruptedUpgradeTest {
     }
 
     @Test
+    @Tag("long")
     void survivesTheDeathOfTheLeadersDaemon() throws Exception {
         Node leader = lab.start(LabPlan.Store.ETCD3, 15);
         Deque<String> steps =
@@ -73,6 +74,7 @@ class InterruptedUpgradeTest {
     }
 
     @Test
+    @Tag("long")
     void survivesTheDeathOfAStandby() throws Exception {
         lab.start(LabPlan.Store.ETCD3, 15);
         Set<Long> before = lab.commits();
@@ -98,6 +100,7 @@ class InterruptedUpgradeTest {
     }
 
     @Test
+    @Tag("long")
     void rollsBackWithoutALostLeader() throws Exception {
         Node leader = lab.start(LabPlan.Store.ETCD3, 15);
         String binDir = lab.binDirWith(17, "while kill -0 $PPID; do sleep 1; done; exit 1");
@@ -122,6 +125,7 @@ class InterruptedUpgradeTest {
     }
 
     @Test
+    @Tag("long")
     void finishesIfTheSpareIsLostDuringARollback() throws Exception {
         lab.start(LabPlan.Store.ETCD3, 15);
         holdRollback(0);
@@ -135,6 +139,7 @@ class InterruptedUpgradeTest {
     }
 
     @Test
+    @Tag("long")
     void warnsIfAnotherMemberMayHaveAcceptedWritesInAnEarlierRollback() throws Exception {
         Node leader = lab.start(LabPlan.Store.ETCD3, 15);
         holdRollback(1);
@@ -150,6 +155,7 @@ class InterruptedUpgradeTest {
     }
 
     @Test
+    @Tag("long")
     void rollsBackAndFinishesRunsOfTheLastRelease() throws Exception {
         lab.start(LabPlan.Store.ETCD3, 15);
         Path old = lab.directory().resolve("release");
