@@ -10,13 +10,13 @@ import io.matriarch.engine.procedure.MemberProgress;
 import io.matriarch.engine.procedure.ProcedurePort;
 import io.matriarch.engine.procedure.StepResult;
 import io.matriarch.postgres.upgrade.MemberUpgrade;
+import io.matriarch.spi.DcsException;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -71,17 +71,24 @@ final class UpgradePort implements ProcedurePort, AutoCloseable {
         request(() -> cluster.progress(member, wake), to);
     }
 
-    /** The runner repeats a request that has failed, and reports a lasting failure. */
-    private <T> void request(Callable<T> call, Consumer<Optional<T>> to) {
+    private interface Request<T> {
+        T send() throws IOException;
+    }
+
+    /** The runner repeats a request that has failed. */
+    private <T> void request(Request<T> request, Consumer<Optional<T>> to) {
         submit(
                 requests,
                 () -> {
                     try {
-                        return Optional.of(call.call());
-                    } catch (Exception e) {
+                        return Optional.of(request.send());
+                    } catch (IOException | DcsException e) {
                         LOG.debug("a request of the major upgrade has failed: {}", ErrorText.of(e));
-                        return Optional.empty();
+                    } catch (RuntimeException e) {
+                        // Without a result, the runner would never end its round.
+                        LOG.error("a request of the major upgrade failed unexpectedly", e);
                     }
+                    return Optional.empty();
                 },
                 to);
     }
