@@ -25,7 +25,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.function.Function;
 
 /** This member's part in a major upgrade: the runner, and {@code POST /upgrade}. */
 final class UpgradeService implements UpgradeSteps, AutoCloseable {
@@ -37,7 +36,7 @@ final class UpgradeService implements UpgradeSteps, AutoCloseable {
     private final UpgradePort port;
     private final ProcedureRunner runner;
 
-    /** Computes a response on a thread that may block. */
+    /** Computes the JSON of a response. */
     private interface Query {
         Map<String, Object> run() throws IOException;
     }
@@ -72,38 +71,30 @@ final class UpgradeService implements UpgradeSteps, AutoCloseable {
 
     @Override
     public CompletionStage<Reply> run(Map<String, Object> request) {
-        Function<String, String> text = key -> UpgradeCodec.text(request, key);
         return switch (String.valueOf(request.get("step"))) {
             case "status" -> reply(port.requests, () -> UpgradeCodec.write(upgrade.state()));
             case "progress" ->
                     reply(
                             scheduler::execute,
                             () -> progress(Boolean.TRUE.equals(request.get("wake"))));
-            case "read" ->
-                    reply(
-                            port.requests,
-                            () ->
-                                    Map.of(
-                                            "data",
-                                            Base64.getEncoder()
-                                                    .encodeToString(
-                                                            upgrade.readPackage(
-                                                                    text.apply("id"),
-                                                                    Long.parseLong(
-                                                                            text.apply(
-                                                                                    "offset"))))));
-            case "check" ->
-                    reply(
-                            port.steps,
-                            () ->
-                                    UpgradeCodec.write(
-                                            upgrade.check(
-                                                    text.apply("bin_dir"),
-                                                    text.apply("leader"),
-                                                    Boolean.TRUE.equals(
-                                                            request.get("drop_logical_slots")))));
+            case "read" -> reply(port.requests, () -> readPackage(request));
+            case "check" -> reply(port.steps, () -> check(request));
             default -> requestedStep(request);
         };
+    }
+
+    private Map<String, Object> readPackage(Map<String, Object> request) throws IOException {
+        String id = UpgradeCodec.text(request, "id");
+        long offset = Long.parseLong(UpgradeCodec.text(request, "offset"));
+        return Map.of("data", Base64.getEncoder().encodeToString(upgrade.readPackage(id, offset)));
+    }
+
+    private Map<String, Object> check(Map<String, Object> request) throws IOException {
+        return UpgradeCodec.write(
+                upgrade.check(
+                        UpgradeCodec.text(request, "bin_dir"),
+                        UpgradeCodec.text(request, "leader"),
+                        Boolean.TRUE.equals(request.get("drop_logical_slots"))));
     }
 
     private Map<String, Object> progress(boolean wake) {

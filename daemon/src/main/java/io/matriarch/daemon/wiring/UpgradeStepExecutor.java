@@ -94,7 +94,6 @@ record UpgradeStepExecutor(MemberUpgrade upgrade, MemberControl member) {
     }
 
     private void pausePoolers(List<String> warnings) throws IOException {
-
         List<String> errors = errors(member.poolers().hold(), warnings);
         if (!errors.isEmpty()) {
             throw new IOException(String.join("; ", errors));
