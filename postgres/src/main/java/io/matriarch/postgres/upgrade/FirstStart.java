@@ -42,7 +42,7 @@ record FirstStart(
     }
 
     void run(UpgradeState state) throws IOException {
-        // Its transactions would look like those of clients.
+        // Autovacuum's transactions would look like those of clients.
         server.holdAutovacuum();
         try {
             server.becomePrimary(

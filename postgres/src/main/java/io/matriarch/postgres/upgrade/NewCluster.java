@@ -129,7 +129,7 @@ record NewCluster(
                     text.append(" [")
                             .append(FileTree.name(file))
                             .append(": ")
-                            .append(UpgradeTools.lastLines(tail(file)))
+                            .append(UpgradeTools.errorSummary(tail(file)))
                             .append(']');
                 }
             }

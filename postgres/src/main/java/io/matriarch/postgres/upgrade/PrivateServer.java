@@ -93,7 +93,7 @@ record PrivateServer(
         if (!tools.attempt(binDir.resolve("pg_ctl"), start, Map.of()).ok()) {
             throw new IOException(
                     "could not start the new version: "
-                            + UpgradeTools.lastLines(ServerFiles.read(serverLog).orElse("")));
+                            + UpgradeTools.errorSummary(ServerFiles.read(serverLog).orElse("")));
         }
         try {
             work.run();

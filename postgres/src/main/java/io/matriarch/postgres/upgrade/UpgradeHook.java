@@ -92,7 +92,9 @@ final class UpgradeHook {
             throw new IOException(
                     "callback %s failed: exit code %d: %s"
                             .formatted(
-                                    event, result.code(), UpgradeTools.lastLines(result.output())));
+                                    event,
+                                    result.code(),
+                                    UpgradeTools.errorSummary(result.output())));
         }
     }
 }

@@ -97,7 +97,7 @@ final class UpgradeRehearsal {
                     "PostgreSQL %d rejects the configuration; pg_file_settings shows where a parameter is set: %s"
                             .formatted(
                                     server.major(),
-                                    UpgradeTools.lastLines(
+                                    UpgradeTools.errorSummary(
                                             result.output()
                                                     .replaceAll(
                                                             " in file \".*|.*configuration file .* contains errors",

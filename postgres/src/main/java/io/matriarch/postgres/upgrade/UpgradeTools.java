@@ -115,7 +115,7 @@ final class UpgradeTools {
                     FileTree.name(program)
                             + (cancellation.cancelled()
                                     ? " was cancelled"
-                                    : " failed: " + lastLines(result.output())));
+                                    : " failed: " + errorSummary(result.output())));
         }
         return result.output();
     }
@@ -125,7 +125,7 @@ final class UpgradeTools {
     }
 
     /** The error in a program's output, or else its end, on one line. */
-    static String lastLines(String output) {
+    static String errorSummary(String output) {
         List<String> lines =
                 output.lines()
                         .map(line -> line.strip().replaceAll("\\s+", " "))
