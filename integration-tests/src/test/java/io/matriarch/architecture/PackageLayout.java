@@ -23,7 +23,7 @@ record PackageLayout(String name, List<String> layers, Set<String> entryTypes) {
             List.of(
                     of(
                             "postgres",
-                            "os sql server conf slots lifecycle rewind replication clone bootstrap"
+                            "os sql server conf slots lifecycle wal rewind replication clone bootstrap"
                                     + " monitor diagnostics pooler upgrade .",
                             "LocalPostgres LocalPostgresSetup DirectoryLock RunningServer StartupGuard Poolers MemberUpgrade UpgradeCluster"),
                     of(

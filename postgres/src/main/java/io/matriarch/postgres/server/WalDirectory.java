@@ -150,6 +150,38 @@ public final class WalDirectory {
         return String.format(Locale.ROOT, "%08X%08X%08X", owner, segment / perId, segment % perId);
     }
 
+    /**
+     * The start of each segment of this timeline that is present and has been written, in order.
+     *
+     * @param from segments that end before this position are left out
+     */
+    public List<Lsn> segments(Timeline timeline, Lsn from) throws IOException {
+        List<Lsn> starts = new ArrayList<>();
+        try (WalReader reader = reader(timeline)) {
+            for (String name : fileNames(dataDirectory)) {
+                if (SEGMENT.matcher(name).matches()) {
+                    long start =
+                            (Long.parseLong(name.substring(8, 16), 16) << 32)
+                                    + Long.parseLong(name.substring(16), 16) * segmentSize;
+                    if (start + segmentSize > from.bytes()
+                            && name.equals(segmentName(timeline, start))
+                            && reader.hasPageBefore(new Lsn(start + 1))) {
+                        starts.add(new Lsn(start));
+                    }
+                }
+            }
+        }
+        starts.sort(Comparator.naturalOrder());
+        return starts;
+    }
+
+    /** A timeline without a history file, as after pg_resetwal, has no ancestors. */
+    public Timeline timeline(int number) throws IOException {
+        Path file = HistoryFile.of(dataDirectory, number);
+        return new Timeline(
+                number, Files.exists(file) ? HistoryFile.parse(HistoryFile.text(file)) : List.of());
+    }
+
     /** A reader of the segments in this directory. */
     public WalReader reader(Timeline timeline) {
         return new WalReader(this, timeline, path(dataDirectory)::resolve);

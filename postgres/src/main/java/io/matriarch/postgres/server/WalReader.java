@@ -10,6 +10,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 
 /**
@@ -23,11 +24,13 @@ public final class WalReader implements Closeable {
     private static final int SHORT_PAGE_HEADER = 24;
     private static final int PAGE_FLAGS = 2;
     private static final int PAGE_ADDRESS = 8;
+    private static final int PAGE_REMAINING = 16;
     private static final int FIRST_IS_CONTRECORD = 0x1;
     private static final int FIRST_IS_OVERWRITE_CONTRECORD = 0x8;
 
     // XLogRecord
     private static final int RECORD_HEADER = 24;
+    private static final int RECORD_XID = 4;
     private static final int RECORD_PREVIOUS = 8;
     private static final int RECORD_INFO = 16;
     private static final int RECORD_RESOURCE_MANAGER = 17;
@@ -53,6 +56,12 @@ public final class WalReader implements Closeable {
     private long position;
 
     private long recordStart;
+
+    /** The result of {@link #firstRecord}. The record before it cannot be read. */
+    private long skippedTo = NONE;
+
+    /** Receives the start of each record's data. */
+    private ByteBuffer body = ByteBuffer.allocate(0);
 
     /**
      * @param files gives the path of a segment by its name
@@ -90,6 +99,24 @@ public final class WalReader implements Closeable {
      * @return empty if there is more WAL than that
      */
     public Optional<End> scan(Lsn from, long maxBytes) throws IOException {
+        return scan(from, maxBytes, record -> true);
+    }
+
+    /**
+     * Passes on each record, until one is not valid.
+     *
+     * @param buffer for the data of a record, which is cut to its capacity
+     * @param visitor returns whether to continue
+     * @return empty if the visitor has stopped the scan
+     */
+    public Optional<End> visit(Lsn from, ByteBuffer buffer, Predicate<WalRecord> visitor)
+            throws IOException {
+        body = buffer.order(ByteOrder.nativeOrder());
+        return scan(from, Long.MAX_VALUE, visitor);
+    }
+
+    private Optional<End> scan(Lsn from, long maxBytes, Predicate<WalRecord> visitor)
+            throws IOException {
         long end = from.bytes();
         long previous = NONE;
         position = end;
@@ -101,12 +128,35 @@ public final class WalReader implements Closeable {
             if (outcome == Outcome.VALID) {
                 previous = recordStart;
                 end = position;
+                if (!visitor.test(lastRecord())) {
+                    break;
+                }
             } else if (outcome != Outcome.OVERWRITTEN) {
                 long partial = outcome == Outcome.INCOMPLETE ? position : end;
                 return Optional.of(new End(new Lsn(end), new Lsn(partial)));
             }
         }
         return Optional.empty();
+    }
+
+    private WalRecord lastRecord() {
+        return new WalRecord(
+                Short.toUnsignedInt(page.getShort(0)),
+                header.getInt(RECORD_XID),
+                Byte.toUnsignedInt(header.get(RECORD_RESOURCE_MANAGER)),
+                Byte.toUnsignedInt(header.get(RECORD_INFO)),
+                body.flip());
+    }
+
+    /** Skips the rest of a record that began before this segment. Empty if the WAL ends in it. */
+    public Optional<Lsn> firstRecord(Lsn segmentStart) throws IOException {
+        position = segmentStart.bytes();
+        if (!load(position)) {
+            return Optional.empty();
+        }
+        Outcome outcome = read(page.getInt(PAGE_REMAINING), (bytes, offset, length) -> {});
+        skippedTo = (position + ALIGNMENT - 1) / ALIGNMENT * ALIGNMENT;
+        return outcome == Outcome.INCOMPLETE ? Optional.empty() : Optional.of(new Lsn(skippedTo));
     }
 
     /** Whether the page with the last byte before this position has been written. */
@@ -120,16 +170,14 @@ public final class WalReader implements Closeable {
      */
     private boolean follows(long end) throws IOException {
         long link = header.getLong(RECORD_PREVIOUS);
-        if (recordStart - link <= directory.segmentSize()) {
+        if (end == skippedTo || recordStart - link <= directory.segmentSize()) {
             return true;
         }
-        long start = recordStart;
-        long next = position;
         position = link;
-        boolean adjacent = readRecord(NONE) == Outcome.VALID && position == end;
-        recordStart = start;
-        position = next;
-        return adjacent;
+        // The second read makes the first record of the scan the current one again.
+        return readRecord(NONE) == Outcome.VALID
+                && position == end
+                && readRecord(link) == Outcome.VALID;
     }
 
     private Outcome readRecord(long previous) throws IOException {
@@ -155,7 +203,8 @@ public final class WalReader implements Closeable {
             return Outcome.ABSENT;
         }
         crc.reset();
-        outcome = read(length - RECORD_HEADER, crc::update);
+        body.clear();
+        outcome = read(length - RECORD_HEADER, this::addData);
         if (outcome != Outcome.VALID) {
             return outcome;
         }
@@ -169,6 +218,11 @@ public final class WalReader implements Closeable {
         long unit = switchesSegment ? directory.segmentSize() : ALIGNMENT;
         position = (position + unit - 1) / unit * unit;
         return Outcome.VALID;
+    }
+
+    private void addData(byte[] bytes, int offset, int length) {
+        crc.update(bytes, offset, length);
+        body.put(bytes, offset, Math.min(length, body.remaining()));
     }
 
     private interface Sink {

@@ -1,0 +1,130 @@
+package io.matriarch.postgres.wal;
+
+import io.matriarch.postgres.server.WalRecord;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Counts commits record by record. It leaves out the transactions that hold no user data: those of
+ * ANALYZE and VACUUM, and the daemon's own probes.
+ */
+final class CommitTally {
+    /** Bounds the memory. Beyond it, commits are still counted but relations may be missing. */
+    private static final int MAX_ENTRIES = 10_000;
+
+    // Resource managers from rmgrlist.h, shifted left by a byte, with the type of the record.
+    private static final int COMMIT = 0x0100;
+    private static final int ABORT = 0x0120;
+    private static final int COMMIT_PREPARED = 0x0130;
+    private static final int ABORT_PREPARED = 0x0140;
+    private static final int CREATE_FILE = 0x0210;
+    private static final int TRUNCATE_FILE = 0x0220;
+    private static final int MULTI_INSERT = 0x0950;
+    private static final int INSERT = 0x0A00;
+    private static final int DELETE = 0x0A10;
+    private static final int UPDATE = 0x0A20;
+    private static final int HOT_UPDATE = 0x0A40;
+    private static final int LOGICAL_MESSAGE = 0x1500;
+    private static final int TYPE_MASK = 0x70;
+
+    /** pg_statistic, pg_statistic_ext_data and their TOAST tables. */
+    private static final Set<Integer> STATISTICS = Set.of(2619, 2840, 3429, 3430);
+
+    private static final int MESSAGE_HEADER = 24;
+    private static final ByteBuffer OWN_PREFIX = StandardCharsets.US_ASCII.encode("matriarch\0");
+
+    /** The relations of each open transaction. An empty set means that it only did maintenance. */
+    private final Map<Integer, Set<RelationFile>> open = new HashMap<>();
+
+    private final Map<RelationFile, Long> commitsByRelation = new LinkedHashMap<>();
+    private final Set<RelationFile> created = new HashSet<>();
+    private long count;
+    private Instant first = Instant.MAX;
+    private Instant last = Instant.MIN;
+
+    void add(WalRecord record) {
+        switch (record.resourceManager() << Byte.SIZE | record.info() & TYPE_MASK) {
+            case COMMIT, COMMIT_PREPARED -> commit(TransactionEnd.read(record));
+            case ABORT, ABORT_PREPARED -> TransactionEnd.read(record).xids().forEach(open::remove);
+            case INSERT, MULTI_INSERT, UPDATE, HOT_UPDATE, DELETE -> change(record);
+            case CREATE_FILE -> create(record);
+            case TRUNCATE_FILE -> relationsOf(record);
+            case LOGICAL_MESSAGE -> message(record);
+            default -> {}
+        }
+    }
+
+    private Set<RelationFile> relationsOf(WalRecord record) {
+        return open.size() < MAX_ENTRIES
+                ? open.computeIfAbsent(record.xid(), xid -> new HashSet<>())
+                : open.getOrDefault(record.xid(), new HashSet<>());
+    }
+
+    private void change(WalRecord record) {
+        Set<RelationFile> relations = relationsOf(record);
+        RelationFile file = RecordLayout.relation(record);
+        if (!STATISTICS.contains(file.filenode())) {
+            relations.add(file);
+        }
+    }
+
+    private void create(WalRecord record) {
+        if (created.size() < MAX_ENTRIES) {
+            created.add(RelationFile.read(RecordLayout.mainData(record)));
+        }
+    }
+
+    private void message(WalRecord record) {
+        ByteBuffer data = RecordLayout.mainData(record);
+        RecordLayout.skip(data, MESSAGE_HEADER);
+        int length = Math.min(data.remaining(), OWN_PREFIX.remaining());
+        if (data.slice(data.position(), length).equals(OWN_PREFIX)) {
+            relationsOf(record);
+        }
+    }
+
+    private void commit(TransactionEnd end) {
+        Set<RelationFile> relations = new HashSet<>(end.dropped());
+        // A transaction without records may have made its changes before the range.
+        boolean allSeen = true;
+        for (int xid : end.xids()) {
+            Set<RelationFile> changed = open.remove(xid);
+            if (changed == null) {
+                allSeen = false;
+            } else {
+                relations.addAll(changed);
+            }
+        }
+        if (allSeen && relations.isEmpty()) {
+            return;
+        }
+        count++;
+        first = end.time().isBefore(first) ? end.time() : first;
+        last = end.time().isAfter(last) ? end.time() : last;
+        for (RelationFile file : relations) {
+            if (commitsByRelation.size() < MAX_ENTRIES || commitsByRelation.containsKey(file)) {
+                commitsByRelation.merge(file, 1L, Long::sum);
+            }
+        }
+    }
+
+    CommitSummary summary(Optional<String> incomplete) {
+        return new CommitSummary(
+                count,
+                Optional.of(first).filter(time -> count > 0),
+                Optional.of(last).filter(time -> count > 0),
+                commitsByRelation.entrySet().stream()
+                        .sorted(Map.Entry.<RelationFile, Long>comparingByValue().reversed())
+                        .map(Map.Entry::getKey)
+                        .toList(),
+                Set.copyOf(created),
+                incomplete);
+    }
+}
