@@ -26,6 +26,7 @@ import io.matriarch.postgres.replication.SiteCatchUp;
 import io.matriarch.postgres.replication.WalFetcher;
 import io.matriarch.postgres.replication.WalInstaller;
 import io.matriarch.postgres.rewind.CrashRecoverer;
+import io.matriarch.postgres.rewind.DivergedWal;
 import io.matriarch.postgres.rewind.Divergence;
 import io.matriarch.postgres.rewind.ReadyWal;
 import io.matriarch.postgres.rewind.Rewinder;
@@ -33,6 +34,7 @@ import io.matriarch.postgres.rewind.UnarchivedWal;
 import io.matriarch.postgres.server.Callbacks;
 import io.matriarch.postgres.server.DataDirectory;
 import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.wal.DiscardedWal;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.time.Duration;
@@ -74,6 +76,7 @@ final class Actions {
             Guardian guardian,
             Reloader reloader,
             OutsideServer outside,
+            DiscardedWal discarded,
             Supplier<Optional<PostgresStatus>> status,
             Executor threads) {
         this.instance = instance;
@@ -82,7 +85,8 @@ final class Actions {
         this.stopper = stopper;
         this.promoter = new Promoter(instance, callbacks, stopper, guardian, reloader);
         this.bootstrapper = new Bootstrapper(instance, files, starter, stopper, threads);
-        this.creator = new ReplicaCreator(instance, files, threads);
+        DivergedWal diverged = new DivergedWal(instance, discarded);
+        this.creator = new ReplicaCreator(instance, files, diverged, threads);
         this.follower = new Follower(instance, files, callbacks, starter, stopper, reloader);
         this.catchUp = new SiteCatchUp(instance, follower, threads);
         WalInstaller installer = new WalInstaller(instance, follower, starter, stopper, callbacks);
@@ -90,7 +94,7 @@ final class Actions {
         this.divergence = new Divergence(instance);
         StoppedSettings settings = new StoppedSettings(instance, files);
         ReadyWal readyWal = new ReadyWal(instance, settings);
-        this.rewinder = new Rewinder(instance, files, stopper, readyWal, settings);
+        this.rewinder = new Rewinder(instance, files, stopper, readyWal, diverged, settings);
         this.adoption = new Adoption(instance, files, starter, reloader, outside);
         this.outside = outside;
         this.recoverer = new CrashRecoverer(instance, starter, readyWal);

@@ -63,6 +63,7 @@ import io.matriarch.postgres.upgrade.HeldServer;
 import io.matriarch.postgres.upgrade.MemberUpgrade;
 import io.matriarch.postgres.upgrade.UpgradeCluster;
 import io.matriarch.postgres.upgrade.UpgradeDirectory;
+import io.matriarch.postgres.wal.DiscardedWal;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -170,6 +171,7 @@ public final class LocalPostgres implements PostgresPort {
         this.events = events;
         this.callbacks = new Callbacks(instance, lanes.callbacks());
         OutsideServer outside = new OutsideServer(instance, files);
+        DiscardedWal discarded = new DiscardedWal(instance);
         this.actions =
                 new Actions(
                         instance,
@@ -180,6 +182,7 @@ public final class LocalPostgres implements PostgresPort {
                         guardian,
                         reloader,
                         outside,
+                        discarded,
                         this::statusForAction,
                         lanes.readers());
         this.heartbeat = heartbeat();

@@ -52,7 +52,7 @@ public final class RoleChangeCodec {
         return document;
     }
 
-    private static String time(Instant at) {
+    static String time(Instant at) {
         return IsoTime.text(at.atOffset(ZoneOffset.UTC));
     }
 
@@ -91,7 +91,7 @@ public final class RoleChangeCodec {
                                 .orElse(OptionalLong.empty())));
     }
 
-    private static Optional<Instant> time(Fields fields, String key) {
+    static Optional<Instant> time(Fields fields, String key) {
         return fields.text(key).flatMap(IsoTime::parse).map(OffsetDateTime::toInstant);
     }
 
@@ -109,7 +109,7 @@ public final class RoleChangeCodec {
         return steps;
     }
 
-    private static Optional<Lsn> position(String text) {
+    static Optional<Lsn> position(String text) {
         try {
             return Optional.of(Lsn.parse(text));
         } catch (IllegalArgumentException e) {

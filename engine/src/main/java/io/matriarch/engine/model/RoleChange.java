@@ -13,7 +13,7 @@ import java.util.OptionalLong;
  * @param member whose PostgreSQL
  * @param from {@link #PRIMARY}, {@link #REPLICA} or {@link #STOPPED}; {@link #UNKNOWN} when the
  *     daemon has just begun
- * @param to likewise
+ * @param to likewise; the same as {@code from} in an entry for {@link DiscardedCommits}
  * @param rule the first decision that led to it; 0 if it came by itself
  * @param message of that decision, or the result of a promotion; empty text if there was none
  * @param steps what was decided and seen on the way, in order

@@ -9,6 +9,7 @@ import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.Upstream;
 import io.matriarch.postgres.conf.ConfigFiles;
 import io.matriarch.postgres.os.Cancellation;
+import io.matriarch.postgres.rewind.DivergedWal;
 import io.matriarch.postgres.server.ControlFile;
 import io.matriarch.postgres.server.CopySource;
 import io.matriarch.postgres.server.DataDirectory;
@@ -37,14 +38,17 @@ public final class ReplicaCreator {
 
     private final Instance instance;
     private final ConfigFiles files;
+    private final DivergedWal diverged;
     private final Executor threads;
 
     /**
      * @param threads for what is measured beside a copy
      */
-    public ReplicaCreator(Instance instance, ConfigFiles files, Executor threads) {
+    public ReplicaCreator(
+            Instance instance, ConfigFiles files, DivergedWal diverged, Executor threads) {
         this.instance = instance;
         this.files = files;
+        this.diverged = diverged;
         this.threads = threads;
     }
 
@@ -52,6 +56,10 @@ public final class ReplicaCreator {
     public ActionResult create(Member source, boolean onlyBaseBackup, Cancellation cancellation) {
         if (source.connUrl().isEmpty()) {
             return new ActionResult.Failed(source.name() + " has no conn_url in its member key");
+        }
+        diverged.keepBeforeClone(source, cancellation);
+        if (cancellation.cancelled()) {
+            return new ActionResult.Cancelled();
         }
         PostgresConfig config = instance.config();
         List<String> methods =

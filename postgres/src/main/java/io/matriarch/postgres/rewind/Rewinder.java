@@ -45,6 +45,7 @@ public final class Rewinder {
     private final ConfigFiles files;
     private final Stopper stopper;
     private final ReadyWal readyWal;
+    private final DivergedWal diverged;
     private final HalfRewound halfRewound;
     private final PrivateTimeline privateTimeline;
     private final PgRewind pgRewind;
@@ -54,11 +55,13 @@ public final class Rewinder {
             ConfigFiles files,
             Stopper stopper,
             ReadyWal readyWal,
+            DivergedWal diverged,
             StoppedSettings settings) {
         this.instance = instance;
         this.files = files;
         this.stopper = stopper;
         this.readyWal = readyWal;
+        this.diverged = diverged;
         this.halfRewound = new HalfRewound(instance);
         this.privateTimeline = new PrivateTimeline(instance, files, halfRewound);
         this.pgRewind = new PgRewind(instance, files, settings, halfRewound, privateTimeline);
@@ -85,6 +88,10 @@ public final class Rewinder {
             // Before its checkpoint a new primary's control file still shows the old timeline.
             if (!readiness.writable() || !readiness.checkpointed()) {
                 return postponed("Waiting for checkpoint on " + leader.name() + " before rewind");
+            }
+            diverged.keep(leader, cancellation);
+            if (cancellation.cancelled()) {
+                return new ActionResult.Cancelled();
             }
             // A former primary's file lacks restore_command, which pg_rewind looks for there.
             files.write(

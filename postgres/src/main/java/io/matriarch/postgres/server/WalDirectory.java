@@ -176,7 +176,7 @@ public final class WalDirectory {
     }
 
     /** A timeline without a history file, as after pg_resetwal, has no ancestors. */
-    public Timeline timeline(int number) throws IOException {
+    public static Timeline timeline(Path dataDirectory, int number) throws IOException {
         Path file = HistoryFile.of(dataDirectory, number);
         return new Timeline(
                 number, Files.exists(file) ? HistoryFile.parse(HistoryFile.text(file)) : List.of());

@@ -173,11 +173,12 @@ public final class WalReader implements Closeable {
         if (end == skippedTo || recordStart - link <= directory.segmentSize()) {
             return true;
         }
+        long start = recordStart;
         position = link;
+        boolean adjacent = readRecord(NONE) == Outcome.VALID && position == end;
         // The second read makes the first record of the scan the current one again.
-        return readRecord(NONE) == Outcome.VALID
-                && position == end
-                && readRecord(link) == Outcome.VALID;
+        position = start;
+        return adjacent && readRecord(link) == Outcome.VALID;
     }
 
     private Outcome readRecord(long previous) throws IOException {

@@ -43,7 +43,7 @@ public final class CommitScanner {
             Path dataDirectory, int timeline, Lsn from, Duration limit, Cancellation cancellation)
             throws IOException {
         WalDirectory directory = WalDirectory.read(dataDirectory);
-        WalDirectory.Timeline history = directory.timeline(timeline);
+        WalDirectory.Timeline history = WalDirectory.timeline(dataDirectory, timeline);
         try (WalReader reader = directory.reader(history)) {
             return new CommitScanner(limit, cancellation)
                     .scan(reader, from, directory.segments(history, from));

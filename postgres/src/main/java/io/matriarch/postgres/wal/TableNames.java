@@ -10,12 +10,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Looks up the tables of relation files in the catalogs of a running server. */
 public final class TableNames {
     private static final Logger log = LoggerFactory.getLogger(TableNames.class);
+
+    private static final String FOREIGN = "new relation ";
 
     /** An index or a TOAST table stands for its table. */
     private static final String TABLES =
@@ -62,8 +65,21 @@ public final class TableNames {
                 .toList();
     }
 
+    /** Like {@link #of}, for the results of {@link #unnamed}. */
+    static List<String> ofUnnamed(Map<String, String> address, List<String> labels)
+            throws SQLException {
+        return of(
+                address,
+                parse(labels.stream()),
+                Set.copyOf(parse(labels.stream().filter(label -> label.startsWith(FOREIGN)))));
+    }
+
+    private static List<RelationFile> parse(Stream<String> labels) {
+        return labels.flatMap(label -> RelationFile.parse(label).stream()).toList();
+    }
+
     static String unnamed(RelationFile file, Set<RelationFile> foreign) {
-        return (foreign.contains(file) ? "new relation " : "relation ") + file.text();
+        return (foreign.contains(file) ? FOREIGN : "relation ") + file.text();
     }
 
     private static Map<Integer, String> databases(Map<String, String> address) throws SQLException {

@@ -4,10 +4,12 @@ import io.matriarch.engine.decide.loop.Decision;
 import io.matriarch.engine.decide.loop.HaState;
 import io.matriarch.engine.decide.rules.Effect;
 import io.matriarch.engine.decide.state.Situation;
+import io.matriarch.engine.model.DiscardedCommits;
 import io.matriarch.engine.model.RoleChange;
 import io.matriarch.engine.model.RoleChange.Step;
 import io.matriarch.engine.port.ControlData;
 import io.matriarch.engine.port.PostgresAction;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -22,6 +24,7 @@ import java.util.Set;
  */
 public final class Chronicle {
     private static final int MOST_STEPS = 12;
+    private static final Duration WAIT_FOR_NAMES = Duration.ofMinutes(10);
 
     /** Without effects in these states, the earlier steps did not lead to another role. */
     private static final Set<HaState> SETTLED = Set.of(HaState.LEADING, HaState.FOLLOWING);
@@ -63,6 +66,41 @@ public final class Chronicle {
         led = s.leading();
         note(s, decision);
         return change;
+    }
+
+    /**
+     * The entry for discarded commits. It leads from stopped to stopped, at the time of the count.
+     *
+     * @return empty if the journal has it, or if the table names may still come
+     */
+    public static Optional<RoleChange> discarded(
+            Situation s, DiscardedCommits commits, List<RoleChange> journal) {
+        boolean due = commits.named() || commits.at().plus(WAIT_FOR_NAMES).isBefore(s.wall());
+        if (!due
+                || journal.stream()
+                        .anyMatch(
+                                entry ->
+                                        entry.from().equals(entry.to())
+                                                && entry.at().equals(commits.at()))) {
+            return Optional.empty();
+        }
+        List<String> lines = commits.lines();
+        return Optional.of(
+                new RoleChange(
+                        commits.at(),
+                        s.me().name(),
+                        RoleChange.STOPPED,
+                        RoleChange.STOPPED,
+                        0,
+                        String.join("; ", lines),
+                        lines.stream().map(line -> new Step(commits.at(), line)).toList(),
+                        0,
+                        Optional.empty(),
+                        commits.timeline(),
+                        commits.fork(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        OptionalLong.empty()));
     }
 
     private void forget() {

@@ -6,12 +6,15 @@ import io.matriarch.engine.decide.loop.Decider;
 import io.matriarch.engine.decide.rules.Situations;
 import io.matriarch.engine.decide.state.Order;
 import io.matriarch.engine.decide.state.Situation;
+import io.matriarch.engine.model.DiscardedCommits;
+import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.RoleChange;
 import io.matriarch.engine.model.RoleChange.Outage;
 import io.matriarch.engine.model.RoleChange.Step;
 import io.matriarch.engine.port.PostgresAction;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -28,6 +31,32 @@ class ChronicleTest {
 
     private static Situations leading() {
         return Situations.member().primary().ledBy("a").leaseProvenBefore(Duration.ofSeconds(2));
+    }
+
+    @Test
+    void discardedCommitsAreEnteredOnceAndWaitForTableNames() {
+        DiscardedCommits unnamed =
+                new DiscardedCommits(
+                        Situations.WALL,
+                        1,
+                        new Lsn(900),
+                        100,
+                        Optional.empty(),
+                        Optional.empty(),
+                        List.of("relation 1/2/3"),
+                        false,
+                        Optional.empty(),
+                        "/kept",
+                        0,
+                        Optional.of("disk full"));
+        DiscardedCommits named = unnamed.withNames(List.of("a\nb"));
+        Situation now = leading().now();
+        Situation later = leading().atWallClock(Situations.WALL.plusSeconds(601)).now();
+        assertThat(Chronicle.discarded(now, unnamed, List.of())).isEmpty();
+        assertThat(Chronicle.discarded(later, unnamed, List.of())).isPresent();
+        RoleChange entry = Chronicle.discarded(now, named, List.of()).orElseThrow();
+        assertThat(entry.message()).contains("found 100 committed", "tables: a b", "disk full");
+        assertThat(Chronicle.discarded(later, named, List.of(entry))).isEmpty();
     }
 
     @Test
