@@ -1328,6 +1328,7 @@ components:
         changes: {type: array, items: {$ref: '#/components/schemas/RoleChange'}}
 
     RoleChange:
+      description: An entry from `stopped` to `stopped` records discarded commits. Its `position` is the fork.
       type: object
       required: [at, member, from, to, rule, because, steps, epoch, timeline, position]
       properties:

@@ -14,6 +14,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** What an operator does in an incident. */
 public final class Operator {
@@ -87,6 +89,13 @@ public final class Operator {
         shell.addAll(lab.toolOf(LabPlan.Product.MATRIARCH));
         ToolRun run = lab.run(shell, "y\ny\n");
         assertThat(run.code()).as("%s:%n%s", command, run.output()).isZero();
+    }
+
+    /** Ends the warning as its remedy says. */
+    void reviewDiscardedCommits(String explanation) throws Exception {
+        Matcher file = Pattern.compile("\\S+/reviewed").matcher(explanation);
+        assertThat(file.find()).as(explanation).isTrue();
+        Files.createFile(Path.of(file.group()));
     }
 
     void configure(Node node, String patch) throws Exception {

@@ -89,6 +89,7 @@ class ReplicaProblemsTest {
                 .contains(primary.name() + " has diverged", "use_pg_rewind")
                 .doesNotContain("crash recovery");
         operator.runFirstCommand(explanation);
+        operator.reviewDiscardedCommits(operator.awaitOnly(successor, "commits_discarded"));
     }
 
     @Test

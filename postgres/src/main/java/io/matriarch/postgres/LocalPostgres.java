@@ -189,7 +189,15 @@ public final class LocalPostgres implements PostgresPort {
         this.observations = observations(outside);
         this.probes = new HealthProbes(instance, observations::answeredQueries);
         this.diagnostics =
-                new Diagnostics(instance, observations, heartbeat, stopper, guardian, files, lanes);
+                new Diagnostics(
+                        instance,
+                        observations,
+                        heartbeat,
+                        stopper,
+                        guardian,
+                        files,
+                        discarded,
+                        lanes);
         this.applier =
                 new Applier(
                         instance,

@@ -1,5 +1,6 @@
 package io.matriarch.engine.port;
 
+import io.matriarch.engine.model.DiscardedCommits;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -17,6 +18,7 @@ import java.util.Optional;
  * @param shutdownBlocker what a shutdown in progress is waiting for
  * @param unprotected why the guardian does not protect a primary that it should protect
  * @param disks the file systems of the data directory, the WAL and the tablespaces, each once
+ * @param discarded the records of discarded commits that the operator has not reviewed
  */
 public record ServerDiagnostics(
         Optional<String> loginError,
@@ -27,7 +29,8 @@ public record ServerDiagnostics(
         Optional<WaitingCommits> waitingCommits,
         Optional<ShutdownBlocker> shutdownBlocker,
         Optional<String> unprotected,
-        List<Disk> disks) {
+        List<Disk> disks,
+        List<DiscardedCommits> discarded) {
 
     /** Nothing is known to be wrong. */
     public static final ServerDiagnostics NONE =
@@ -40,10 +43,12 @@ public record ServerDiagnostics(
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),
+                    List.of(),
                     List.of());
 
     public ServerDiagnostics {
         disks = List.copyOf(disks);
+        discarded = List.copyOf(discarded);
     }
 
     /** Why a standby does not stream, with the error of the upstream or of the connection. */

@@ -5,6 +5,7 @@ import io.matriarch.engine.decide.explain.Foresight;
 import io.matriarch.engine.decide.explain.Rehearsals;
 import io.matriarch.engine.decide.loop.Decision;
 import io.matriarch.engine.decide.state.Situation;
+import io.matriarch.engine.model.DiscardedCommits;
 import io.matriarch.engine.model.Explanation;
 import io.matriarch.engine.model.FailoverRequest;
 import io.matriarch.engine.model.Rehearsal;
@@ -56,6 +57,9 @@ final class Explainer implements Insight {
     void note(Situation s, Decision decision) {
         try {
             chronicle.after(s, decision).ifPresent(journal::add);
+            for (DiscardedCommits commits : problems.discarded()) {
+                Chronicle.discarded(s, commits, journal.changes()).ifPresent(journal::add);
+            }
         } catch (RuntimeException | LinkageError e) {
             // A defect in what is written for people must not cost the lease.
             LOG.error("could not add a role change to the journal, please report it as a BUG", e);

@@ -4,6 +4,7 @@ import io.matriarch.engine.decide.problems.ProblemFacts;
 import io.matriarch.engine.decide.problems.ProblemTracker;
 import io.matriarch.engine.decide.problems.Problems;
 import io.matriarch.engine.decide.state.Situation;
+import io.matriarch.engine.model.DiscardedCommits;
 import io.matriarch.engine.model.Problem;
 import io.matriarch.engine.port.DcsDiagnosis;
 import io.matriarch.engine.port.DiagnosticsPort;
@@ -98,6 +99,11 @@ final class ProblemMonitor {
     /** The problems that this member tracks. May be called from any thread. */
     List<Problem> problems() {
         return tracker.problems();
+    }
+
+    /** As of the last check. */
+    List<DiscardedCommits> discarded() {
+        return server.discarded();
     }
 
     /** Called after each decision. */

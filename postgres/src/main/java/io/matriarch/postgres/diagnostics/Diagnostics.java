@@ -1,5 +1,6 @@
 package io.matriarch.postgres.diagnostics;
 
+import io.matriarch.engine.model.DiscardedCommits;
 import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.ServerDiagnostics;
 import io.matriarch.engine.port.ServerDiagnostics.ArchiverFailure;
@@ -15,6 +16,7 @@ import io.matriarch.postgres.monitor.Observations;
 import io.matriarch.postgres.os.Lanes;
 import io.matriarch.postgres.server.Instance;
 import io.matriarch.postgres.sql.SqlErrors;
+import io.matriarch.postgres.wal.DiscardedWal;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -48,6 +50,8 @@ public final class Diagnostics {
     private final BackgroundCheck<Optional<ArchiverFailure>> archiver;
     private final BackgroundCheck<Optional<ShutdownBlocker>> shutdown;
     private final BackgroundCheck<List<Disk>> disks;
+    private final DiscardedWal discardedWal;
+    private final BackgroundCheck<List<DiscardedCommits>> discarded;
     private CompletableFuture<LocalState> observation = CompletableFuture.completedFuture(null);
 
     public Diagnostics(
@@ -57,6 +61,7 @@ public final class Diagnostics {
             Stopper stopper,
             Guardian guardian,
             ConfigFiles files,
+            DiscardedWal discardedWal,
             Lanes lanes) {
         this.instance = instance;
         this.observations = observations;
@@ -70,6 +75,8 @@ public final class Diagnostics {
         this.archiver = new BackgroundCheck<>("the archiver", Optional.empty(), threads);
         this.shutdown = new BackgroundCheck<>("the shutdown", Optional.empty(), threads);
         this.disks = new BackgroundCheck<>("the free disk space", List.of(), threads);
+        this.discardedWal = discardedWal;
+        this.discarded = new BackgroundCheck<>("the discarded commits", List.of(), threads);
     }
 
     /**
@@ -122,6 +129,7 @@ public final class Diagnostics {
                                         : Optional.empty()),
                 archiver.start(() -> archiverCheck.run(activity)),
                 shutdown.start(stopper::blocker),
+                discarded.start(() -> discardedWal.refresh(activity.isPresent())),
                 disks.start(() -> DiskSpace.of(instance.dataPath())));
     }
 
@@ -142,6 +150,7 @@ public final class Diagnostics {
                 activity().flatMap(commitWaits::update),
                 shutdown.result(),
                 guardian.unprotected().map(SqlErrors::oneLine),
-                disks.result());
+                disks.result(),
+                discarded.result());
     }
 }

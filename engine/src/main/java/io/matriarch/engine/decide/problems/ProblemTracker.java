@@ -37,6 +37,7 @@ public final class ProblemTracker {
         findings.addAll(new ServerChecks(facts).check());
         findings.addAll(new ReplicationChecks(facts).check());
         findings.addAll(new ClusterChecks(facts, this).check());
+        DiscardedCommitsCheck.check(facts).ifPresent(findings::add);
         dropEffects(findings);
 
         Map<Key, Start> next = new HashMap<>();

@@ -5,6 +5,7 @@ import static io.matriarch.engine.model.Records.with;
 import io.matriarch.engine.decide.rules.Situations;
 import io.matriarch.engine.decide.state.PeerAnswer;
 import io.matriarch.engine.decide.state.Situation;
+import io.matriarch.engine.model.DiscardedCommits;
 import io.matriarch.engine.model.ElectionReport;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.PeerStatus;
@@ -134,6 +135,25 @@ final class Incident {
 
     private Incident diagnosed(String component, Object value) {
         server = with(server, component, Optional.of(value));
+        return this;
+    }
+
+    Incident discarded(Duration ago) {
+        DiscardedCommits commits =
+                new DiscardedCommits(
+                        Situations.WALL.minus(ago),
+                        1,
+                        new Lsn(END),
+                        100,
+                        Optional.empty(),
+                        Optional.empty(),
+                        List.of("shop.public.orders"),
+                        true,
+                        Optional.empty(),
+                        "/kept",
+                        1,
+                        Optional.empty());
+        server = with(server, "discarded", List.of(commits));
         return this;
     }
 

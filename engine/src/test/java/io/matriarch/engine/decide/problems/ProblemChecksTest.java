@@ -346,6 +346,11 @@ class ProblemChecksTest {
                         "c retains",
                         "get the member that uses slot c streaming again"),
                 new Row(
+                        onReplica().discarded(Duration.ofHours(23)),
+                        "warning commits_discarded",
+                        "tables: shop.public.orders",
+                        "is kept in /kept/pg_wal"),
+                new Row(
                         onReplica().pendingRestart("max_connections", "100", "200"),
                         "warning restart_pending",
                         "max_connections: 100 -> 200",
@@ -437,6 +442,9 @@ class ProblemChecksTest {
                                                                 new PostgresAction
                                                                         .CloneFromBackup(),
                                                                 Optional.empty()))),
+                Named.of(
+                        "commits that were discarded yesterday",
+                        onReplica().discarded(Duration.ofHours(25))),
                 Named.of(
                         "the leader of a standby cluster",
                         onPrimary()
