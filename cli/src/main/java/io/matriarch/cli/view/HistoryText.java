@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 
 /** Changes of role, for people: what, why, and how long nobody took writes. */
 public final class HistoryText {
@@ -51,9 +52,7 @@ public final class HistoryText {
                             + "  "
                             + change.get("member")
                             + ": "
-                            + change.get("from")
-                            + " -> "
-                            + change.get("to")
+                            + event(change.get("from"), change.get("to"))
                             + ", timeline "
                             + change.get("timeline")
                             + " at "
@@ -64,6 +63,10 @@ public final class HistoryText {
             lines.addAll(evidence(change));
         }
         return lines;
+    }
+
+    private static String event(Object from, Object to) {
+        return Objects.equals(from, to) ? "discarded commits" : from + " -> " + to;
     }
 
     private static String outage(double least, double most) {

@@ -35,7 +35,7 @@ export function history(overview, now, range) {
   const shown = listed.filter((change, index) => index < LISTED || change === promotion);
   const older = listed.filter((change) => !shown.includes(change));
   /** @type {(changes: RoleChange[]) => HTMLElement} */
-  const list = (changes) => element("ol.changes", ...changes.map((change) => entry(change, now)));
+  const list = (changes) => element("ol.changes", ...changes.map((change) => entry(change, listed, now)));
   return [
     chart(overview, axis),
     listed.length > 0 ? list(shown) : element("p.empty", "No role changes are recorded."),
@@ -105,7 +105,7 @@ function chart(overview, axis) {
  * @returns {Period[]}
  */
 function periods(member, changes, now) {
-  const own = changes.filter((change) => change.member === member.name);
+  const own = changes.filter((change) => change.member === member.name && change.from !== change.to);
   const last = member.lost_at ? Date.parse(member.lost_at) : now;
   return own.map((change, index) => {
     const start = Date.parse(change.at);
@@ -158,9 +158,12 @@ function ticks(axis) {
 
 /**
  * @param {RoleChange} change
+ * @param {RoleChange[]} all
  * @param {number} now
  */
-function entry(change, now) {
+function entry(change, all, now) {
+  // The new primary cannot know of commits that it never received.
+  const discarded = all.some((other) => other.from === other.to && Date.parse(other.at) > Date.parse(change.at));
   const { outage_at_least: least, outage_at_most: most, lost_bytes: lost } = change;
   const figures = [
     least !== undefined &&
@@ -168,7 +171,7 @@ function entry(change, now) {
       element("span", "Write outage ", element("strong", outage(least, most))),
     lost
       ? element("span.loss", icon("warning"), "Data loss ", element("strong", `${size(lost)} of WAL`))
-      : lost === 0 && change.to === "primary" && element("span", "No known data loss"),
+      : lost === 0 && !discarded && change.to === "primary" && element("span", "No known data loss"),
   ].filter(Boolean);
   return element(
     "li",
@@ -187,6 +190,9 @@ function description(change) {
   const timeline = change.timeline > 0 ? ` on timeline ${change.timeline}` : "";
   if (isPromotion(change)) {
     return `was promoted${timeline}${change.leader_before ? `, replacing ${change.leader_before}` : ""}`;
+  }
+  if (change.from === change.to) {
+    return `discarded commits${timeline}`;
   }
   if (change.to === "stopped") {
     return change.from === "unknown" ? "was found stopped" : `stopped as ${change.from}`;
