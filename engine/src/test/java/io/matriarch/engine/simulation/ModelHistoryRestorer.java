@@ -63,10 +63,14 @@ final class ModelHistoryRestorer {
                 .ifPresent(server::restoreHistory);
     }
 
-    /** With an archive, a promotion skips its numbers instead of those that members have used. */
+    /** A promotion skips the numbers that members have used, and then those in the archive. */
     int lastSkippedTimeline(int highestOfMembers) {
         return server.archiveRecovery()
-                .map(recovery -> recovery.archive().lastConsecutive(server.newestHistory()))
+                .map(
+                        recovery ->
+                                recovery.archive()
+                                        .lastConsecutive(
+                                                Math.max(highestOfMembers, server.newestHistory())))
                 .orElse(highestOfMembers);
     }
 }

@@ -3,6 +3,7 @@ package io.matriarch.postgres.replication;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.Role;
+import io.matriarch.engine.port.ArchiveGap;
 import io.matriarch.postgres.conf.RestoreCommand;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.ServerProcess;
@@ -21,7 +22,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Checks the WAL archive for new timelines on behalf of a running standby. It restores the
- * cluster's own timelines, and logs each other timeline once.
+ * cluster's own timelines, and logs each other timeline once. On a primary it completes the
+ * archive: see {@link ArchiveBackfill}.
  */
 public final class ArchiveMonitor {
     private static final Logger log = LoggerFactory.getLogger(ArchiveMonitor.class);
@@ -30,6 +32,7 @@ public final class ArchiveMonitor {
     private final Executor background;
     private final ArchivedHistory archive;
     private final HistoryRestorer restorer;
+    private final BackfillRunner backfill;
     private final Cancellation closed = new Cancellation();
 
     /** Only the thread that has set this flag uses the fields below. */
@@ -44,19 +47,27 @@ public final class ArchiveMonitor {
         this.background = background;
         this.archive = new ArchivedHistory(instance, "monitor");
         this.restorer = new HistoryRestorer(instance, archive);
+        this.backfill = new BackfillRunner(instance, background);
     }
 
     /** Starts a check unless one is running. Returns immediately, and reads no disk. */
     public void check() {
+        backfill.update();
         Optional<String> command = RestoreCommand.restricted(instance.config());
         if (command.isPresent() && running.compareAndSet(false, true)) {
             background.execute(() -> run(command.get()));
         }
     }
 
-    /** Ends a {@code restore_command} that is still running. */
+    /** What the primary could not add to the archive. Reads no disk. */
+    public Optional<ArchiveGap> gap() {
+        return backfill.gap();
+    }
+
+    /** Ends the commands that are still running. */
     public void close() {
         closed.cancel();
+        backfill.cancel();
     }
 
     private void run(String command) {

@@ -50,7 +50,7 @@ final class HistoryRestorer {
         Role role = instance.role();
         List<Integer> rejected = new ArrayList<>();
         for (int timeline : own.get().newestFirst()) {
-            if (Files.exists(file(timeline))) {
+            if (Files.exists(HistoryFile.of(instance.dataPath(), timeline))) {
                 break;
             }
             Optional<String> text = archive.read(command.get(), timeline, cancellation);
@@ -62,7 +62,10 @@ final class HistoryRestorer {
             }
             if (text.isPresent()) {
                 if (own.get().accepts(timeline, parse(timeline, text.get()))) {
-                    install(own.get().local(), timeline, text.get());
+                    install(instance, own.get().local(), timeline, text.get());
+                    log.info(
+                            "restored the history file of timeline {} from the WAL archive",
+                            timeline);
                     break;
                 }
                 rejected.add(timeline);
@@ -96,18 +99,17 @@ final class HistoryRestorer {
      * Recovery finds a timeline only if every number before it has a file. The newest file is
      * written last, so an interrupted call is repeated.
      */
-    private void install(int local, int newest, String text) throws IOException {
+    static void install(Instance instance, int local, int newest, String text) throws IOException {
         List<Integer> ancestors =
                 HistoryFile.parse(text).stream().map(HistoryLine::timeline).toList();
         for (int timeline = Math.max(2, local); timeline < newest; timeline++) {
             if (ancestors.contains(timeline)) {
-                write(timeline, historyOfAncestor(text, timeline));
+                write(instance, timeline, historyOfAncestor(text, timeline));
             } else if (timeline > local) {
                 new TimelinePlaceholders(instance).write(timeline);
             }
         }
-        write(newest, text);
-        log.info("restored the history file of timeline {} from the WAL archive", newest);
+        write(instance, newest, text);
     }
 
     /** A history file begins with a copy of its parent's file. */
@@ -119,13 +121,10 @@ final class HistoryRestorer {
                 + "\n";
     }
 
-    private void write(int timeline, String text) throws IOException {
-        if (!Files.exists(file(timeline))) {
-            instance.files().writeDurably(file(timeline), text);
+    private static void write(Instance instance, int timeline, String text) throws IOException {
+        Path file = HistoryFile.of(instance.dataPath(), timeline);
+        if (!Files.exists(file)) {
+            instance.files().writeDurably(file, text);
         }
-    }
-
-    private Path file(int timeline) {
-        return HistoryFile.of(instance.dataPath(), timeline);
     }
 }

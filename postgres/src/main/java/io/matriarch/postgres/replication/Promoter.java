@@ -117,6 +117,9 @@ public final class Promoter {
             if (!request.isDone()) {
                 new PausedReplay(instance).beforePromotion();
                 skipper.skipUsed(highestTimeline, cancellation);
+                if (ArchiveBackfill.isConfigured(instance.config())) {
+                    new BackfillFiles(instance).linkSegments();
+                }
                 if (cancellation.cancelled()) {
                     return new ActionResult.Cancelled();
                 }

@@ -28,14 +28,16 @@ final class TimelineSkipper {
     }
 
     /**
-     * With a WAL archive, skips only the numbers in it: any other gap would end a recovery from
-     * that archive early. Otherwise skips the numbers up to the highest one that a member has used.
-     * A failure is logged, and does not prevent the promotion.
+     * Skips the numbers that members have used, and those in the WAL archive. A member that reads
+     * an archive but cannot complete it skips only the latter: any other gap would end a recovery
+     * early. A failure is logged, and does not prevent the promotion.
      */
     void skipUsed(int highestOfMembers, Cancellation cancellation) {
         Optional<String> command = RestoreCommand.of(instance.config());
-        if (command.isEmpty()) {
+        if (command.isEmpty() || ArchiveBackfill.isConfigured(instance.config())) {
             placeholders.skipThrough(highestOfMembers);
+        }
+        if (command.isEmpty()) {
             return;
         }
         try {

@@ -2,6 +2,7 @@ package io.matriarch.postgres.replication;
 
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.WalPosition;
+import io.matriarch.postgres.conf.ArchiveCommand;
 import io.matriarch.postgres.server.HistoryFile;
 import io.matriarch.postgres.server.Instance;
 import io.matriarch.postgres.server.WalDirectory;
@@ -67,7 +68,7 @@ final class WalDownload {
         String text = "";
         // Recovery finds the newest timeline only if no number before it is missing.
         for (int number = from.branch().timeline() + 1; number <= newest; number++) {
-            String name = HistoryFile.of(instance.dataPath(), number).getFileName().toString();
+            String name = HistoryFile.name(number);
             Files.write(temporary(name), read(source, name, 0, CHUNK));
             historyFiles.add(name);
             text = HistoryFile.text(temporary(name));
@@ -165,8 +166,16 @@ final class WalDownload {
             if (isInstalled(name, segments.getOrDefault(name, Long.MAX_VALUE))) {
                 Files.delete(temporary(name));
             } else {
+                markReceived(name);
                 instance.files().moveDurably(temporary(name), installed(name));
             }
+        }
+    }
+
+    /** As a WAL receiver does. A primary would otherwise archive the file again, or incomplete. */
+    private void markReceived(String name) throws IOException {
+        if (!ArchiveCommand.runsOnStandbys(instance.config().parameters())) {
+            instance.files().write(WalDirectory.status(installed(name), "done"), "");
         }
     }
 

@@ -41,7 +41,11 @@ public final class HistoryFile {
 
     /** Of a server that has always been on its first timeline there is none. */
     public static Path of(Path dataDirectory, int timeline) {
-        return dataDirectory.resolve(String.format(Locale.ROOT, "pg_wal/%08X.history", timeline));
+        return dataDirectory.resolve("pg_wal").resolve(name(timeline));
+    }
+
+    public static String name(int timeline) {
+        return String.format(Locale.ROOT, "%08X.history", timeline);
     }
 
     /** The timelines behind this one; the newest line gets the file's time and the member. */

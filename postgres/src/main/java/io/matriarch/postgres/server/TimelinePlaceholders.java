@@ -13,13 +13,16 @@ import org.slf4j.LoggerFactory;
  * <p>PostgreSQL takes the first number that has no history file. A placeholder is a history file
  * with only a comment. It stays after the promotion, because a WAL receiver requests the file of
  * every number between its own timeline and the primary's. It gets no {@code .ready} file, so it is
- * not archived over the real history file of that number.
+ * not archived over the real history file of that number. For standbys that archive, see {@code
+ * ArchiveCommand}.
  */
 public final class TimelinePlaceholders {
     private static final Logger log = LoggerFactory.getLogger(TimelinePlaceholders.class);
 
     /** Identifies a placeholder, also one that another member wrote. Do not change it. */
-    private static final String TEXT = "# Matriarch skipped this timeline number.\n";
+    public static final String COMMENT = "# Matriarch skipped this timeline number.";
+
+    private static final String TEXT = COMMENT + "\n";
 
     /** A larger gap comes from a wrong value in the DCS. */
     private static final int MAX_GAP = 100;

@@ -27,6 +27,9 @@ public final class WalDirectory {
     /** The subdirectory with segments that a former primary has yet to archive. */
     public static final String UNARCHIVED = "matriarch_unarchived";
 
+    /** In a backup history file, this label tells the clone of a replica from a backup. */
+    public static final String CLONE_LABEL = "Matriarch replica";
+
     /** Offsets in XLogLongPageHeaderData. */
     private static final int SEGMENT_SIZE = 32;
 
@@ -60,7 +63,7 @@ public final class WalDirectory {
     public static WalDirectory read(Path dataDirectory) throws IOException {
         List<String> names = fileNames(dataDirectory);
         for (String name : names) {
-            if (SEGMENT.matcher(name).matches()) {
+            if (isSegment(name)) {
                 Optional<ByteBuffer> header = header(path(dataDirectory).resolve(name));
                 if (header.isPresent()) {
                     return new WalDirectory(dataDirectory, timelines(names), header.get());
@@ -84,6 +87,22 @@ public final class WalDirectory {
         } catch (NoSuchFileException e) {
             return Optional.empty();
         }
+    }
+
+    public static boolean isSegment(String name) {
+        return SEGMENT.matcher(name).matches();
+    }
+
+    /** False if the segment is missing, or has other WAL because it was recycled. */
+    public static boolean beginsAt(Path segment, long position) throws IOException {
+        return header(segment)
+                .filter(page -> page.getLong(WalReader.PAGE_ADDRESS) == position)
+                .isPresent();
+    }
+
+    /** The archive status file of a WAL file; the suffix is {@code ready} or {@code done}. */
+    public static Path status(Path file, String suffix) {
+        return file.resolveSibling("archive_status").resolve(file.getFileName() + "." + suffix);
     }
 
     /** The path of {@code pg_wal}. */

@@ -23,8 +23,8 @@ public final class WalReader implements Closeable {
     static final int LONG_PAGE_HEADER = 40;
     private static final int SHORT_PAGE_HEADER = 24;
     private static final int PAGE_FLAGS = 2;
-    private static final int PAGE_ADDRESS = 8;
     private static final int PAGE_REMAINING = 16;
+    static final int PAGE_ADDRESS = 8;
     private static final int FIRST_IS_CONTRECORD = 0x1;
     private static final int FIRST_IS_OVERWRITE_CONTRECORD = 0x8;
 

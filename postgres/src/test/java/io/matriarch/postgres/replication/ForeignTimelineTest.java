@@ -205,7 +205,7 @@ class ForeignTimelineTest {
         assertThat(rows(restored)).isEqualTo("second");
     }
 
-    /** The workaround in docs/backups.md. */
+    /** The workaround in docs/wal-archive.md. */
     @Test
     void aManualPromotionSkipsTheNumberOfAPlaceholder() throws Exception {
         Node stranger = standby("stranger");

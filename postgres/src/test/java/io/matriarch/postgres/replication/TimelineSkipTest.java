@@ -36,7 +36,7 @@ class TimelineSkipTest {
     @TempDir Path base;
 
     @Test
-    void aMemberThatReadsAnArchiveLeavesNoGapInIt() throws Exception {
+    void aMemberThatOnlyReadsAnArchiveLeavesNoGapInIt() throws Exception {
         try (Node a = new Node(base, "a")) {
             a.recoveryConf = Map.of("restore_command", "false");
             a.reopen();

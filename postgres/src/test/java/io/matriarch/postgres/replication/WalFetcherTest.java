@@ -20,6 +20,7 @@ import io.matriarch.engine.port.StopMode;
 import io.matriarch.postgres.Cluster;
 import io.matriarch.postgres.Node;
 import io.matriarch.postgres.os.ServerProcess;
+import io.matriarch.postgres.server.WalDirectory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -104,6 +105,11 @@ class WalFetcherTest {
         assertThat(reason(twin)).contains("diverged");
         fetch(target);
         assertThat(local.postmaster()).isEqualTo(postmaster);
+        String copied =
+                WalDirectory.read(local.data())
+                        .segmentName(
+                                new WalDirectory.Timeline(1, List.of()), target.end().bytes() - 1);
+        assertThat(local.data().resolve("pg_wal/archive_status/" + copied + ".done")).exists();
         assertThat(local.observe().upstream().orElseThrow().connUrl()).isEqualTo(source.url());
         assertPromotionKeepsAllRows();
     }
