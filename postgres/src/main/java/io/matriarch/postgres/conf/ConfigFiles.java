@@ -89,6 +89,7 @@ public final class ConfigFiles {
             values.putIfAbsent("wal_receiver_timeout", SILENCE_OF_OTHER_SITE);
         }
         instance.awaited().ifPresent(names -> values.put(AwaitedStandbys.SETTING, names.text()));
+        ArchiveCommand.excludePlaceholders(values);
         if (instance.autovacuumHeld()) {
             values.put("autovacuum", "off");
         }
