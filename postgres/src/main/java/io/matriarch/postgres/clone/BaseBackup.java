@@ -6,6 +6,7 @@ import io.matriarch.postgres.server.CopySource;
 import io.matriarch.postgres.server.DataDirectory;
 import io.matriarch.postgres.server.ExternalDirectories;
 import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.WalDirectory;
 import io.matriarch.postgres.sql.ConnInfo;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -91,6 +92,7 @@ final class BaseBackup {
         // takes away the token by which they are known.
         words.add("--no-clean");
         words.add("--verbose");
+        words.add("--label=" + WalDirectory.CLONE_LABEL);
         words.addAll(options);
         return words;
     }

@@ -74,11 +74,13 @@ public final class ReadyWal {
             return true;
         }
         Commands.Result result = WalCommand.run(instance, command, file, segment, cancellation);
-        if (result.ok()) {
+        boolean archived =
+                result.ok() || new ArchiveReader(instance, "ready").hasCopyOf(file, cancellation);
+        if (archived) {
             Files.move(status.resolve(segment + ".ready"), status.resolve(segment + ".done"));
         } else {
             log.error("could not archive {}: {}", segment, result.lastLine());
         }
-        return result.ok();
+        return archived;
     }
 }

@@ -156,7 +156,8 @@ public final class UnarchivedWal {
                 && !Files.exists(status(wal(), segment, "done"))) {
             Commands.Result result =
                     WalCommand.run(instance, command(), copy, segment, COMMAND_LIMIT, closed);
-            if (!result.ok()) {
+            if (!result.ok()
+                    && !new ArchiveReader(instance, "unarchived").hasCopyOf(copy, closed)) {
                 throw new IOException(
                         "archive_command failed for "
                                 + segment
