@@ -295,7 +295,7 @@ public final class LocalPostgres implements PostgresPort {
 
     /** See {@link Diagnostics#diagnose}. */
     public void diagnose(Consumer<ServerDiagnostics> to) {
-        diagnostics.diagnose(to);
+        diagnostics.diagnose(archive.gap(), to);
     }
 
     /** Empty if the server is not running, or if the observation takes too long. */

@@ -14,6 +14,7 @@ import java.util.Optional;
  * @param replication why a standby does not stream from its upstream
  * @param replayDelayed {@code recovery_min_apply_delay} is set, so replay lag is intended
  * @param archiver the last attempt to archive a WAL file has failed
+ * @param archiveGap the WAL archive lacks a file of an earlier timeline
  * @param waitingCommits commits wait for a synchronous standby
  * @param shutdownBlocker what a shutdown in progress is waiting for
  * @param unprotected why the guardian does not protect a primary that it should protect
@@ -26,6 +27,7 @@ public record ServerDiagnostics(
         Optional<ReplicationFailure> replication,
         boolean replayDelayed,
         Optional<ArchiverFailure> archiver,
+        Optional<ArchiveGap> archiveGap,
         Optional<WaitingCommits> waitingCommits,
         Optional<ShutdownBlocker> shutdownBlocker,
         Optional<String> unprotected,
@@ -44,6 +46,7 @@ public record ServerDiagnostics(
                     Optional.empty(),
                     Optional.empty(),
                     List.of(),
+                    Optional.empty(),
                     List.of());
 
     public ServerDiagnostics {

@@ -1,6 +1,7 @@
 package io.matriarch.postgres.diagnostics;
 
 import io.matriarch.engine.model.DiscardedCommits;
+import io.matriarch.engine.port.ArchiveGap;
 import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.ServerDiagnostics;
 import io.matriarch.engine.port.ServerDiagnostics.ArchiverFailure;
@@ -83,7 +84,7 @@ public final class Diagnostics {
      * Returns immediately. The result arrives on another thread within two seconds. Some failures
      * are recognized by comparing two calls, so call this at regular intervals.
      */
-    public void diagnose(Consumer<ServerDiagnostics> to) {
+    public void diagnose(Optional<ArchiveGap> gap, Consumer<ServerDiagnostics> to) {
         atMost(OBSERVATION_LIMIT, observe())
                 .thenComposeAsync(observed -> atMost(CHECK_LIMIT, startChecks()), threads)
                 .whenCompleteAsync(
@@ -91,7 +92,7 @@ public final class Diagnostics {
                             if (failure != null) {
                                 log.error("could not diagnose PostgreSQL", failure);
                             }
-                            to.accept(collect());
+                            to.accept(collect(gap));
                         },
                         threads);
     }
@@ -138,7 +139,7 @@ public final class Diagnostics {
         return observations.last().flatMap(LocalState::status).flatMap(s -> heartbeat.activity());
     }
 
-    private synchronized ServerDiagnostics collect() {
+    private synchronized ServerDiagnostics collect(Optional<ArchiveGap> gap) {
         Optional<LocalState> state = observations.last();
         boolean running = state.filter(LocalState::postmasterAlive).isPresent();
         return new ServerDiagnostics(
@@ -147,6 +148,7 @@ public final class Diagnostics {
                 replication.result(),
                 activity().filter(Activity::replayDelayed).isPresent(),
                 archiver.result(),
+                gap,
                 activity().flatMap(commitWaits::update),
                 shutdown.result(),
                 guardian.unprotected().map(SqlErrors::oneLine),

@@ -13,6 +13,7 @@ import io.matriarch.engine.model.PendingChange;
 import io.matriarch.engine.model.Problem;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.ServerState;
+import io.matriarch.engine.port.ArchiveGap;
 import io.matriarch.engine.port.DcsDiagnosis;
 import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.PostgresStatus;
@@ -114,6 +115,10 @@ final class Incident {
 
     Incident archiver(String file, int waiting) {
         return diagnosed("archiver", new ArchiverFailure(file, "", waiting));
+    }
+
+    Incident archiveGap(ArchiveGap.Cause cause, String detail) {
+        return diagnosed("archiveGap", new ArchiveGap(cause, 3, detail, "/checked_3"));
     }
 
     Incident commitsWaitFor(int seconds) {

@@ -14,6 +14,7 @@ import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.SampleTerms;
 import io.matriarch.engine.model.ServerState;
 import io.matriarch.engine.model.StandbyNames;
+import io.matriarch.engine.port.ArchiveGap;
 import io.matriarch.engine.port.DcsDiagnosis;
 import io.matriarch.engine.port.DcsDiagnosis.State;
 import io.matriarch.engine.port.PostgresAction;
@@ -320,6 +321,26 @@ class ProblemChecksTest {
                         "warning archiver_failing",
                         "\"0001\"; WAL files waiting: 12",
                         "repair archive_command"),
+                new Row(
+                        onPrimary().archiveGap(ArchiveGap.Cause.LOST, "file 7"),
+                        "warning archive_gap",
+                        "file 7",
+                        "take a new base backup"),
+                new Row(
+                        onPrimary().archiveGap(ArchiveGap.Cause.NOT_ARCHIVED, "file 7"),
+                        "warning archive_gap",
+                        "file 7",
+                        "repair archive_command on a"),
+                new Row(
+                        onPrimary().archiveGap(ArchiveGap.Cause.CONFLICT, "file 7"),
+                        "warning archive_gap",
+                        "file 7",
+                        "switch over"),
+                new Row(
+                        onPrimary().archiveGap(ArchiveGap.Cause.UNREADABLE, "file 7"),
+                        "warning archive_gap",
+                        "file 7",
+                        "restore_command works on a"),
                 new Row(
                         onPrimary().unprotected("not executable"),
                         "warning guardian_not_protecting",
