@@ -1,0 +1,178 @@
+package io.matriarch.postgres.replication;
+
+import static io.matriarch.postgres.Standbys.eventually;
+import static io.matriarch.postgres.Standbys.start;
+import static io.matriarch.postgres.Standbys.stop;
+import static io.matriarch.postgres.replication.ArchiveLab.awaitArchived;
+import static io.matriarch.postgres.replication.ArchiveLab.awaitChecked;
+import static io.matriarch.postgres.replication.ArchiveLab.commit;
+import static io.matriarch.postgres.replication.ArchiveLab.cycle;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.engine.port.ArchiveGap;
+import io.matriarch.engine.port.PostgresAction;
+import io.matriarch.engine.port.ServerDiagnostics;
+import io.matriarch.engine.port.StopMode;
+import io.matriarch.postgres.LogLines;
+import io.matriarch.postgres.Node;
+import io.matriarch.postgres.replication.ArchiveLab.Tool;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A new primary reports what it cannot add to the archive. Its predecessor left three segments. */
+@Tag("real")
+@Tag("long")
+class ArchiveGapTest {
+    @TempDir Path base;
+    private ArchiveLab lab;
+    private Node next;
+    private final List<String> segments = new ArrayList<>();
+
+    @BeforeEach
+    void loseThePrimary() throws Exception {
+        lab = new ArchiveLab(base, Tool.PLAIN, node -> {});
+        lab.start();
+        next = lab.standby("next", lab.first);
+        awaitArchived(lab.first, commit(lab.first, "a"));
+        lab.refuse(".");
+        segments.add(commit(lab.first, "b"));
+        segments.add(commit(lab.first, "c"));
+        lab.first.sql("CHECKPOINT");
+        segments.add(commit(lab.first, "d", next));
+        stop(lab.first, StopMode.IMMEDIATE);
+        lab.acceptAll();
+    }
+
+    @AfterEach
+    void stopAll() {
+        lab.close();
+    }
+
+    @Test
+    void lostSegmentsAreReportedUntilABackupIsTaken() throws Exception {
+        promoteWithoutTwoSegments();
+        assertThat(awaitGap(ArchiveGap.Cause.LOST).detail())
+                .contains(segments.get(0) + " to " + segments.get(1));
+        assertThat(archived(segments.get(2))).exists();
+
+        lab.standby("clone", next);
+        next.reopen();
+        awaitGap(ArchiveGap.Cause.LOST);
+
+        lab.backUp(next, "new");
+        awaitNoGap();
+    }
+
+    @Test
+    void theFormerPrimaryClosesTheGap() throws Exception {
+        promoteWithoutTwoSegments();
+        awaitGap(ArchiveGap.Cause.LOST);
+        start(lab.first, Optional.empty());
+        awaitNoGap();
+        assertThat(lab.recover(next)).isEqualTo("a,b,c,d");
+    }
+
+    @Test
+    void expiredSegmentsAreNoGap() throws Exception {
+        lab.shell("rm @/archive/*");
+        promoteWithoutTwoSegments();
+        awaitNoGap();
+    }
+
+    @Test
+    void anOverwrittenSegmentIsNotArchived() throws Exception {
+        keepNoWal();
+        next.mustRun(new PostgresAction.Promote(1));
+        next.sql("CHECKPOINT");
+        for (int i = 0; i < 12; i++) {
+            commit(next, "overwrites a recycled segment");
+        }
+        ArchiveGap gap = awaitGap(ArchiveGap.Cause.LOST);
+        assertThat(segments).allSatisfy(name -> assertThat(archived(name)).doesNotExist());
+
+        Files.createFile(Path.of(gap.dismissFile()));
+        awaitNoGap();
+    }
+
+    @Test
+    void aHalfWrittenSegmentIsReportedAndRetried() throws Exception {
+        Files.writeString(archived(segments.get(0)), "half");
+        next.mustRun(new PostgresAction.Promote(1));
+        assertThat(awaitGap(ArchiveGap.Cause.NOT_ARCHIVED).detail())
+                .contains(segments.get(0), "exit code 1");
+
+        Files.delete(archived(segments.get(0)));
+        awaitNoGap();
+        assertThat(lab.recover(next)).isEqualTo("a,b,c,d");
+    }
+
+    @Test
+    void anotherTimelineWithTheSameNumberIsReported() throws Exception {
+        next.mustRun(new PostgresAction.Promote(1));
+        awaitArchived(next, "00000002.history");
+        Files.writeString(archived("00000002.history"), "1\t0/100000\tanother server\n");
+        awaitGap(ArchiveGap.Cause.CONFLICT);
+    }
+
+    @Test
+    void anUnreadableArchiveGetsNoFileForASkippedNumber() throws Exception {
+        next.recoveryConf = Map.of("restore_command", "false");
+        next.reopen();
+        next.mustRun(new PostgresAction.Promote(2));
+        try (LogLines log = new LogLines(ArchiveBackfill.class)) {
+            cycle(next);
+            eventually()
+                    .until(
+                            () ->
+                                    log.lines()
+                                            .toString()
+                                            .contains("does not find \"00000003.history\""));
+        }
+        assertThat(archived("00000002.history")).doesNotExist();
+    }
+
+    private void keepNoWal() throws SQLException {
+        next.sql("ALTER SYSTEM SET wal_keep_size = 0");
+        next.sql("SELECT pg_reload_conf()");
+        eventually().until(() -> next.sql("SHOW wal_keep_size").equals("0"));
+    }
+
+    private void promoteWithoutTwoSegments() throws SQLException {
+        keepNoWal();
+        next.sql("CHECKPOINT");
+        next.mustRun(new PostgresAction.Promote(1));
+    }
+
+    private Path archived(String name) {
+        return base.resolve("archive").resolve(name);
+    }
+
+    private Optional<ArchiveGap> gap() {
+        CompletableFuture<ServerDiagnostics> diagnostics = new CompletableFuture<>();
+        next.postgres.diagnose(diagnostics::complete);
+        return diagnostics.join().archiveGap();
+    }
+
+    private ArchiveGap awaitGap(ArchiveGap.Cause cause) {
+        cycle(next);
+        ArchiveGap gap = eventually().until(this::gap, Optional::isPresent).orElseThrow();
+        assertThat(gap.cause()).as(gap.detail()).isEqualTo(cause);
+        return gap;
+    }
+
+    private void awaitNoGap() {
+        awaitChecked(next, 2);
+        eventually().until(this::gap, Optional::isEmpty);
+    }
+}

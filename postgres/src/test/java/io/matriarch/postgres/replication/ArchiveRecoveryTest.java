@@ -1,0 +1,212 @@
+package io.matriarch.postgres.replication;
+
+import static io.matriarch.postgres.Standbys.eventually;
+import static io.matriarch.postgres.Standbys.start;
+import static io.matriarch.postgres.Standbys.status;
+import static io.matriarch.postgres.Standbys.stop;
+import static io.matriarch.postgres.replication.ArchiveLab.awaitArchived;
+import static io.matriarch.postgres.replication.ArchiveLab.awaitChecked;
+import static io.matriarch.postgres.replication.ArchiveLab.commit;
+import static io.matriarch.postgres.replication.ArchiveLab.cycle;
+import static io.matriarch.postgres.replication.ArchiveLab.rows;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.engine.port.PostgresAction;
+import io.matriarch.engine.port.StopMode;
+import io.matriarch.postgres.Node;
+import io.matriarch.postgres.replication.ArchiveLab.Tool;
+import io.matriarch.postgres.server.HistoryFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** PITR and new members get across the timelines of primaries that could not archive. */
+@Tag("real")
+class ArchiveRecoveryTest {
+    @TempDir Path base;
+    private ArchiveLab lab;
+
+    private Node begin(Tool tool, Consumer<Node> settings) throws Exception {
+        lab = new ArchiveLab(base, tool, settings);
+        lab.start();
+        return lab.first;
+    }
+
+    @AfterEach
+    void stopAll() {
+        lab.close();
+    }
+
+    @Test
+    void aPlainArchiveIsCompleted() throws Exception {
+        begin(Tool.PLAIN, node -> {});
+        recoverAfterLosingTwoPrimaries();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"PGBACKREST", "PGBACKREST_ASYNC"})
+    @Tag("long")
+    void aPgBackRestArchiveIsCompleted(Tool tool) throws Exception {
+        begin(tool, node -> {});
+        lab.pgBackRest(lab.first, "backup --start-fast --compress-type=none");
+        Node leader = recoverAfterLosingTwoPrimaries();
+        lab.pgBackRest(leader, "backup --start-fast --compress-type=none --repo1-retention-full=1");
+        assertThat(
+                        lab.shell(
+                                "pgbackrest --no-config --stanza=demo --repo1-path=@/archive --log-level-file=off verify --output=text --verbose"))
+                .contains("checksum invalid: 0, size invalid: 0, other: 0");
+    }
+
+    @Test
+    @Tag("long")
+    void aBarmanArchiveIsCompleted() throws Exception {
+        begin(Tool.BARMAN, node -> {});
+        lab.shell(ArchiveLab.BARMAN_CALL + " backup demo --wait");
+        // Barman has removed the WAL from before its first backup.
+        lab.shell("rm -r @/backup");
+        lab.backUp(lab.first, "backup");
+        recoverAfterLosingTwoPrimaries();
+        // This command parses all history files.
+        assertThat(lab.shell(ArchiveLab.BARMAN_CALL + " show-backup demo latest"))
+                .containsPattern("Reachable timelines +: 2, 3, 4");
+        assertThat(base.resolve("archive/demo/errors")).isEmptyDirectory();
+    }
+
+    /** Timeline 2 is never archived by its primary, and number 3 is skipped. */
+    private Node recoverAfterLosingTwoPrimaries() throws Exception {
+        Node second = lab.standby("second", lab.first);
+        Node third = lab.standby("third", second);
+        lab.refuse(".");
+        commit(lab.first, "a", second, third);
+        stop(lab.first, StopMode.IMMEDIATE);
+        second.mustRun(new PostgresAction.Promote(1));
+        commit(second, "b");
+        String segment = commit(second, "c", third);
+        stop(second, StopMode.IMMEDIATE);
+        third.sql("ALTER SYSTEM SET wal_keep_size = 0");
+        third.sql("ALTER SYSTEM SET wal_recycle = off");
+        third.sql("SELECT pg_reload_conf()");
+        third.mustRun(new PostgresAction.Promote(3));
+        cycle(third);
+        third.sql("CHECKPOINT");
+        assertThat(third.data().resolve("pg_wal/" + segment)).doesNotExist();
+
+        lab.acceptAll();
+        commit(third, "d");
+        awaitChecked(third, 4);
+        assertThat(lab.recover(third)).isEqualTo("a,b,c,d");
+        return third;
+    }
+
+    @Test
+    @Tag("long")
+    void historyFilesAreArchivedWithoutARestoreCommand() throws Exception {
+        begin(Tool.PLAIN, node -> node.recoveryConf = Map.of());
+        Node third = promoteTwiceInOneSegment();
+        eventually().until(() -> Files.exists(base.resolve("archive/00000002.history")));
+        assertThat(lab.recover(third)).isEqualTo("a,b");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    @Tag("long")
+    void aBackupStreamsAfterTwoPromotionsInOneSegment(boolean readsArchive) throws Exception {
+        begin(Tool.PLAIN, node -> node.recoveryConf = readsArchive ? node.recoveryConf : Map.of());
+        Node leader = promoteTwiceInOneSegment();
+        Node member = lab.node("member");
+        lab.shell(
+                "cp -aT @/backup @/member/data && cp @/archive/00000001???????????????? @/member/data/pg_wal");
+        start(member, Optional.of(leader));
+        eventually().until(() -> "a,b".equals(rows(member)) && status(member).streaming());
+
+        leader.sql("ALTER SYSTEM SET wal_keep_size = 0");
+        leader.sql("SELECT pg_reload_conf()");
+        commit(leader, "c", member);
+        leader.sql("CHECKPOINT");
+        awaitArchived(leader, commit(leader, "d"));
+        assertThat(base.resolve("archive"))
+                .isDirectoryNotContaining("regex:.*/00000002[0-9A-F]{16}");
+    }
+
+    private Node promoteTwiceInOneSegment() throws Exception {
+        Node second = lab.standby("second", lab.first);
+        Node third = lab.standby("third", second);
+        awaitArchived(lab.first, commit(lab.first, "a", second, third));
+        lab.refuse(".");
+        stop(lab.first, StopMode.IMMEDIATE);
+        second.mustRun(new PostgresAction.Promote(1));
+        second.sql("INSERT INTO t VALUES ('b')");
+        eventually().until(() -> rows(third).equals("a,b"));
+        stop(second, StopMode.IMMEDIATE);
+        lab.acceptAll();
+        third.mustRun(new PostgresAction.Promote(2));
+        cycle(third);
+        return third;
+    }
+
+    @Test
+    @Tag("long")
+    void theHistoryOfAnAbandonedTimelineIsNotReplaced() throws Exception {
+        Node first = begin(Tool.OVERWRITING, node -> node.parameters.put("archive_mode", "always"));
+        Node abandoned = lab.standby("abandoned", first);
+        Node next = lab.standby("next", first);
+        Node standby = lab.standby("standby", next);
+        commit(first, "a", abandoned, next, standby);
+        stop(first, StopMode.IMMEDIATE);
+        abandoned.mustRun(new PostgresAction.Promote(1));
+        awaitArchived(abandoned, commit(abandoned, "abandoned"));
+
+        next.mustRun(new PostgresAction.Promote(1));
+        commit(next, "b", standby);
+        awaitArchived(standby, "00000002.history");
+        Path real = HistoryFile.of(abandoned.data(), 2);
+        assertThat(base.resolve("archive/00000002.history")).hasSameBinaryContentAs(real);
+
+        // A leader that was restored from a backup has no file for the abandoned timeline.
+        Files.delete(HistoryFile.of(next.data(), 2));
+        lab.refuse("00000002");
+        awaitChecked(next, 3);
+        assertThat(HistoryFile.of(next.data(), 2)).exists();
+        lab.acceptAll();
+        assertThat(lab.recover(next)).isEqualTo("a,b");
+    }
+
+    @Test
+    @Tag("long")
+    void aFormerPrimaryIsNotBlockedByFilesThatItsSuccessorArchived() throws Exception {
+        Node first = begin(Tool.PLAIN, node -> {});
+        Node second = lab.standby("second", first);
+        commit(first, "a", second);
+        stop(first, StopMode.FAST);
+        lab.refuse(".");
+        second.mustRun(new PostgresAction.Promote(1));
+        start(first, Optional.of(second));
+        commit(second, "b", first);
+        stop(second, StopMode.FAST);
+        lab.acceptAll();
+        first.mustRun(new PostgresAction.Promote(2));
+        awaitChecked(first, 3);
+
+        start(second, Optional.of(first));
+        eventually()
+                .until(() -> !Files.exists(second.data().resolve("pg_wal/matriarch_unarchived")));
+        commit(first, "c", second);
+        stop(first, StopMode.FAST);
+        second.mustRun(new PostgresAction.Promote(3));
+        cycle(second);
+        awaitArchived(second, "00000002.history");
+        // After three failures, the archiver sleeps for a minute or until the next segment.
+        commit(second, "d");
+        awaitChecked(second, 4);
+        assertThat(lab.recover(second)).isEqualTo("a,b,c,d");
+    }
+}
