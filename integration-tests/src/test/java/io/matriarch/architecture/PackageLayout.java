@@ -24,11 +24,11 @@ record PackageLayout(String name, List<String> layers, Set<String> entryTypes) {
                     of(
                             "postgres",
                             "os sql server conf slots lifecycle wal rewind replication clone bootstrap"
-                                    + " monitor diagnostics pooler upgrade .",
-                            "LocalPostgres LocalPostgresSetup DirectoryLock RunningServer StartupGuard Poolers MemberUpgrade UpgradeCluster"),
+                                    + " monitor diagnostics pooler procedure upgrade restore .",
+                            "LocalPostgres LocalPostgresSetup DirectoryLock RunningServer StartupGuard Poolers LocalProcedures ProcedureCluster MemberUpgrade UpgradeCluster MemberRestore RestoreCluster"),
                     of(
                             "cli",
-                            "terminal client view generate option flow maintenance upgrade command .",
+                            "terminal client view generate option flow maintenance upgrade restore command .",
                             "Ctl"),
                     of(
                             "engine.decide",
@@ -49,7 +49,7 @@ record PackageLayout(String name, List<String> layers, Set<String> entryTypes) {
                             GucNumber HostPort LocalConfig LogConfig LogFormat NearMiss Places
                             PlugIns PostgresConfig PostgresParameters PostgresSettings Problem
                             RestApiConfig Setting SettingsWithoutEffect Type WatchdogConfig Words
-                            YamlLimits PoolersConfig
+                            YamlLimits PoolersConfig RestoreConfig
                             """));
 
     private static PackageLayout of(String name, String layers, String entryTypes) {

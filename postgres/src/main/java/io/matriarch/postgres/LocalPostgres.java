@@ -44,6 +44,8 @@ import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.Commands;
 import io.matriarch.postgres.os.Exits;
 import io.matriarch.postgres.os.Lanes;
+import io.matriarch.postgres.procedure.HeldServer;
+import io.matriarch.postgres.procedure.ProcedureCluster;
 import io.matriarch.postgres.replication.ArchiveMonitor;
 import io.matriarch.postgres.server.Callbacks;
 import io.matriarch.postgres.server.DynamicCache;
@@ -59,10 +61,6 @@ import io.matriarch.postgres.slots.SlotKeeper;
 import io.matriarch.postgres.slots.SlotTroubles;
 import io.matriarch.postgres.sql.Addresses;
 import io.matriarch.postgres.sql.Sql;
-import io.matriarch.postgres.upgrade.HeldServer;
-import io.matriarch.postgres.upgrade.MemberUpgrade;
-import io.matriarch.postgres.upgrade.UpgradeCluster;
-import io.matriarch.postgres.upgrade.UpgradeDirectory;
 import io.matriarch.postgres.wal.DiscardedWal;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
@@ -133,7 +131,7 @@ public final class LocalPostgres implements PostgresPort {
 
     private final Fencing fencing;
     private final Deadman deadman;
-    private final UpgradeDirectory upgradeDirectory;
+    private final LocalProcedures procedures;
     private final Set<Cancellation> running = ConcurrentHashMap.newKeySet();
 
     /**
@@ -151,7 +149,7 @@ public final class LocalPostgres implements PostgresPort {
         this.instance =
                 new Instance(
                         setup, commands, setup.effective().apply(remembered), scheduler::nanos);
-        this.upgradeDirectory = new UpgradeDirectory(instance);
+        this.procedures = new LocalProcedures(instance, this::heldServer, lanes.readers());
         this.note = new LeaseNote(instance, lanes.notes());
         this.failsafe = new FailsafeNotes(instance, lanes.notes());
         this.formerMembers = new FormerMembersFile(instance);
@@ -316,25 +314,12 @@ public final class LocalPostgres implements PostgresPort {
         return cancellation::cancel;
     }
 
-    /** Whether a major upgrade keeps the HA loop from acting on PostgreSQL. Reads no disk. */
-    public boolean isHeldByUpgrade() {
-        return upgradeDirectory.isHeld();
+    /** The upgrade and the restore, which can keep the HA loop from acting on PostgreSQL. */
+    public LocalProcedures procedures() {
+        return procedures;
     }
 
-    /** This member's steps of a major upgrade. Call once. */
-    public MemberUpgrade upgrade(UpgradeCluster cluster) {
-        HeldServer server =
-                new HeldServer(
-                        instance,
-                        this::runForUpgrade,
-                        settings -> apply(settings, Optional.empty()),
-                        this::reload,
-                        awaited,
-                        cluster);
-        return new MemberUpgrade(instance, upgradeDirectory, server, cluster);
-    }
-
-    private ActionResult runForUpgrade(PostgresAction action, Cancellation cancellation) {
+    private ActionResult runForProcedure(PostgresAction action, Cancellation cancellation) {
         running.add(cancellation);
         try {
             return CompletableFuture.supplyAsync(
@@ -347,10 +332,15 @@ public final class LocalPostgres implements PostgresPort {
         }
     }
 
-    /** The wait keeps the HA loop from requesting the action again in a busy loop. */
-    private static ActionResult refusedDuringUpgrade(Cancellation cancellation) {
-        cancellation.pause(Duration.ofSeconds(1));
-        return new ActionResult.Failed("a major upgrade is in progress on this member");
+    private HeldServer heldServer(String procedure, ProcedureCluster cluster) {
+        return new HeldServer(
+                procedure,
+                instance,
+                new HeldServer.Actions(this::runForProcedure, lanes.action()),
+                settings -> apply(settings, Optional.empty()),
+                this::reload,
+                awaited,
+                cluster);
     }
 
     private void run(PostgresAction action, ActionListener listener, Cancellation cancellation) {
@@ -360,8 +350,8 @@ public final class LocalPostgres implements PostgresPort {
                 formerMembers.removeOverride();
             }
             result =
-                    isHeldByUpgrade()
-                            ? refusedDuringUpgrade(cancellation)
+                    procedures.isHeld()
+                            ? procedures.refuse(cancellation)
                             : actions.run(
                                     action,
                                     progress ->
@@ -604,7 +594,7 @@ public final class LocalPostgres implements PostgresPort {
 
     @Override
     public FormerMembers formerMembers() {
-        return formerMembers.current();
+        return formerMembers.current().withBackups(procedures.objectionToBootstrap());
     }
 
     @Override

@@ -47,6 +47,7 @@ public final class RootCommand implements Callable<Integer> {
                     ReloadCommand.class,
                     RemoveCommand.class,
                     RestartCommand.class,
+                    RestoreCommand.class,
                     ResumeCommand.class,
                     ShowConfigCommand.class,
                     SwitchoverCommand.class,

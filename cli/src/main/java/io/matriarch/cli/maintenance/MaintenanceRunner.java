@@ -140,7 +140,8 @@ public final class MaintenanceRunner {
             MaintenanceRunCodec.read(picture.view())
                     .ifPresent(other -> plan.obstacles.add(0, otherProcedure(other)));
         }
-        if (picture.view().config().isEmpty()) {
+        if (picture.view().config().isEmpty()
+                && !(procedure.createsCluster() && RunStore.hasNoCluster(picture.view()))) {
             plan.obstacle(RunStore.NO_CONFIG);
         }
         String subject = "the " + procedure.name() + " of cluster " + picture.cluster();

@@ -12,6 +12,11 @@ public interface Procedure {
     /** A sentence with the commands that continue or end a run that has stopped. */
     String hint();
 
+    /** Whether the procedure can run when the DCS has no cluster. */
+    default boolean createsCluster() {
+        return false;
+    }
+
     /**
      * Checks the cluster and plans the steps. It must not change anything.
      *

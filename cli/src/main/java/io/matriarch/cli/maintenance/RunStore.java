@@ -67,12 +67,11 @@ final class RunStore {
                         throw new CtlError(
                                 "the procedure has moved on since this plan was made; run the command again");
                     }
-                    return store.config(
-                                    order.applyTo(
-                                            view.config()
-                                                    .orElseThrow(() -> new CtlError(NO_CONFIG))),
-                                    Guard.version(view.configVersion().orElseThrow()))
-                            .isApplied();
+                    Map<String, Object> config =
+                            hasNoCluster(view)
+                                    ? Map.of()
+                                    : view.config().orElseThrow(() -> new CtlError(NO_CONFIG));
+                    return store.replaceConfig(view, order.applyTo(config));
                 });
     }
 
@@ -108,5 +107,9 @@ final class RunStore {
         Map<String, Object> config = view.config().orElseThrow(() -> new CtlError(NO_CONFIG));
         Guard guard = Guard.version(view.configVersion().orElseThrow());
         return store.config(MaintenanceRunCodec.write(config, after), guard).isApplied();
+    }
+
+    static boolean hasNoCluster(ClusterView view) {
+        return view.configVersion().isEmpty() && view.initialize().isEmpty();
     }
 }

@@ -1,15 +1,13 @@
 package io.matriarch.cli.upgrade;
 
 import io.matriarch.cli.client.ApiAnswer;
-import io.matriarch.cli.client.ApiException;
-import io.matriarch.cli.client.AtOnce;
 import io.matriarch.cli.client.MemberApi;
 import io.matriarch.cli.maintenance.Plan;
+import io.matriarch.cli.maintenance.ProcedureApi;
 import io.matriarch.cli.maintenance.StepFailure;
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.codec.UpgradeCodec;
 import io.matriarch.engine.model.ClusterView;
-import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.UpgradePlan;
 import io.matriarch.engine.model.UpgradeState;
 import io.matriarch.engine.procedure.MemberProgress;
@@ -17,21 +15,19 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
 /** The members of an upgrade: what they have reported, and requests to them. */
 final class Participants {
     /** For the check, whose time grows with the schema. */
     static final Duration HOURS = Duration.ofDays(1);
 
-    private final MemberApi api;
+    final ProcedureApi api;
     private final ClusterView view;
     private final Set<String> skipped;
     private final Map<String, UpgradeState> states = new TreeMap<>();
@@ -44,11 +40,10 @@ final class Participants {
      * @param skipped members that are down and get no request
      */
     Participants(MemberApi api, ClusterView view, Set<String> skipped) {
-        this.api = api;
+        this.api = new ProcedureApi(api, view, "/upgrade");
         this.view = view;
         this.skipped = skipped;
-        for (Response response :
-                ask(registered(), name -> post(name, "progress", Map.of(), MemberApi.SHORT))) {
+        for (ProcedureApi.Response response : this.api.progress(registered())) {
             response.failure().ifPresent(reason -> failures.put(response.member(), reason));
             if (response.failure().isEmpty()) {
                 MemberProgress progress = MemberProgress.of(response.json());
@@ -57,21 +52,6 @@ final class Participants {
                         .ifPresent(state -> states.put(response.member(), state));
             }
         }
-    }
-
-    /** One member's JSON, or why there is none. */
-    record Response(String member, Map<String, Object> json, Optional<String> failure) {}
-
-    static List<Response> ask(List<String> members, Function<String, Map<String, Object>> request) {
-        return AtOnce.ask(
-                members,
-                name -> {
-                    try {
-                        return new Response(name, request.apply(name), Optional.empty());
-                    } catch (StepFailure e) {
-                        return new Response(name, Map.of(), Optional.of(e.getMessage()));
-                    }
-                });
     }
 
     List<String> registered() {
@@ -115,39 +95,10 @@ final class Participants {
         }
     }
 
-    Map<String, Object> post(
-            String member, String step, Map<String, Object> arguments, Duration limit) {
-        Map<String, Object> body = new HashMap<>(arguments);
-        body.put("step", step);
-        ApiAnswer answer = send(member, "POST", "/upgrade", body, limit);
-        if (answer.status() == 501 || answer.body().startsWith("unknown step")) {
-            throw new StepFailure(
-                    member + ": it runs Patroni or an older Matriarch; update it first");
-        }
-        if (answer.status() != 200) {
-            throw new StepFailure(member + ": " + answer.text());
-        }
-        return Json.object(answer.body());
-    }
-
-    private ApiAnswer send(
-            String member, String method, String path, Map<String, Object> body, Duration limit) {
-        try {
-            return api.send(
-                    view.members().getOrDefault(member, Member.named(member)),
-                    method,
-                    path,
-                    Optional.of(body),
-                    limit);
-        } catch (ApiException e) {
-            throw new StepFailure(member + ": " + e.getMessage(), e);
-        }
-    }
-
     /** Turns the cluster's maintenance mode off through this member. */
     void resume(String member) {
         ApiAnswer answer =
-                send(
+                api.send(
                         member,
                         "PATCH",
                         "/config",
@@ -165,7 +116,7 @@ final class Participants {
      * @return the errors
      */
     List<String> checkPoolers(String member, Consumer<String> warnings) {
-        ApiAnswer answer = send(member, "POST", "/poolers", Map.of("action", "check"), HOURS);
+        ApiAnswer answer = api.send(member, "POST", "/poolers", Map.of("action", "check"), HOURS);
         if (!answer.body().startsWith("{")
                 || !(Json.object(answer.body()).get("poolers") instanceof List<?> poolers)) {
             return List.of("could not check the poolers: " + answer.text());

@@ -2,6 +2,7 @@ package io.matriarch.cli.upgrade;
 
 import io.matriarch.cli.client.ClusterPicture;
 import io.matriarch.cli.maintenance.Plan;
+import io.matriarch.cli.maintenance.ProcedureApi;
 import io.matriarch.engine.codec.UpgradeCodec;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Settings;
@@ -132,10 +133,10 @@ final class Preflight {
         List<UpgradeFindings> all = new ArrayList<>();
         Map<String, List<String>> obstacles = new LinkedHashMap<>();
         Map<String, List<String>> notes = new LinkedHashMap<>();
-        for (Participants.Response response :
-                Participants.ask(
+        for (ProcedureApi.Response response :
+                ProcedureApi.ask(
                         responding,
-                        name -> members.post(name, "check", request, Participants.HOURS))) {
+                        name -> members.api.post(name, "check", request, Participants.HOURS))) {
             if (response.failure().isPresent()) {
                 plan.obstacle(response.failure().get());
                 continue;

@@ -5,6 +5,7 @@ import io.matriarch.engine.codec.ClusterStore;
 import io.matriarch.engine.config.RestApiConfig;
 import io.matriarch.engine.metrics.MemberMetrics;
 import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.MaintenanceRun;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.port.MemberControl;
 import io.matriarch.engine.port.MemberReport;
@@ -68,7 +69,10 @@ public final class RestServer implements DcsListener, AutoCloseable {
     private volatile RestApiConfig config;
     private volatile AccessControl access;
     private ListenState listening;
-    private final UpgradeEndpoint upgrade = new UpgradeEndpoint(() -> config);
+    private final ProcedureEndpoint upgrade =
+            new ProcedureEndpoint(MaintenanceRun.MAJOR_UPGRADE, () -> config);
+    private final ProcedureEndpoint restore =
+            new ProcedureEndpoint(MaintenanceRun.RESTORE, () -> config);
 
     /**
      * @throws IOException if no threads can be started
@@ -117,13 +121,15 @@ public final class RestServer implements DcsListener, AutoCloseable {
                 .guarded("POST", "poolers", new PoolerEndpoint(control))
                 .guarded("POST", "reinitialize", upgrade.unlessHeld(member::reinitialize))
                 .guarded("POST", "upgrade", upgrade)
+                .guarded("POST", "restore", restore)
                 .guarded("POST", "reload", member::reload);
         server = new UndertowServer(routes, () -> config, limits);
     }
 
-    /** Until this is called, {@code POST /upgrade} responds with 503. */
-    public void serve(UpgradeSteps steps) {
-        upgrade.use(steps);
+    /** Until this is called, {@code POST /upgrade} and {@code POST /restore} respond with 503. */
+    public void serve(ProcedureRequests ofUpgrade, ProcedureRequests ofRestore) {
+        upgrade.use(ofUpgrade);
+        restore.use(ofRestore);
     }
 
     private static void addStatus(Routes routes, StatusEndpoints status) {

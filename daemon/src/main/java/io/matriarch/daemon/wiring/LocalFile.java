@@ -172,7 +172,8 @@ public final class LocalFile implements MemberOptions.Source {
                 next.watchdog(),
                 next.log(),
                 next.postgresqlSection(),
-                next.poolers());
+                next.poolers(),
+                next.restore());
     }
 
     private static boolean same(LocalConfig before, LocalConfig next) {
@@ -184,6 +185,7 @@ public final class LocalFile implements MemberOptions.Source {
                 && Objects.equals(before.tags(), next.tags())
                 && Objects.equals(before.watchdog(), next.watchdog())
                 && Objects.equals(before.poolers(), next.poolers())
+                && Objects.equals(before.restore(), next.restore())
                 && Objects.equals(before.log(), next.log());
     }
 }

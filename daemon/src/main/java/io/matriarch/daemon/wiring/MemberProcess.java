@@ -201,7 +201,7 @@ public final class MemberProcess {
                 closing(new JournalFile(data, config.log().directory().map(Path::of)));
         HaMember member =
                 new HaMember(
-                        local.pausedWhile(postgres::isHeldByUpgrade),
+                        local.pausedWhile(postgres.procedures()::isHeld),
                         decision,
                         metrics.store(),
                         postgres,
@@ -212,16 +212,22 @@ public final class MemberProcess {
         member.usePoolers(poolers, poolers);
         UpgradeService upgrade =
                 new UpgradeService(
-                        postgres,
-                        member,
+                        postgres.procedures(),
+                        new UpgradeConnections(member, store, () -> client),
+                        decision);
+        RestoreService restore =
+                new RestoreService(
+                        postgres.procedures(),
+                        new RestoreConnections(member, store, () -> client),
                         decision,
-                        new UpgradeConnections(member, store, () -> client));
+                        () -> local.config().restore());
         LeftOvers leftOvers = new LeftOvers(decision, System::gc);
         decision.watchedBy(
                 () -> {
                     MemberReport report = member.report();
                     metrics.see(report);
                     upgrade.observe(report);
+                    restore.observe(report);
                     leftOvers.see(report.rule());
                     running.ifPresent(r -> r.rest().observe(report));
                 });
@@ -240,7 +246,7 @@ public final class MemberProcess {
                                 Clock.systemUTC(),
                                 metrics));
         relay.tell(rest);
-        rest.serve(closing(upgrade));
+        rest.serve(closing(upgrade), closing(restore));
         running = Optional.of(new Running(member, rest, poolers));
         member.start();
         member.monitorProblems(

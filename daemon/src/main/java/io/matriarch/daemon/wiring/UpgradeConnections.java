@@ -1,174 +1,35 @@
 package io.matriarch.daemon.wiring;
 
 import io.matriarch.engine.codec.ClusterStore;
-import io.matriarch.engine.codec.Json;
-import io.matriarch.engine.model.ClusterView;
-import io.matriarch.engine.model.Member;
-import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.port.MemberControl;
-import io.matriarch.engine.port.MemberReport;
-import io.matriarch.engine.procedure.MemberProgress;
-import io.matriarch.engine.rest.Answer;
 import io.matriarch.engine.rest.RestClient;
-import io.matriarch.engine.rest.Unreachable;
 import io.matriarch.postgres.upgrade.UpgradeCluster;
-import io.matriarch.spi.DcsException;
-import io.matriarch.spi.Guard;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Supplier;
 
-/** The DCS and the other members, as the steps of a major upgrade use them. */
-final class UpgradeConnections implements UpgradeCluster {
-    private static final Duration POLL = Duration.ofMillis(100);
+/** The requests to other members that only a major upgrade makes. */
+final class UpgradeConnections extends ClusterConnections implements UpgradeCluster {
     private static final Duration REQUEST_LIMIT = Duration.ofSeconds(30);
-    private static final Duration PROGRESS_LIMIT = Duration.ofSeconds(3);
-
-    private final MemberControl member;
-    private final ClusterStore store;
-    private final Supplier<RestClient> client;
 
     UpgradeConnections(MemberControl member, ClusterStore store, Supplier<RestClient> client) {
-        this.member = member;
-        this.store = store;
-        this.client = client;
-    }
-
-    @Override
-    public ClusterView read() throws IOException {
-        try {
-            return store.read();
-        } catch (DcsException e) {
-            throw new IOException("could not read the DCS: " + e.getMessage(), e);
-        }
-    }
-
-    @Override
-    public Settings settings() throws IOException {
-        retry(
-                () ->
-                        member.report().lastView().isPresent()
-                                ? Optional.empty()
-                                : Optional.of("the HA loop has not read the DCS"));
-        return member.report().settings();
-    }
-
-    @Override
-    public void register(String systemId) throws IOException {
-        String me = member.report().name();
-        retry(
-                () -> {
-                    ClusterView view = store.read();
-                    Optional<String> rival = view.otherPrimary(me);
-                    if (rival.isPresent()) {
-                        return rival;
-                    }
-                    return store.prepareForPrimary(view, me, systemId)
-                            ? Optional.empty()
-                            : Optional.of("the cluster's keys keep changing");
-                });
-    }
-
-    /** Waits long enough for the keys of a dead member to expire. */
-    private void retry(Supplier<Optional<String>> obstacle) throws IOException {
-        Settings settings = member.report().settings();
-        long end = System.nanoTime() + settings.ttl().multipliedBy(2).toNanos();
-        while (true) {
-            Optional<String> reason;
-            try {
-                reason = obstacle.get();
-            } catch (DcsException e) {
-                reason = Optional.of("the DCS is not accessible: " + e.getMessage());
-            }
-            if (reason.isEmpty()) {
-                return;
-            }
-            if (System.nanoTime() - end > 0) {
-                throw new IOException("gave up waiting: " + reason.get());
-            }
-            try {
-                Thread.sleep(POLL.toMillis());
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new IOException("the daemon is shutting down", e);
-            }
-        }
-    }
-
-    @Override
-    public void awaitHaLoop(Optional<String> systemId) throws IOException {
-        retry(
-                () -> {
-                    member.wake();
-                    Optional<String> inDcs = store.read().systemId();
-                    MemberReport report = member.report();
-                    boolean current =
-                            report.local().filter(it -> it.systemId().equals(systemId)).isPresent()
-                                    && report.view()
-                                            .filter(it -> it.systemId().equals(inDcs))
-                                            .isPresent();
-                    return current
-                            ? Optional.empty()
-                            : Optional.of("the HA loop has not seen the new system identifier");
-                });
+        super("/upgrade", member, store, client);
     }
 
     @Override
     public void checkAccess(String name) throws IOException {
-        request(name, Map.of("step", "status"));
+        request(name, Map.of("step", "status"), REQUEST_LIMIT);
     }
 
     @Override
     public byte[] download(String name, String upgradeId, long offset) throws IOException {
         Map<String, Object> part =
-                request(name, Map.of("step", "read", "id", upgradeId, "offset", offset));
+                request(
+                        name,
+                        Map.of("step", "read", "id", upgradeId, "offset", offset),
+                        REQUEST_LIMIT);
         return Base64.getDecoder().decode(String.valueOf(part.get("data")));
-    }
-
-    /** Throws {@link DcsException} if the outcome is unknown. */
-    boolean writeConfig(ClusterView basis, Map<String, Object> config) {
-        return store.config(config, Guard.version(basis.configVersion().orElseThrow())).isApplied();
-    }
-
-    MemberProgress progress(Member other, boolean wake) throws IOException {
-        return MemberProgress.of(
-                request(other, Map.of("step", "progress", "wake", wake), PROGRESS_LIMIT));
-    }
-
-    private Map<String, Object> request(String name, Map<String, Object> body) throws IOException {
-        return request(
-                member.report()
-                        .lastView()
-                        .map(view -> view.members().get(name))
-                        .orElse(Member.named(name)),
-                body,
-                REQUEST_LIMIT);
-    }
-
-    private Map<String, Object> request(Member other, Map<String, Object> body, Duration limit)
-            throws IOException {
-        String name = other.name();
-        String url =
-                other.apiUrl()
-                        .orElseThrow(
-                                () ->
-                                        new IOException(
-                                                "member "
-                                                        + name
-                                                        + " is not registered in the DCS"));
-        try {
-            Answer answer = client.get().post(url, "/upgrade", Json.compact(body), limit);
-            if (answer.status() != 200) {
-                throw new IOException(
-                        "%s responded with status %d: %s"
-                                .formatted(name, answer.status(), answer.body()));
-            }
-            return Json.object(answer.body());
-        } catch (Unreachable e) {
-            throw new IOException(e.getMessage(), e);
-        }
     }
 }

@@ -6,7 +6,7 @@ import io.matriarch.engine.model.UpgradeState;
 import io.matriarch.engine.model.UpgradeStep;
 import io.matriarch.engine.port.MemberControl;
 import io.matriarch.engine.port.PoolerControl;
-import io.matriarch.engine.port.PoolerStatus;
+import io.matriarch.engine.procedure.Directive;
 import io.matriarch.engine.procedure.StepResult;
 import io.matriarch.postgres.upgrade.MemberUpgrade;
 import io.matriarch.spi.ErrorText;
@@ -15,13 +15,12 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Runs one step of a major upgrade on PostgreSQL and on the poolers. */
-record UpgradeStepExecutor(MemberUpgrade upgrade, MemberControl member) {
+record UpgradeStepExecutor(MemberUpgrade upgrade, MemberControl member) implements MemberSteps {
     private static final Logger LOG = LoggerFactory.getLogger(UpgradeStepExecutor.class);
 
     /**
@@ -62,7 +61,8 @@ record UpgradeStepExecutor(MemberUpgrade upgrade, MemberControl member) {
             case CONVERT -> upgrade.convert(id);
             case START -> upgrade.start(id);
             // The daemons also resume them when maintenance mode ends, so an error stops nothing.
-            case RESUME_POOLERS -> warnings.addAll(errors(poolers.release(), warnings));
+            case RESUME_POOLERS ->
+                    warnings.addAll(MemberSteps.poolerErrors(poolers.release(), warnings));
             case LINK -> {
                 upgrade.link(id, flag.test("leader_is_gone"));
                 upgrade.state()
@@ -77,7 +77,7 @@ record UpgradeStepExecutor(MemberUpgrade upgrade, MemberControl member) {
             }
             case RELEASE -> upgrade.release(id);
             case VERIFY -> {
-                warnings.addAll(errors(poolers.reconnect(), warnings));
+                warnings.addAll(MemberSteps.poolerErrors(poolers.reconnect(), warnings));
                 upgrade.verify(id);
             }
             case ANALYZE -> analyze(id, warnings);
@@ -87,24 +87,17 @@ record UpgradeStepExecutor(MemberUpgrade upgrade, MemberControl member) {
             case RESTORE -> upgrade.restore(id);
             case GIVE_UP_ROLLBACK -> upgrade.giveUpRollback(id);
             case REJOIN -> {
-                warnings.addAll(errors(poolers.reconnect(), warnings));
+                warnings.addAll(MemberSteps.poolerErrors(poolers.reconnect(), warnings));
                 upgrade.rejoin(id);
             }
         }
     }
 
     private void pausePoolers(List<String> warnings) throws IOException {
-        List<String> errors = errors(member.poolers().hold(), warnings);
+        List<String> errors = MemberSteps.poolerErrors(member.poolers().hold(), warnings);
         if (!errors.isEmpty()) {
             throw new IOException(String.join("; ", errors));
         }
-    }
-
-    private static List<String> errors(
-            CompletionStage<List<PoolerStatus>> operation, List<String> warnings) {
-        List<PoolerStatus> statuses = operation.toCompletableFuture().join();
-        statuses.forEach(status -> status.warning().ifPresent(warnings::add));
-        return statuses.stream().flatMap(status -> status.error().stream()).toList();
     }
 
     /** The new version is in service, so a failure only needs the operator's attention. */
@@ -120,5 +113,30 @@ record UpgradeStepExecutor(MemberUpgrade upgrade, MemberControl member) {
                             + ErrorText.of(e)
                             + "; run vacuumdb --all --analyze-in-stages yourself");
         }
+    }
+
+    @Override
+    public StepResult run(Directive.Run step) {
+        return run(UpgradeStep.parse(step.step()), step.arguments());
+    }
+
+    @Override
+    public void cancel() {
+        upgrade.cancel();
+    }
+
+    @Override
+    public Map<String, Object> state() throws IOException {
+        return UpgradeCodec.write(upgrade.state());
+    }
+
+    @Override
+    public long activity() {
+        return upgrade.activity();
+    }
+
+    @Override
+    public boolean serverRuns() {
+        return upgrade.serverRuns();
     }
 }

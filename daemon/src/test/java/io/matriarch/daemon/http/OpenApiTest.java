@@ -337,7 +337,7 @@ class OpenApiTest {
     /** Leaves the API with a password, so it comes last. */
     private void upgrade() {
         api.server.serve(
-                new UpgradeSteps() {
+                new ProcedureRequests() {
                     @Override
                     public boolean isHeld() {
                         return true;

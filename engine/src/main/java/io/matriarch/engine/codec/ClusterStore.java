@@ -103,8 +103,23 @@ public final class ClusterStore {
     }
 
     /**
-     * Rewrites the keys for a primary that a major upgrade or its rollback is about to start. No
-     * other member may be running a primary.
+     * Replaces the config key if it is as in this view. Without a cluster, a key that has neither
+     * settings nor a run is deleted, because it would take the place of {@code bootstrap.dcs}.
+     */
+    public boolean replaceConfig(ClusterView view, Map<String, Object> document) {
+        boolean unused =
+                view.initialize().isEmpty()
+                        && MaintenanceRunCodec.without(document).isEmpty()
+                        && MaintenanceRunCodec.read(document).isEmpty();
+        return replace(
+                view,
+                EntryKind.CONFIG,
+                unused ? Optional.empty() : Optional.of(ClusterCodec.config(document)));
+    }
+
+    /**
+     * Rewrites the keys for a primary that a major upgrade or a restore is about to start. No other
+     * member may be running a primary.
      *
      * @param view what the writes are conditional on
      * @return false if a key has changed since that view; then read again and repeat

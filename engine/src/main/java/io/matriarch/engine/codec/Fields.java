@@ -4,9 +4,10 @@ import io.matriarch.engine.model.Lsn;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
-/** Lenient access to what others wrote: a field of the wrong type reads as absent. Never throws. */
-record Fields(Map<String, Object> values) {
+/** Lenient access to what others wrote: a field of the wrong type reads as absent. */
+public record Fields(Map<String, Object> values) {
     static final Fields NONE = new Fields(Map.of());
 
     /** The object that the text holds; empty if it holds none. */
@@ -35,7 +36,7 @@ record Fields(Map<String, Object> values) {
     }
 
     /** A scalar as text; absent if empty. */
-    Optional<String> text(String key) {
+    public Optional<String> text(String key) {
         Object value = values.get(key);
         return value == null || value instanceof Map || value instanceof List
                 ? Optional.empty()
@@ -49,7 +50,7 @@ record Fields(Map<String, Object> values) {
     }
 
     /** A number, or text that is one. */
-    Optional<Long> number(String key) {
+    public Optional<Long> number(String key) {
         return number(values.get(key));
     }
 
@@ -71,12 +72,12 @@ record Fields(Map<String, Object> values) {
         return number(key).filter(bytes -> bytes > 0).map(Lsn::new);
     }
 
-    int integer(String key) {
+    public int integer(String key) {
         return number(key).filter(n -> n >= 0 && n <= Integer.MAX_VALUE).orElse(0L).intValue();
     }
 
     /** Present and neither false, zero nor empty. */
-    boolean truthy(String key) {
+    public boolean truthy(String key) {
         Object value = values.get(key);
         if (value instanceof Number number) {
             return number.doubleValue() != 0;
@@ -86,5 +87,35 @@ record Fields(Map<String, Object> values) {
                 && !value.toString().isEmpty()
                 && !List.of().equals(value)
                 && !Map.of().equals(value);
+    }
+
+    /**
+     * @throws IllegalArgumentException if the text is absent
+     */
+    public String required(String key) {
+        return text(key)
+                .orElseThrow(
+                        () -> new IllegalArgumentException("field \"" + key + "\" is missing"));
+    }
+
+    /** An object, which has no fields if it is absent. */
+    public Fields child(String key) {
+        return object(key).orElse(NONE);
+    }
+
+    /** The objects in a list. */
+    public List<Fields> children(String key) {
+        return items(key)
+                .filter(Map.class::isInstance)
+                .map(item -> new Fields(Json.keyed((Map<?, ?>) item)))
+                .toList();
+    }
+
+    public List<String> texts(String key) {
+        return items(key).map(String::valueOf).toList();
+    }
+
+    private Stream<?> items(String key) {
+        return values.get(key) instanceof List<?> list ? list.stream() : Stream.empty();
     }
 }

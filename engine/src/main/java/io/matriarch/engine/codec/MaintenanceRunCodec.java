@@ -4,6 +4,7 @@ import static io.matriarch.engine.model.MaintenanceRun.KEY;
 
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.MaintenanceRun;
+import io.matriarch.engine.model.RestoreTestResult;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -12,6 +13,9 @@ import java.util.Optional;
 
 /** Reads and writes the maintenance run, which is a field of the dynamic configuration. */
 public final class MaintenanceRunCodec {
+    /** The fields that the daemons keep beside the settings. */
+    private static final List<String> STATE = List.of(KEY, RestoreTestResult.KEY);
+
     private MaintenanceRunCodec() {}
 
     public static Optional<MaintenanceRun> read(ClusterView view) {
@@ -52,7 +56,8 @@ public final class MaintenanceRunCodec {
     /** The configuration with this run, or without any. */
     public static Map<String, Object> write(
             Map<String, Object> config, Optional<MaintenanceRun> run) {
-        Map<String, Object> changed = without(config);
+        Map<String, Object> changed = new LinkedHashMap<>(config);
+        changed.remove(KEY);
         run.ifPresent(present -> changed.put(KEY, fields(present)));
         return changed;
     }
@@ -60,7 +65,7 @@ public final class MaintenanceRunCodec {
     /** The configuration as operators see and edit it. */
     public static Map<String, Object> without(Map<String, Object> config) {
         Map<String, Object> settings = new LinkedHashMap<>(config);
-        settings.remove(KEY);
+        settings.keySet().removeAll(STATE);
         return settings;
     }
 
@@ -71,9 +76,7 @@ public final class MaintenanceRunCodec {
     public static Map<String, Object> keepingRun(
             Map<String, Object> stored, Map<String, Object> replacement) {
         Map<String, Object> result = without(replacement);
-        if (stored.containsKey(KEY)) {
-            result.put(KEY, stored.get(KEY));
-        }
+        STATE.stream().filter(stored::containsKey).forEach(key -> result.put(key, stored.get(key)));
         return result;
     }
 

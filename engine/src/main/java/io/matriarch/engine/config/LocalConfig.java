@@ -27,6 +27,7 @@ import java.util.Optional;
  * @param postgresqlSection the {@code postgresql} section as written, which the dynamic document is
  *     merged under; empty if the configuration was not read from files
  * @param poolers absent if none is listed
+ * @param restore absent without that section
  */
 public record LocalConfig(
         String name,
@@ -40,7 +41,8 @@ public record LocalConfig(
         WatchdogConfig watchdog,
         LogConfig log,
         Map<String, Object> postgresqlSection,
-        Optional<PoolersConfig> poolers) {
+        Optional<PoolersConfig> poolers,
+        Optional<RestoreConfig> restore) {
     public LocalConfig {
         Objects.requireNonNull(name, "name");
         Objects.requireNonNull(scope, "scope");
@@ -71,6 +73,7 @@ public record LocalConfig(
                 watchdog,
                 log,
                 Map.of(),
+                Optional.empty(),
                 Optional.empty());
     }
 

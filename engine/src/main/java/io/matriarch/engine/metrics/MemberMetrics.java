@@ -3,6 +3,7 @@ package io.matriarch.engine.metrics;
 import io.matriarch.engine.codec.Product;
 import io.matriarch.engine.model.HealthProbe;
 import io.matriarch.engine.model.Problem;
+import io.matriarch.engine.model.RestoreTestResult;
 import io.matriarch.engine.port.FailsafeReport;
 import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.MemberReport;
@@ -75,6 +76,18 @@ public final class MemberMetrics {
         writeHealth(report, text);
         calls.write(text);
         writeLag(report, text);
+        writeRestoreTest(RestoreTestResult.in(report.settings().document()), text);
+    }
+
+    private static void writeRestoreTest(RestoreTestResult last, MetricsText text) {
+        text.gauge(
+                        "matriarch_restore_test_failed",
+                        "Value is 1 if the last restore test has failed, 0 otherwise.")
+                .sample(last.error().isPresent() ? 1 : 0);
+        text.gauge(
+                        "matriarch_restore_test_success_timestamp_seconds",
+                        "Epoch seconds of the last successful restore test, 0 if there was none.")
+                .sample(last.lastSuccess().orElse(Instant.EPOCH));
     }
 
     private void writeProblems(MetricsText text) {

@@ -31,6 +31,8 @@ public record MaintenanceRun(
 
     public static final String MAJOR_UPGRADE = "major upgrade";
 
+    public static final String RESTORE = "restore";
+
     /** The owner of a run that needs no matriarchctl. */
     public static final String DAEMONS = "the daemons";
 
@@ -96,7 +98,11 @@ public record MaintenanceRun(
                 steps.stream()
                         .map(step -> step.id().equals(id) ? new Step(id, step.title(), true) : step)
                         .toList();
-        return new MaintenanceRun(procedure, hint, marked, data, owner, ping, error);
+        return withSteps(marked);
+    }
+
+    public MaintenanceRun withSteps(List<Step> plan) {
+        return new MaintenanceRun(procedure, hint, plan, data, owner, ping, error);
     }
 
     public MaintenanceRun withData(String key, Object value) {

@@ -120,4 +120,11 @@ public record Settings(
                 Duration.ofSeconds(1800),
                 Map.of());
     }
+
+    /** Empty if restore tests need not be recent. */
+    public Optional<Duration> restoreTestMaxAge() {
+        return Optional.of(String.valueOf(document.get("restore_test_max_age")))
+                .filter(text -> text.matches("[1-9][0-9]{0,17}"))
+                .map(text -> Duration.ofSeconds(Long.parseLong(text)));
+    }
 }

@@ -45,8 +45,8 @@ public record ServerDiagnostics(
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),
-                    List.of(),
                     Optional.empty(),
+                    List.of(),
                     List.of());
 
     public ServerDiagnostics {

@@ -2,6 +2,7 @@ package io.matriarch.engine.procedure;
 
 import io.matriarch.engine.codec.MaintenanceRunCodec;
 import io.matriarch.engine.model.MaintenanceRun;
+import io.matriarch.engine.model.RestoreTestResult;
 import java.util.Map;
 import java.util.Optional;
 
@@ -23,20 +24,34 @@ public sealed interface Directive {
      *
      * @param run empty removes the run
      * @param pause turns maintenance mode on or off in the same write
+     * @param restoreTest is recorded in the same write
      */
-    record Write(Optional<MaintenanceRun> run, Optional<Boolean> pause) implements Directive {
+    record Write(
+            Optional<MaintenanceRun> run,
+            Optional<Boolean> pause,
+            Optional<RestoreTestResult> restoreTest)
+            implements Directive {
+        public Write(Optional<MaintenanceRun> run, Optional<Boolean> pause) {
+            this(run, pause, Optional.empty());
+        }
+
         public static Write of(MaintenanceRun run) {
             return new Write(Optional.of(run), Optional.empty());
         }
 
         public Write pausing(boolean on) {
-            return new Write(run, Optional.of(on));
+            return new Write(run, Optional.of(on), restoreTest);
+        }
+
+        public Write recording(RestoreTestResult result) {
+            return new Write(run, pause, Optional.of(result));
         }
 
         /** The dynamic configuration after this write. */
         public Map<String, Object> applyTo(Map<String, Object> config) {
             Map<String, Object> changed = MaintenanceRunCodec.write(config, run);
             pause.ifPresent(on -> changed.compute("pause", (key, old) -> on ? true : null));
+            restoreTest.ifPresent(result -> changed.put(RestoreTestResult.KEY, result.toJson()));
             return changed;
         }
     }

@@ -164,7 +164,8 @@ public final class ProcedureRunner {
                 clock.unreachable(),
                 last,
                 clock.stalledFor(),
-                port.serverRuns());
+                port.serverRuns(),
+                scheduler.wall());
     }
 
     private void carryOut(Directive directive, ClusterView view) {

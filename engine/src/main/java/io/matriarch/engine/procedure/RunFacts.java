@@ -3,6 +3,7 @@ package io.matriarch.engine.procedure;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.MaintenanceRun;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,6 +16,7 @@ import java.util.Optional;
  * @param last the result of this member's last step
  * @param stalledFor the time since any member has made progress
  * @param serverRuns whether this member's PostgreSQL is running
+ * @param wall only for what is recorded
  */
 public record RunFacts(
         String me,
@@ -24,7 +26,8 @@ public record RunFacts(
         Map<String, Duration> unreachable,
         StepResult last,
         Duration stalledFor,
-        boolean serverRuns) {
+        boolean serverRuns,
+        Instant wall) {
 
     public List<String> unreachableFor(Duration time) {
         return unreachable.keySet().stream()

@@ -38,7 +38,7 @@ public final class RestoreCommand {
     }
 
     /** Recovery with this command finds only the timelines that {@code pg_wal} has. */
-    static String withoutHistoryFiles(String command) {
+    public static String withoutHistoryFiles(String command) {
         return NO_HISTORY_FILES + command;
     }
 }

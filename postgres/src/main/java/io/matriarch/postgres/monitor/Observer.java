@@ -175,7 +175,7 @@ public final class Observer {
     private Optional<String> clusterIdInControlFile() {
         return instance.view()
                 .flatMap(ClusterView::systemId)
-                .filter(id -> ControlFile.beginsWith(instance, id));
+                .filter(id -> ControlFile.beginsWith(instance.dataPath(), id));
     }
 
     private WalReceiverTimes receiverTimes(PostgresStatus standby) {

@@ -135,7 +135,7 @@ final class ArchiveBackfill {
                 new WalDirectory.Timeline(timeline, HistoryFile.parse(text));
         WalDirectory directory = WalDirectory.read(instance.dataPath());
         // A restored backup lacks the older history files, which standbys request too.
-        HistoryRestorer.install(instance, 1, timeline, text);
+        HistoryFile.install(instance.files(), instance.dataPath(), 1, timeline, text);
         ShortTimelines.restoreSegments(instance, directory, current);
         dequeueInheritedFiles(archive);
         if (archive.isQueued(HistoryFile.name(timeline))) {

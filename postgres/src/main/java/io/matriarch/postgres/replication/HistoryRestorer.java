@@ -9,14 +9,11 @@ import io.matriarch.postgres.os.ServerProcess;
 import io.matriarch.postgres.server.ControlFile;
 import io.matriarch.postgres.server.HistoryFile;
 import io.matriarch.postgres.server.Instance;
-import io.matriarch.postgres.server.TimelinePlaceholders;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -62,7 +59,12 @@ final class HistoryRestorer {
             }
             if (text.isPresent()) {
                 if (own.get().accepts(timeline, parse(timeline, text.get()))) {
-                    install(instance, own.get().local(), timeline, text.get());
+                    HistoryFile.install(
+                            instance.files(),
+                            instance.dataPath(),
+                            own.get().local(),
+                            timeline,
+                            text.get());
                     log.info(
                             "restored the history file of timeline {} from the WAL archive",
                             timeline);
@@ -92,39 +94,6 @@ final class HistoryRestorer {
             return HistoryFile.parse(text);
         } catch (IllegalArgumentException e) {
             throw new IOException("the history file of timeline " + timeline + " is damaged", e);
-        }
-    }
-
-    /**
-     * Recovery finds a timeline only if every number before it has a file. The newest file is
-     * written last, so an interrupted call is repeated.
-     */
-    static void install(Instance instance, int local, int newest, String text) throws IOException {
-        List<Integer> ancestors =
-                HistoryFile.parse(text).stream().map(HistoryLine::timeline).toList();
-        for (int timeline = Math.max(2, local); timeline < newest; timeline++) {
-            if (ancestors.contains(timeline)) {
-                write(instance, timeline, historyOfAncestor(text, timeline));
-            } else if (timeline > local) {
-                new TimelinePlaceholders(instance).write(timeline);
-            }
-        }
-        write(instance, newest, text);
-    }
-
-    /** A history file begins with a copy of its parent's file. */
-    private static String historyOfAncestor(String text, int ancestor) {
-        return text.lines()
-                        .takeWhile(line -> !line.startsWith(ancestor + "\t"))
-                        .collect(Collectors.joining("\n"))
-                        .stripTrailing()
-                + "\n";
-    }
-
-    private static void write(Instance instance, int timeline, String text) throws IOException {
-        Path file = HistoryFile.of(instance.dataPath(), timeline);
-        if (!Files.exists(file)) {
-            instance.files().writeDurably(file, text);
         }
     }
 }

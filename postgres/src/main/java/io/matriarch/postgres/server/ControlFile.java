@@ -71,8 +71,8 @@ public final class ControlFile {
     }
 
     /** Whether the file begins with this system identifier, whatever its format and checksum. */
-    public static boolean beginsWith(Instance instance, String systemId) {
-        return firstBytes(instance.dataPath())
+    public static boolean beginsWith(Path dataDirectory, String systemId) {
+        return firstBytes(dataDirectory)
                 .filter(bytes -> Long.toUnsignedString(bytes.getLong(0)).equals(systemId))
                 .isPresent();
     }

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** Timeline history files: parent timeline, where it was left, why. */
 public final class HistoryFile {
@@ -81,5 +82,35 @@ public final class HistoryFile {
                         ? "yyyy-MM-dd'T'HH:mm:ssxxx"
                         : "yyyy-MM-dd'T'HH:mm:ss.SSSSSSxxx";
         return time.format(java.time.format.DateTimeFormatter.ofPattern(pattern, Locale.ROOT));
+    }
+
+    /**
+     * Writes the missing history files from the local timeline to the newest one. Recovery finds a
+     * timeline only if every number before it has a file. The newest file is written last, so an
+     * interrupted call is repeated.
+     */
+    public static void install(ServerFiles files, Path data, int local, int newest, String text)
+            throws IOException {
+        List<Integer> ancestors = parse(text).stream().map(HistoryLine::timeline).toList();
+        for (int timeline = Math.max(2, local); timeline <= newest; timeline++) {
+            if (timeline != newest && !ancestors.contains(timeline)) {
+                if (timeline > local) {
+                    TimelinePlaceholders.write(files, data, timeline);
+                }
+            } else if (!Files.exists(of(data, timeline))) {
+                files.writeDurably(
+                        of(data, timeline),
+                        timeline == newest ? text : historyOfAncestor(text, timeline));
+            }
+        }
+    }
+
+    /** A history file begins with a copy of its parent's file. */
+    private static String historyOfAncestor(String text, int ancestor) {
+        return text.lines()
+                        .takeWhile(line -> !line.startsWith(ancestor + "\t"))
+                        .collect(Collectors.joining("\n"))
+                        .stripTrailing()
+                + "\n";
     }
 }

@@ -67,12 +67,17 @@ public final class TimelinePlaceholders {
 
     /** Writes one placeholder. Returns false if that number has a history file already. */
     public boolean write(int timeline) throws IOException {
-        Path file = HistoryFile.of(instance.dataPath(), timeline);
+        return write(instance.files(), instance.dataPath(), timeline);
+    }
+
+    /** The same in any data directory. */
+    public static boolean write(ServerFiles files, Path data, int timeline) throws IOException {
+        Path file = HistoryFile.of(data, timeline);
         if (Files.exists(file)) {
             return false;
         }
         // The directory is synced with the real history file that follows.
-        instance.files().write(file, TEXT);
+        files.write(file, TEXT);
         return true;
     }
 
@@ -81,10 +86,14 @@ public final class TimelinePlaceholders {
      * for the latest timeline, and fail to start.
      */
     public void removeUnused() {
+        removeUnused(instance.dataPath());
+    }
+
+    /** The same in any data directory. */
+    public static void removeUnused(Path data) {
         try {
-            for (int timeline :
-                    WalDirectory.timelines(WalDirectory.fileNames(instance.dataPath()))) {
-                Path file = HistoryFile.of(instance.dataPath(), timeline);
+            for (int timeline : WalDirectory.timelines(WalDirectory.fileNames(data))) {
+                Path file = HistoryFile.of(data, timeline);
                 if (!HistoryFile.text(file).equals(TEXT)) {
                     return;
                 }

@@ -5,6 +5,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -280,5 +281,17 @@ public final class Sql {
     /** The server is there but starts, stops or recovers. */
     public static boolean notYetOpen(SQLException failure) {
         return CANNOT_CONNECT_NOW.equals(failure.getSQLState());
+    }
+
+    /** The first column of all rows. */
+    public static List<String> column(Connection server, String query) throws SQLException {
+        try (Statement statement = server.createStatement();
+                ResultSet rows = statement.executeQuery(query)) {
+            List<String> values = new ArrayList<>();
+            while (rows.next()) {
+                values.add(rows.getString(1));
+            }
+            return values;
+        }
     }
 }

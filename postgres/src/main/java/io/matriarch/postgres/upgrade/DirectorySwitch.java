@@ -1,21 +1,16 @@
 package io.matriarch.postgres.upgrade;
 
+import io.matriarch.postgres.procedure.FileTree;
+import io.matriarch.postgres.procedure.OperatorFiles;
 import io.matriarch.postgres.server.DataDirectory;
-import io.matriarch.spi.ErrorText;
 import java.io.IOException;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Exchanges the old and the new data directory, so that {@code data_dir} and a separate WAL
@@ -23,7 +18,6 @@ import org.slf4j.LoggerFactory;
  * to do follows from the directories that exist. PostgreSQL must not be running.
  */
 final class DirectorySwitch {
-    private static final Logger log = LoggerFactory.getLogger(DirectorySwitch.class);
 
     static final String OLD = "old";
 
@@ -36,22 +30,12 @@ final class DirectorySwitch {
     private static final Set<String> STAYS_IN_WAL =
             Set.of(OLD_WAL, MOVING_WAL, "lost+found", "matriarch.owner");
 
-    /** What PostgreSQL itself keeps in a data directory. Everything else is the operator's. */
-    private static final Pattern SERVER_ENTRY =
-            Pattern.compile(
-                    "PG_VERSION|base|global|postmaster\\.(pid|opts)|current_logfiles|lost\\+found|backup_(label|manifest).*|tablespace_map.*|pg_upgrade_output\\.d"
-                            + "|pg_(commit_ts|dynshmem|logical|multixact|notify|replslot|serial|snapshots|stat|stat_tmp|subtrans|tblspc|twophase|wal|xact)");
-
     private final Path data;
     private final Path work;
 
     DirectorySwitch(Path data, Path work) {
         this.data = data;
         this.work = work;
-    }
-
-    static boolean belongsToServer(Path entry) {
-        return SERVER_ENTRY.matcher(FileTree.name(entry)).matches();
     }
 
     Path newData() {
@@ -79,57 +63,13 @@ final class DirectorySwitch {
         if (Files.notExists(newData())) {
             return;
         }
-        for (Path entry : FileTree.entries(newData())) {
-            if (!belongsToServer(entry)) {
-                DataDirectory.deleteTree(entry);
-            }
-        }
-        for (Path entry : FileTree.entries(aside())) {
-            if (!belongsToServer(entry)) {
-                carryOver(entry, newData().resolve(entry.getFileName()));
-            }
-        }
+        OperatorFiles.replace(aside(), newData(), Set.of());
         Optional<Path> wal = FileTree.separateWal(aside());
         if (wal.isPresent()) {
             switchWal(wal.get());
         }
         FileTree.sync(newData());
-        renameToData(newData());
-    }
-
-    /** A log file that is opened in the missing data directory creates that directory again. */
-    private void renameToData(Path directory) throws IOException {
-        if (Files.exists(data) && !Files.exists(data.resolve("PG_VERSION"))) {
-            FileTree.rename(
-                    data,
-                    data.resolveSibling(
-                            FileTree.name(data) + ".stray-" + System.currentTimeMillis()));
-        }
-        FileTree.rename(directory, data);
-    }
-
-    /** Links keep the owner of a key file, and take no time for a large log directory. */
-    private static void carryOver(Path from, Path to) throws IOException {
-        if (Files.isSymbolicLink(from)) {
-            Files.createSymbolicLink(to, Files.readSymbolicLink(from));
-        } else if (Files.isDirectory(from)) {
-            Files.copy(from, to, StandardCopyOption.COPY_ATTRIBUTES);
-            for (Path entry : FileTree.entries(from)) {
-                carryOver(entry, to.resolve(entry.getFileName()));
-            }
-            FileTree.sync(to);
-        } else if (Files.isRegularFile(from)) {
-            try {
-                Files.createLink(to, from);
-            } catch (FileSystemException e) {
-                log.debug("copying {} because it cannot be linked: {}", from, ErrorText.of(e));
-                FileTree.copy(from, to);
-                // The copy has a new owner, and PostgreSQL rejects an own key that others can read.
-                Set<PosixFilePermission> mode = Files.getPosixFilePermissions(to);
-                mode.retainAll(PosixFilePermissions.fromString("rwx------"));
-                Files.setPosixFilePermissions(to, mode);
-            }
-        }
+        FileTree.renameToData(newData(), data);
     }
 
     private void switchWal(Path wal) throws IOException {
@@ -211,7 +151,7 @@ final class DirectorySwitch {
     /** Undoes {@link #moveOldAside}. Call {@link #deactivateNew} first. */
     void moveOldBack() throws IOException {
         if (Files.exists(aside())) {
-            renameToData(aside());
+            FileTree.renameToData(aside(), data);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.matriarch.postgres.upgrade;
 
 import io.matriarch.postgres.os.Cancellation;
+import io.matriarch.postgres.procedure.FileTree;
 import java.io.BufferedOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;

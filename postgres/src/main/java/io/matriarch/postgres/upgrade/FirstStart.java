@@ -3,6 +3,8 @@ package io.matriarch.postgres.upgrade;
 import io.matriarch.engine.model.UpgradeState;
 import io.matriarch.engine.model.UpgradeState.Phase;
 import io.matriarch.postgres.os.Cancellation;
+import io.matriarch.postgres.procedure.FileTree;
+import io.matriarch.postgres.procedure.HeldServer;
 import io.matriarch.postgres.server.ControlFile;
 import io.matriarch.postgres.sql.Sql;
 import io.matriarch.spi.ErrorText;

@@ -2,6 +2,7 @@ package io.matriarch.postgres.upgrade;
 
 import io.matriarch.engine.model.UpgradeState;
 import io.matriarch.postgres.os.ProcFs;
+import io.matriarch.postgres.procedure.FileTree;
 import io.matriarch.postgres.server.ServerFiles;
 import java.io.IOException;
 import java.nio.file.Files;

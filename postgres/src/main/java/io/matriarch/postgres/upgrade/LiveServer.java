@@ -33,7 +33,7 @@ record LiveServer(Instance instance) {
     /** The databases that accept connections. */
     List<String> databases() throws SQLException {
         try (Connection server = connect(instance.config().database())) {
-            return ServerProfile.column(
+            return Sql.column(
                     server,
                     "SELECT datname FROM pg_catalog.pg_database WHERE datallowconn AND datconnlimit <> -2");
         }

@@ -4,6 +4,7 @@ import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.UpgradeState;
 import io.matriarch.engine.model.UpgradeState.Phase;
 import io.matriarch.postgres.os.Cancellation;
+import io.matriarch.postgres.procedure.HeldServer;
 import io.matriarch.postgres.server.ControlFile;
 import io.matriarch.postgres.server.Instance;
 import io.matriarch.spi.ErrorText;

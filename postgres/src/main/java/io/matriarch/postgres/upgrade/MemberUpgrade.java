@@ -10,6 +10,8 @@ import io.matriarch.engine.model.UpgradeStep;
 import io.matriarch.postgres.conf.DebianCluster;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.ServerProcess;
+import io.matriarch.postgres.procedure.FileTree;
+import io.matriarch.postgres.procedure.HeldServer;
 import io.matriarch.postgres.server.ControlFile;
 import io.matriarch.postgres.server.Instance;
 import java.io.IOException;

@@ -1,6 +1,7 @@
 package io.matriarch.postgres.upgrade;
 
 import io.matriarch.engine.model.Lsn;
+import io.matriarch.postgres.procedure.FileTree;
 import io.matriarch.postgres.sql.Sql;
 import java.io.IOException;
 import java.io.InputStream;
@@ -152,7 +153,7 @@ record NewCluster(
                 () -> {
                     try (Connection server = started.connect("template1")) {
                         for (String slot : profile.physicalSlots()) {
-                            ServerProfile.column(
+                            Sql.column(
                                     server,
                                     "SELECT pg_catalog.pg_create_physical_replication_slot("
                                             + Sql.literal(slot)

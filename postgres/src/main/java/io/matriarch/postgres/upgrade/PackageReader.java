@@ -1,6 +1,7 @@
 package io.matriarch.postgres.upgrade;
 
 import io.matriarch.engine.model.Lsn;
+import io.matriarch.postgres.procedure.FileTree;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;

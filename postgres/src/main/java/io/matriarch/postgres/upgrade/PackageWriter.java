@@ -2,6 +2,8 @@ package io.matriarch.postgres.upgrade;
 
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.UpgradePlan;
+import io.matriarch.postgres.procedure.FileTree;
+import io.matriarch.postgres.procedure.OperatorFiles;
 import java.io.BufferedOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -99,7 +101,7 @@ final class PackageWriter {
             out.writeLong(header.checkpoint().bytes());
             out.writeUTF(header.checksums());
             for (Path entry : FileTree.entries(newData)) {
-                if (DirectorySwitch.belongsToServer(entry)) {
+                if (OperatorFiles.belongsToServer(entry)) {
                     add(out, entry);
                 }
             }

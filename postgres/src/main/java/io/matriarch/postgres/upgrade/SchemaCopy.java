@@ -1,6 +1,7 @@
 package io.matriarch.postgres.upgrade;
 
 import io.matriarch.postgres.sql.ConnInfo;
+import io.matriarch.postgres.sql.Sql;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -57,7 +58,7 @@ record SchemaCopy(LiveServer live, PrivateServer scratch, CheckReport report) {
     /** A dump that fills the lock table would make the clients' queries fail. */
     private boolean fitsLockTable(String name) throws SQLException {
         try (Connection database = live.connect(name)) {
-            List<String> tables = ServerProfile.column(database, LOCKS);
+            List<String> tables = Sql.column(database, LOCKS);
             tables.forEach(
                     count ->
                             report.notes.add(

@@ -61,7 +61,7 @@ final class ServerInventory {
 
     /** Logical consumers receive nothing while the standby of one of these slots is stopped. */
     static List<String> awaitedSlots(Connection server) throws SQLException {
-        return ServerProfile.column(
+        return Sql.column(
                 server,
                 "SELECT pg_catalog.regexp_split_to_table(pg_catalog.lower(setting), '[ ,\"]+') FROM pg_catalog.pg_settings WHERE name = 'synchronized_standby_slots'");
     }
@@ -71,7 +71,7 @@ final class ServerInventory {
     }
 
     private static boolean holds(Connection server, String condition) throws SQLException {
-        return ServerProfile.column(server, "SELECT " + condition).contains("t");
+        return Sql.column(server, "SELECT " + condition).contains("t");
     }
 
     void checkReplication(Connection server, boolean leads) throws SQLException {
@@ -85,7 +85,7 @@ final class ServerInventory {
             obstacles.add(
                     "WAL replay is paused or delayed; resume it, and remove recovery_min_apply_delay");
         }
-        List<String> clients = ServerProfile.column(server, LAGGING);
+        List<String> clients = Sql.column(server, LAGGING);
         instance.view().stream()
                 .flatMap(view -> view.members().keySet().stream())
                 .filter(member -> clients.contains(ApplicationName.of(member)))
@@ -139,13 +139,10 @@ final class ServerInventory {
         String logical =
                 " FROM pg_catalog.pg_replication_slots WHERE slot_type = 'logical' AND NOT temporary";
         String slots =
-                String.join(
-                        ", ",
-                        ServerProfile.column(server, "SELECT slot_name" + logical + " ORDER BY 1"));
+                String.join(", ", Sql.column(server, "SELECT slot_name" + logical + " ORDER BY 1"));
         if (kept && !slots.isEmpty()) {
             for (String idle :
-                    ServerProfile.column(
-                            server, "SELECT slot_name" + logical + " AND NOT active")) {
+                    Sql.column(server, "SELECT slot_name" + logical + " AND NOT active")) {
                 obstacles.add(
                         "logical slot \""
                                 + idle
@@ -154,7 +151,7 @@ final class ServerInventory {
             notes.add(
                     "the upgrade fails, and the old version is started again, unless the consumers of these logical slots have received all changes: "
                             + slots);
-            for (String plugin : ServerProfile.column(server, "SELECT plugin" + logical)) {
+            for (String plugin : Sql.column(server, "SELECT plugin" + logical)) {
                 libraries.put(plugin, "a logical slot");
             }
         } else if (dropSlots && !slots.isEmpty()) {
@@ -179,12 +176,11 @@ final class ServerInventory {
             String user = "database \"" + name + "\"";
             try (Connection database = live.connect(name)) {
                 databases.add(name);
-                ServerProfile.column(database, "SELECT extname FROM pg_catalog.pg_extension")
+                Sql.column(database, "SELECT extname FROM pg_catalog.pg_extension")
                         .forEach(extension -> extensions.putIfAbsent(extension, user));
-                ServerProfile.column(database, LIBRARIES)
+                Sql.column(database, LIBRARIES)
                         .forEach(library -> libraries.putIfAbsent(library, user));
-                catalogBytes +=
-                        Long.parseLong(ServerProfile.column(database, CATALOG_BYTES).get(0));
+                catalogBytes += Long.parseLong(Sql.column(database, CATALOG_BYTES).get(0));
             } catch (SQLException e) {
                 obstacles.add("could not list the extensions of " + user + ": " + ErrorText.of(e));
             }
@@ -193,8 +189,7 @@ final class ServerInventory {
 
     void checkExtensions(Connection newServer) throws SQLException {
         List<String> available =
-                ServerProfile.column(
-                        newServer, "SELECT name FROM pg_catalog.pg_available_extensions");
+                Sql.column(newServer, "SELECT name FROM pg_catalog.pg_available_extensions");
         extensions.forEach(
                 (name, user) -> {
                     if (!available.contains(name)) {

@@ -10,9 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -62,7 +60,7 @@ record ServerProfile(
      */
     static ServerProfile of(Connection server, Instance instance, Settings settings, int to)
             throws SQLException {
-        List<String> options = new ArrayList<>(column(server, TEMPLATE));
+        List<String> options = new ArrayList<>(Sql.column(server, TEMPLATE));
         if (setting(server, "data_checksums").equals("on")) {
             options.add("--data-checksums");
         } else if (to >= CHECKSUMS_BY_DEFAULT) {
@@ -72,7 +70,7 @@ record ServerProfile(
             options.add("--allow-group-access");
         }
         List<String> logical =
-                column(
+                Sql.column(
                         server,
                         "SELECT slot_name FROM pg_catalog.pg_replication_slots s WHERE slot_type = 'logical' AND pg_catalog.to_jsonb(s) ->> 'failover' IS DISTINCT FROM 'true'");
         logical.retainAll(
@@ -80,12 +78,12 @@ record ServerProfile(
                         ? SlotSettings.of(settings.document()).permanent().keySet()
                         : Set.of());
         return new ServerProfile(
-                column(server, "SELECT rolname FROM pg_catalog.pg_roles WHERE oid = 10").get(0),
+                Sql.column(server, "SELECT rolname FROM pg_catalog.pg_roles WHERE oid = 10").get(0),
                 options,
-                column(server, LIMITS),
+                Sql.column(server, LIMITS),
                 ServerSettings.of(server, instance, instance.directory().major()),
                 ServerSettings.of(server, instance, to),
-                column(
+                Sql.column(
                         server,
                         "SELECT slot_name FROM pg_catalog.pg_replication_slots WHERE slot_type = 'physical' AND NOT temporary"),
                 logical,
@@ -146,19 +144,7 @@ record ServerProfile(
     }
 
     static String setting(Connection server, String name) throws SQLException {
-        return column(server, "SELECT pg_catalog.current_setting(" + Sql.literal(name) + ")")
+        return Sql.column(server, "SELECT pg_catalog.current_setting(" + Sql.literal(name) + ")")
                 .get(0);
-    }
-
-    /** The first column of all rows. */
-    static List<String> column(Connection server, String query) throws SQLException {
-        try (Statement statement = server.createStatement();
-                ResultSet rows = statement.executeQuery(query)) {
-            List<String> values = new ArrayList<>();
-            while (rows.next()) {
-                values.add(rows.getString(1));
-            }
-            return values;
-        }
     }
 }

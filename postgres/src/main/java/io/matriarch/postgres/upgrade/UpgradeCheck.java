@@ -8,8 +8,11 @@ import io.matriarch.engine.model.UpgradeFindings;
 import io.matriarch.postgres.conf.DebianCluster;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.Commands;
+import io.matriarch.postgres.os.MountPoints;
+import io.matriarch.postgres.procedure.FileTree;
 import io.matriarch.postgres.server.DataDirectory;
 import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.sql.Sql;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -210,7 +213,7 @@ final class UpgradeCheck {
 
     private void checkPackages(Connection server, int to) throws IOException, SQLException {
         List<String> files =
-                ServerProfile.column(
+                Sql.column(
                         server,
                         "SELECT DISTINCT pg_catalog.unnest(ARRAY[sourcefile, setting]) FROM pg_catalog.pg_file_settings WHERE setting IS NOT NULL");
         for (DebianCluster old : DebianCluster.endangering(directory.data(), to)) {

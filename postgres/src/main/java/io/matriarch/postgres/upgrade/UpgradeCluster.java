@@ -1,32 +1,10 @@
 package io.matriarch.postgres.upgrade;
 
-import io.matriarch.engine.model.ClusterView;
-import io.matriarch.engine.model.Settings;
+import io.matriarch.postgres.procedure.ProcedureCluster;
 import java.io.IOException;
-import java.util.Optional;
 
 /** What the steps of a major upgrade need from the DCS and the other members. All calls block. */
-public interface UpgradeCluster {
-    /** Reads the DCS. */
-    ClusterView read() throws IOException;
-
-    /** The dynamic configuration, once the HA loop has read it from the DCS. */
-    Settings settings() throws IOException;
-
-    /**
-     * Prepares the DCS for a primary with this system identifier on this member. Fails if another
-     * member keeps the leader key or runs a primary.
-     */
-    void register(String systemId) throws IOException;
-
-    /**
-     * Waits until the HA loop has seen the present system identifiers of the data directory and of
-     * the DCS. If it compared an outdated one, it would exit as a member of another cluster.
-     *
-     * @param systemId that of the data directory; empty if there is no data
-     */
-    void awaitHaLoop(Optional<String> systemId) throws IOException;
-
+public interface UpgradeCluster extends ProcedureCluster {
     /** Fails unless that member accepts this member's upgrade requests. */
     void checkAccess(String member) throws IOException;
 

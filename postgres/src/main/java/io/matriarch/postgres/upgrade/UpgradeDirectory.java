@@ -4,6 +4,7 @@ import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.codec.UpgradeCodec;
 import io.matriarch.engine.model.UpgradeState;
 import io.matriarch.engine.model.UpgradeState.Phase;
+import io.matriarch.postgres.procedure.FileTree;
 import io.matriarch.postgres.server.DataDirectory;
 import io.matriarch.postgres.server.Instance;
 import io.matriarch.postgres.server.ServerFiles;

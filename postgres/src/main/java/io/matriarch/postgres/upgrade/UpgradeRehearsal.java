@@ -145,7 +145,7 @@ final class UpgradeRehearsal {
                         "the new binaries have another ICU or C library version for these collations of database \"%s\": %s. Their indexes CAN RETURN WRONG RESULTS after the upgrade until you REINDEX them; then run ALTER COLLATION ... REFRESH VERSION, or ALTER DATABASE ... REFRESH COLLATION VERSION"
                                 .formatted(name, String.join(", ", changes)));
             }
-            roles = ServerProfile.column(after, ROLES_WITH_SETTINGS);
+            roles = Sql.column(after, ROLES_WITH_SETTINGS);
         }
         for (String role : roles) {
             report.passes(

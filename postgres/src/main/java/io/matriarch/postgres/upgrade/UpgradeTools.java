@@ -5,6 +5,7 @@ import io.matriarch.postgres.os.Commands;
 import io.matriarch.postgres.os.ProcFs;
 import io.matriarch.postgres.os.ServerProcess;
 import io.matriarch.postgres.os.SignedProcesses;
+import io.matriarch.postgres.procedure.FileTree;
 import io.matriarch.postgres.server.ControlFile;
 import io.matriarch.postgres.server.Instance;
 import java.io.IOException;

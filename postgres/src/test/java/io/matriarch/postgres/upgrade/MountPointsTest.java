@@ -2,6 +2,7 @@ package io.matriarch.postgres.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.postgres.os.MountPoints;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 

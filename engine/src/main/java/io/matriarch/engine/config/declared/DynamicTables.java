@@ -27,6 +27,8 @@ final class DynamicTables {
             failsafe_mode | boolean | off | once | [Failsafe mode](failsafe.md): during a DCS outage, the leader keeps accepting writes as long as it reaches all members.
             pause | boolean | off | once | Maintenance mode. Set by `matriarchctl pause`.
             maintenance_run | mapping | | once | Progress of a [maintenance procedure](maintenance.md), such as a rolling restart. Written by `matriarchctl`; do not set it.
+            restore_test | mapping | | once | Result of the last [restore test](backups.md#test-your-backups). Written by the daemons; do not set it.
+            restore_test_max_age | integer 0.. s | 0 | once | Report a problem if no restore test has succeeded for this long. 0 turns the check off.
             max_timelines_history | integer 0.. | 0 | once | Number of entries kept in the `/history` key. 0 keeps all.
             member_slots_ttl | time | 30min | once | How long the replication slot of an absent member is kept.
             slots | mapping | | once | Permanent [replication slots](slots.md), by name.

@@ -25,6 +25,7 @@ final class MemberTables {
             citus | section | | each | Not supported. A member with this section does not start.
             postgresql | section | required | each | PostgreSQL server of this member.
             poolers | section | | each | [PgBouncer instances](poolers.md) to pause during a planned change of primary.
+            restore | section | | each | Backup tool for [`matriarchctl restore`](backups.md).
             watchdog | section | | each | [Watchdog device](fencing.md) that resets the node if it hangs.
             tags | section | | each | Tags of this member, visible to all members. You can add your own.
             """;
@@ -89,7 +90,7 @@ final class MemberTables {
     private static final String BOOTSTRAP =
             """
             dcs | section | | founding | Initial dynamic configuration. After the bootstrap, change it with `matriarchctl edit-config`.
-            method | text | initdb | founding | Name of a [custom bootstrap method](backups.md): a section under `bootstrap` whose `command` creates the data directory.
+            method | text | initdb | founding | Name of a [custom bootstrap method](custom-bootstrap.md): a section under `bootstrap` whose `command` creates the data directory.
             initdb | options | | founding | Options for `initdb`, such as `data-checksums`.
             pg_hba | lines | | founding | Lines to append to `pg_hba.conf`.
             post_bootstrap | text | | founding | Command to run after the first server has started.
@@ -101,6 +102,15 @@ final class MemberTables {
             """
             group | integer 0.. | | each | Not supported.
             database | text | | each | Not supported.
+            """;
+
+    private static final String RESTORE =
+            """
+            tool | word pgbackrest barman command | | reload | Backup tool. With `command`, your own command restores the backup.
+            command | text | | reload | The tool with its global options, such as `ssh barman@backup barman`, or your own command. The default is the name of the tool.
+            name | text | | reload | pgBackRest's stanza or Barman's server. The default is `scope`.
+            options | lines | | reload | More arguments for `pgbackrest restore`, `barman recover` or your own command, one in each entry.
+            restore_command | text | | reload | Reads one file from the WAL archive. The default is the tool's own, or else the one in `postgresql.recovery_conf`.
             """;
 
     private static final String POOLERS =
@@ -148,6 +158,7 @@ final class MemberTables {
         tables.put("bootstrap", BOOTSTRAP);
         tables.put("citus", CITUS);
         tables.put("poolers", POOLERS);
+        tables.put("restore", RESTORE);
         tables.put("watchdog", WATCHDOG);
         tables.put("tags", TAGS);
     }

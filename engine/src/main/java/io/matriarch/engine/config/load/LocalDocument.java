@@ -136,6 +136,7 @@ final class LocalDocument {
                 () -> TagRules.published(top.section("tags"), warnings),
                 () -> watchdog(top.section("watchdog")),
                 () -> PoolersSection.read(top.section("poolers")),
+                () -> RestoreSection.read(top.section("restore")),
                 () -> LogSection.read(top.section("log"), warnings));
     }
 
@@ -164,7 +165,8 @@ final class LocalDocument {
                 watchdog(top.section("watchdog")),
                 LogSection.read(top.section("log"), warnings),
                 top.section("postgresql").values(),
-                PoolersSection.read(top.section("poolers")));
+                PoolersSection.read(top.section("poolers")),
+                RestoreSection.read(top.section("restore")));
     }
 
     private String name() {
@@ -222,6 +224,7 @@ final class LocalDocument {
                 WatchdogConfig.OFF,
                 LogSection.read(top.section("log"), new ArrayList<>()),
                 top.section("postgresql").values(),
+                Optional.empty(),
                 Optional.empty());
     }
 

@@ -44,6 +44,9 @@ public final class BootstrapGuard {
         if (withData.isPresent()) {
             return Optional.of(refusal(s, withData.get() + " has data"));
         }
+        if (s.formerMembers().backups().isPresent()) {
+            return s.formerMembers().backups().map(reason -> refusal(s, reason));
+        }
         Set<String> missing = answers.missing(others);
         List<String> silent =
                 others.stream().filter(m -> isSilent(s, m)).map(Member::name).toList();

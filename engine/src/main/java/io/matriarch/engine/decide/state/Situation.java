@@ -36,7 +36,7 @@ import java.util.stream.Stream;
  * @param me the local configuration
  * @param settings the dynamic configuration
  * @param now monotonic nanoseconds
- * @param wall for scheduled requests only
+ * @param wall for scheduled requests and reports only
  * @param view the cluster; empty while the store does not answer
  * @param lastView the last view of all
  * @param oldView the last view that had a leader: the former leader's key often vanishes with the

@@ -1,15 +1,12 @@
 package io.matriarch.daemon.wiring;
 
-import io.matriarch.engine.codec.UpgradeCodec;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Member;
-import io.matriarch.engine.model.UpgradeStep;
 import io.matriarch.engine.port.Scheduler;
 import io.matriarch.engine.procedure.Directive;
 import io.matriarch.engine.procedure.MemberProgress;
 import io.matriarch.engine.procedure.ProcedurePort;
 import io.matriarch.engine.procedure.StepResult;
-import io.matriarch.postgres.upgrade.MemberUpgrade;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
@@ -25,31 +22,28 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Does the I/O of the upgrade's runner on threads, which exist only once they are needed. */
-final class UpgradePort implements ProcedurePort, AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(UpgradePort.class);
+/** Does the I/O of a procedure's runner on threads, which exist only once they are needed. */
+final class ProcedureThreads implements ProcedurePort, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ProcedureThreads.class);
     private static final Duration ACTIVITY_INTERVAL = Duration.ofSeconds(3);
 
     /** Runs one step at a time. */
-    final ExecutorService steps = Executors.newSingleThreadExecutor(Threads.named("upgrade"));
+    final ExecutorService steps = Executors.newSingleThreadExecutor(Threads.named("procedure"));
 
-    final ExecutorService requests = Executors.newCachedThreadPool(Threads.named("upgrade-query"));
-    final UpgradeStepExecutor executor;
-
-    private final MemberUpgrade upgrade;
-    private final UpgradeConnections cluster;
+    final ExecutorService requests =
+            Executors.newCachedThreadPool(Threads.named("procedure-query"));
+    private final String name;
+    private final MemberSteps member;
+    private final ClusterConnections cluster;
     private final Scheduler scheduler;
     private volatile boolean closed;
     private long activity;
     private Scheduler.Cancellable sampling = () -> {};
 
-    UpgradePort(
-            MemberUpgrade upgrade,
-            UpgradeStepExecutor executor,
-            UpgradeConnections cluster,
-            Scheduler scheduler) {
-        this.upgrade = upgrade;
-        this.executor = executor;
+    ProcedureThreads(
+            String name, MemberSteps member, ClusterConnections cluster, Scheduler scheduler) {
+        this.name = name;
+        this.member = member;
         this.cluster = cluster;
         this.scheduler = scheduler;
     }
@@ -83,10 +77,10 @@ final class UpgradePort implements ProcedurePort, AutoCloseable {
                     try {
                         return Optional.of(request.send());
                     } catch (IOException | DcsException e) {
-                        LOG.debug("a request of the major upgrade has failed: {}", ErrorText.of(e));
+                        LOG.debug("a request of the {} has failed: {}", name, ErrorText.of(e));
                     } catch (RuntimeException e) {
                         // Without a result, the runner would never end its round.
-                        LOG.error("a request of the major upgrade failed unexpectedly", e);
+                        LOG.error("a request of the {} failed unexpectedly", name, e);
                     }
                     return Optional.empty();
                 },
@@ -100,12 +94,10 @@ final class UpgradePort implements ProcedurePort, AutoCloseable {
                 steps,
                 () -> {
                     try {
-                        return executor.run(UpgradeStep.parse(step.step()), step.arguments());
+                        return member.run(step);
                     } catch (RuntimeException e) {
                         LOG.error(
-                                "step \"{}\" of the major upgrade failed unexpectedly",
-                                step.step(),
-                                e);
+                                "step \"{}\" of the {} failed unexpectedly", step.step(), name, e);
                         return StepResult.failed(ErrorText.of(e), false);
                     }
                 },
@@ -120,7 +112,7 @@ final class UpgradePort implements ProcedurePort, AutoCloseable {
                 scheduler.after(
                         ACTIVITY_INTERVAL,
                         () -> {
-                            request(upgrade::activity, value -> activity = value.orElse(activity));
+                            request(member::activity, value -> activity = value.orElse(activity));
                             sampleActivity();
                         });
     }
@@ -139,13 +131,13 @@ final class UpgradePort implements ProcedurePort, AutoCloseable {
 
     @Override
     public void cancel() {
-        upgrade.cancel();
+        member.cancel();
     }
 
     @Override
     public Map<String, Object> state() {
         try {
-            return UpgradeCodec.write(upgrade.state());
+            return member.state();
         } catch (IOException e) {
             throw new UncheckedIOException(e.getMessage(), e);
         }
@@ -158,7 +150,7 @@ final class UpgradePort implements ProcedurePort, AutoCloseable {
 
     @Override
     public boolean serverRuns() {
-        return upgrade.serverRuns();
+        return member.serverRuns();
     }
 
     /** A step that is cut short here has not failed: the next daemon repeats it. */

@@ -1,4 +1,4 @@
-package io.matriarch.postgres.upgrade;
+package io.matriarch.postgres.os;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -9,7 +9,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Finds the file systems that are mounted inside a directory, including bind mounts. */
-final class MountPoints {
+public final class MountPoints {
     private static final int MOUNT_POINT_FIELD = 4;
 
     /** The kernel writes a space, a tab, a newline and a backslash as an octal escape. */
@@ -17,12 +17,12 @@ final class MountPoints {
 
     private MountPoints() {}
 
-    static List<String> inside(Path directory) throws IOException {
+    public static List<String> inside(Path directory) throws IOException {
         byte[] table = Files.readAllBytes(Path.of("/proc/self/mountinfo"));
         return inside(directory, new String(table, StandardCharsets.UTF_8));
     }
 
-    static List<String> inside(Path directory, String mountinfo) {
+    public static List<String> inside(Path directory, String mountinfo) {
         return mountinfo
                 .lines()
                 .map(line -> unescaped(line.split(" ")[MOUNT_POINT_FIELD]))

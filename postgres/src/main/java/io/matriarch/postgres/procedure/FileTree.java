@@ -1,4 +1,4 @@
-package io.matriarch.postgres.upgrade;
+package io.matriarch.postgres.procedure;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -13,11 +13,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** File operations that survive a power failure, and the links of a data directory. */
-final class FileTree {
+public final class FileTree {
     private FileTree() {}
 
     /** The entries in the order of their names; none if the directory does not exist. */
-    static List<Path> entries(Path directory) throws IOException {
+    public static List<Path> entries(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
             return List.of();
         }
@@ -26,29 +26,29 @@ final class FileTree {
         }
     }
 
-    static String name(Path path) {
+    public static String name(Path path) {
         return path.getFileName().toString();
     }
 
-    static void createPrivate(Path directory) throws IOException {
+    public static void createPrivate(Path directory) throws IOException {
         Files.createDirectory(
                 directory,
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     }
 
-    static void sync(Path path) throws IOException {
+    public static void sync(Path path) throws IOException {
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
             channel.force(true);
         }
     }
 
-    static void rename(Path from, Path to) throws IOException {
+    public static void rename(Path from, Path to) throws IOException {
         Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
         sync(to.getParent());
         sync(from.getParent());
     }
 
-    static void copy(Path from, Path to) throws IOException {
+    public static void copy(Path from, Path to) throws IOException {
         Files.copy(from, to, StandardCopyOption.COPY_ATTRIBUTES);
         for (Path entry : entries(from)) {
             copy(entry, to.resolve(entry.getFileName()));
@@ -57,7 +57,7 @@ final class FileTree {
     }
 
     /** The WAL directory of a data directory, if it is a separate one. */
-    static Optional<Path> separateWal(Path data) throws IOException {
+    public static Optional<Path> separateWal(Path data) throws IOException {
         Path link = data.resolve("pg_wal");
         return Files.isSymbolicLink(link)
                 ? Optional.of(Files.readSymbolicLink(link))
@@ -65,7 +65,7 @@ final class FileTree {
     }
 
     /** The subdirectories that one major version has in the tablespaces of a data directory. */
-    static List<Path> tablespaceDirectories(Path data, int major) throws IOException {
+    public static List<Path> tablespaceDirectories(Path data, int major) throws IOException {
         List<Path> found = new ArrayList<>();
         for (Path link : entries(data.resolve("pg_tblspc"))) {
             entries(link).stream()
@@ -76,11 +76,19 @@ final class FileTree {
     }
 
     /** The size of the files in a directory, without its subdirectories' own entries. */
-    static long size(Path directory) throws IOException {
+    public static long size(Path directory) throws IOException {
         long bytes = 0;
         for (Path entry : entries(directory)) {
             bytes += Files.isDirectory(entry) ? size(entry) : entry.toFile().length();
         }
         return bytes;
+    }
+
+    /** A log file that is opened in the missing data directory creates that directory again. */
+    public static void renameToData(Path directory, Path data) throws IOException {
+        if (Files.exists(data) && !Files.exists(data.resolve("PG_VERSION"))) {
+            rename(data, data.resolveSibling(name(data) + ".stray-" + System.currentTimeMillis()));
+        }
+        rename(directory, data);
     }
 }

@@ -1,4 +1,4 @@
-package io.matriarch.postgres.upgrade;
+package io.matriarch.postgres.procedure;
 
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Lsn;
@@ -22,13 +22,16 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** Starts and stops the member's PostgreSQL while an upgrade holds it back from the HA loop. */
+/** Starts and stops the member's PostgreSQL while a procedure holds it back from the HA loop. */
 public final class HeldServer {
     /** A rollback cancels a start that takes too long. */
-    static final Duration START_LIMIT = Duration.ofDays(1);
+    public static final Duration START_LIMIT = Duration.ofDays(1);
 
     /** How long a standby's replay may stand still before it counts as complete. */
     private static final Duration REPLAY_PATIENCE = Duration.ofSeconds(5);
@@ -36,29 +39,34 @@ public final class HeldServer {
     private static final Duration SHUTDOWN_LIMIT = Duration.ofSeconds(10);
     private static final Duration SLOT_LIMIT = Duration.ofMinutes(2);
 
-    /** Runs an action on the thread of the HA loop's actions, and waits for it. */
-    public interface ActionRunner {
-        ActionResult run(PostgresAction action, Cancellation cancellation);
-    }
+    /**
+     * @param runner runs an action, and waits for it
+     * @param thread the one that runs all actions, also those of the HA loop
+     */
+    public record Actions(
+            BiFunction<PostgresAction, Cancellation, ActionResult> runner, Executor thread) {}
 
+    private final String procedure;
     private final Instance instance;
-    private final ActionRunner actions;
+    private final Actions actions;
     private final Consumer<Settings> configure;
     private final Runnable reload;
     private final AwaitedStandbys awaited;
-    private final UpgradeCluster cluster;
+    private final ProcedureCluster cluster;
 
     /**
      * @param configure applies the dynamic configuration, which the HA loop does not do for a
      *     stopped server
      */
     public HeldServer(
+            String procedure,
             Instance instance,
-            ActionRunner actions,
+            Actions actions,
             Consumer<Settings> configure,
             Runnable reload,
             AwaitedStandbys awaited,
-            UpgradeCluster cluster) {
+            ProcedureCluster cluster) {
+        this.procedure = procedure;
         this.instance = instance;
         this.actions = actions;
         this.configure = configure;
@@ -67,17 +75,32 @@ public final class HeldServer {
         this.cluster = cluster;
     }
 
-    boolean isRunning() {
+    /** An action that the HA loop began before the hold may still start or promote the server. */
+    public void awaitActions(Cancellation cancellation) throws IOException {
+        CompletableFuture<Void> idle = CompletableFuture.runAsync(() -> {}, actions.thread);
+        while (!idle.isDone()) {
+            if (!cancellation.tick()) {
+                throw new IOException("the step was cancelled");
+            }
+        }
+    }
+
+    public boolean isRunning() {
         return instance.postmaster().isPresent();
     }
 
-    Connection connect() throws SQLException {
+    public Connection connect() throws SQLException {
         return Sql.unhurried(Addresses.local(instance.config(), instance.config().superuser()));
     }
 
-    private void run(String verb, PostgresAction action, Cancellation cancellation)
+    public ActionResult attempt(PostgresAction action, Cancellation cancellation) {
+        return actions.runner.apply(action, cancellation);
+    }
+
+    /** Fails unless the action succeeds. */
+    public void run(String verb, PostgresAction action, Cancellation cancellation)
             throws IOException {
-        ActionResult result = actions.run(action, cancellation);
+        ActionResult result = attempt(action, cancellation);
         if (!result.succeeded()) {
             throw new IOException(
                     "could not "
@@ -89,31 +112,31 @@ public final class HeldServer {
         }
     }
 
-    Settings configure() throws IOException {
+    public Settings configure() throws IOException {
         Settings settings = cluster.settings();
         configure.accept(settings);
         return settings;
     }
 
-    void stop(boolean checkpointFirst, Cancellation cancellation) throws IOException {
+    public void stop(boolean checkpointFirst, Cancellation cancellation) throws IOException {
         run(
                 "stop",
                 new PostgresAction.Stop(
-                        StopMode.FAST, checkpointFirst, Optional.empty(), "major upgrade"),
+                        StopMode.FAST, checkpointFirst, Optional.empty(), procedure),
                 cancellation);
     }
 
-    void holdAutovacuum() {
+    public void holdAutovacuum() {
         instance.holdAutovacuum(true);
     }
 
-    void releaseAutovacuum() {
+    public void releaseAutovacuum() {
         instance.holdAutovacuum(false);
         reload.run();
     }
 
     /** Ends a shutdown that has stalled, so that the server can be started again. */
-    void completeShutdown(Cancellation cancellation) throws IOException {
+    public void completeShutdown(Cancellation cancellation) throws IOException {
         if (isRunning()
                 && PostmasterFile.read(instance.dataPath())
                         .filter(file -> file.status().equals("stopping"))
@@ -123,16 +146,16 @@ public final class HeldServer {
     }
 
     /** Uses force if a clean shutdown takes too long. */
-    void stopSoon(Cancellation cancellation) throws IOException {
+    public void stopSoon(Cancellation cancellation) throws IOException {
         run(
                 "stop",
                 new PostgresAction.Stop(
-                        StopMode.FAST, false, Optional.of(SHUTDOWN_LIMIT), "major upgrade"),
+                        StopMode.FAST, false, Optional.of(SHUTDOWN_LIMIT), procedure),
                 cancellation);
     }
 
     /** Waits until this member has the logical slots that a failover needs. */
-    void awaitSlots(Predicate<String> isExpected, Cancellation cancellation)
+    public void awaitSlots(Predicate<String> isExpected, Cancellation cancellation)
             throws IOException, SQLException {
         long end = System.nanoTime() + SLOT_LIMIT.toNanos();
         while (true) {
@@ -153,18 +176,18 @@ public final class HeldServer {
         }
     }
 
-    void startStandby(Cancellation cancellation) throws IOException {
+    public void startStandby(Cancellation cancellation) throws IOException {
         if (!isRunning()) {
             configure();
             run(
                     "start",
-                    new PostgresAction.StartStandby(Optional.empty(), START_LIMIT, "major upgrade"),
+                    new PostgresAction.StartStandby(Optional.empty(), START_LIMIT, procedure),
                     cancellation);
         }
     }
 
     /** Starts or promotes the server, after the DCS has been prepared for it. */
-    void becomePrimary(Duration startLimit, Cancellation cancellation) throws IOException {
+    public void becomePrimary(Duration startLimit, Cancellation cancellation) throws IOException {
         boolean standby = instance.directory().standbyConfigured();
         if (isRunning() && !standby) {
             return;
@@ -188,11 +211,11 @@ public final class HeldServer {
     }
 
     /** Call this before the member is released. */
-    void awaitHaLoop() throws IOException {
+    public void awaitHaLoop() throws IOException {
         cluster.awaitHaLoop(ControlFile.head(instance).map(ControlFile.Head::systemId));
     }
 
-    ControlFile.Head control() throws IOException {
+    public ControlFile.Head control() throws IOException {
         return ControlFile.head(instance)
                 .orElseThrow(
                         () ->
@@ -200,15 +223,18 @@ public final class HeldServer {
                                         "could not read pg_control in " + instance.dataPath()));
     }
 
-    /** Waits until the standby has replayed the record at this location, or makes no progress. */
-    void awaitReplay(Lsn record, Cancellation cancellation) throws SQLException {
+    /**
+     * Waits until the standby has replayed the record at this location, and returns false if it
+     * makes no progress.
+     */
+    public boolean awaitReplay(Lsn record, Cancellation cancellation) throws SQLException {
         try (Connection server = connect()) {
             Lsn replayed = Lsn.ZERO;
             long movedAt = System.nanoTime();
             do {
                 Lsn now =
                         Lsn.parse(
-                                ServerProfile.column(
+                                Sql.column(
                                                 server,
                                                 "SELECT coalesce(pg_catalog.pg_last_wal_replay_lsn(), '0/0')")
                                         .get(0));
@@ -217,6 +243,7 @@ public final class HeldServer {
             } while (!replayed.after(record)
                     && System.nanoTime() - movedAt < REPLAY_PATIENCE.toNanos()
                     && cancellation.tick());
+            return replayed.after(record);
         }
     }
 
@@ -225,7 +252,7 @@ public final class HeldServer {
      *
      * @param systemId accepts the system identifier of the cluster that replaces the data
      */
-    void deleteData(Predicate<String> systemId) throws IOException {
+    public void deleteData(Predicate<String> systemId) throws IOException {
         ClusterView view = cluster.read();
         boolean hasSource =
                 view.systemId().filter(systemId).isPresent()

@@ -7,16 +7,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** {@code POST /upgrade}. */
-final class UpgradeEndpoint implements Endpoint {
+/** {@code POST /upgrade} or {@code POST /restore}. */
+final class ProcedureEndpoint implements Endpoint {
+    private final String procedure;
     private final Supplier<RestApiConfig> config;
-    private volatile Optional<UpgradeSteps> steps = Optional.empty();
+    private volatile Optional<ProcedureRequests> steps = Optional.empty();
 
-    UpgradeEndpoint(Supplier<RestApiConfig> config) {
+    ProcedureEndpoint(String procedure, Supplier<RestApiConfig> config) {
+        this.procedure = procedure;
         this.config = config;
     }
 
-    void use(UpgradeSteps member) {
+    void use(ProcedureRequests member) {
         steps = Optional.of(member);
     }
 
@@ -26,13 +28,15 @@ final class UpgradeEndpoint implements Endpoint {
         if (config.get().username().isEmpty() && !request.verifiedClient()) {
             return text(
                     403,
-                    "a major upgrade needs a REST API with authentication; set restapi.authentication, or use client certificates");
+                    "a "
+                            + procedure
+                            + " needs a REST API with authentication; set restapi.authentication, or use client certificates");
         }
         RequestBody body = RequestBody.required(request);
         if (body.refusal().isPresent()) {
             return CompletableFuture.completedFuture(body.refusal().get());
         }
-        return steps.map(member -> member.run(body.object()).thenApply(UpgradeEndpoint::response))
+        return steps.map(member -> member.run(body.object()).thenApply(ProcedureEndpoint::response))
                 .orElseGet(() -> text(503, "the daemon is starting"));
     }
 
@@ -43,11 +47,9 @@ final class UpgradeEndpoint implements Endpoint {
     /** Tells the operator at once what the member would refuse to do anyway. */
     Endpoint unlessHeld(Endpoint endpoint) {
         return request ->
-                steps.filter(UpgradeSteps::isHeld).isPresent()
-                        ? text(
-                                409,
-                                "a major upgrade is in progress on this member; finish it or roll it back with matriarchctl upgrade")
-                        : endpoint.answer(request);
+                steps.flatMap(ProcedureRequests::hold)
+                        .map(reason -> text(409, reason))
+                        .orElseGet(() -> endpoint.answer(request));
     }
 
     private static CompletionStage<Response> text(int status, String body) {

@@ -1,0 +1,71 @@
+package io.matriarch.cli.maintenance;
+
+import io.matriarch.cli.client.ApiAnswer;
+import io.matriarch.cli.client.ApiException;
+import io.matriarch.cli.client.AtOnce;
+import io.matriarch.cli.client.MemberApi;
+import io.matriarch.engine.codec.Json;
+import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.Member;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * Requests to the members' route for a procedure. A request that fails throws {@link StepFailure}.
+ *
+ * @param route such as {@code /upgrade}
+ */
+public record ProcedureApi(MemberApi api, ClusterView view, String route) {
+    /** One member's JSON, or why there is none. */
+    public record Response(String member, Map<String, Object> json, Optional<String> failure) {}
+
+    public static List<Response> ask(
+            List<String> members, Function<String, Map<String, Object>> request) {
+        return AtOnce.ask(
+                members,
+                name -> {
+                    try {
+                        return new Response(name, request.apply(name), Optional.empty());
+                    } catch (StepFailure e) {
+                        return new Response(name, Map.of(), Optional.of(e.getMessage()));
+                    }
+                });
+    }
+
+    public List<Response> progress(List<String> members) {
+        return ask(members, name -> post(name, "progress", Map.of(), MemberApi.SHORT));
+    }
+
+    public Map<String, Object> post(
+            String member, String step, Map<String, Object> arguments, Duration limit) {
+        Map<String, Object> body = new HashMap<>(arguments);
+        body.put("step", step);
+        ApiAnswer answer = send(member, "POST", route, body, limit);
+        if (answer.status() == 501 || answer.body().startsWith("unknown step")) {
+            throw new StepFailure(
+                    member + ": it runs Patroni or an older Matriarch; update it first");
+        }
+        if (answer.status() != 200) {
+            throw new StepFailure(member + ": " + answer.text());
+        }
+        return Json.object(answer.body());
+    }
+
+    public ApiAnswer send(
+            String member, String method, String path, Map<String, Object> body, Duration limit) {
+        try {
+            return api.send(
+                    view.members().getOrDefault(member, Member.named(member)),
+                    method,
+                    path,
+                    Optional.of(body),
+                    limit);
+        } catch (ApiException e) {
+            throw new StepFailure(member + ": " + e.getMessage(), e);
+        }
+    }
+}

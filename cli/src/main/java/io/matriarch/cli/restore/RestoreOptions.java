@@ -1,0 +1,30 @@
+package io.matriarch.cli.restore;
+
+import io.matriarch.engine.restore.RestoreTarget;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The command line of {@code matriarchctl restore}.
+ *
+ * @param relative the target was given relative to now, so it moves if the command is repeated
+ * @param member the operator's choice of the restoring member
+ */
+public record RestoreOptions(
+        Action action,
+        Optional<RestoreTarget> target,
+        boolean relative,
+        Optional<String> member,
+        List<String> skipped) {
+    /** What the operator asks for. */
+    public enum Action {
+        RECOVER,
+        PROMOTE,
+        ROLLBACK,
+        DISCARD,
+        FINISH,
+        ABANDON,
+        TEST,
+        END_TEST
+    }
+}

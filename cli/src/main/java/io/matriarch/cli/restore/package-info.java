@@ -1,0 +1,2 @@
+/** {@code matriarchctl restore}: plans a restore, and gives the daemons the order. */
+package io.matriarch.cli.restore;

@@ -1,0 +1,57 @@
+package io.matriarch.daemon.wiring;
+
+import io.matriarch.engine.codec.ClusterStore;
+import io.matriarch.engine.codec.Fields;
+import io.matriarch.engine.codec.MaintenanceRunCodec;
+import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.Lsn;
+import io.matriarch.engine.port.MemberControl;
+import io.matriarch.engine.rest.RestClient;
+import io.matriarch.postgres.restore.RestoreCluster;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** What only a restore needs from the DCS and the other members. */
+final class RestoreConnections extends ClusterConnections implements RestoreCluster {
+    private static final Duration ARCHIVE_LIMIT = Duration.ofSeconds(90);
+
+    RestoreConnections(MemberControl member, ClusterStore store, Supplier<RestClient> client) {
+        super("/restore", member, store, client);
+    }
+
+    @Override
+    public Lsn archiveWal(String leader) throws IOException {
+        return Lsn.parse(
+                new Fields(request(leader, Map.of("step", "archive"), ARCHIVE_LIMIT))
+                        .required("position"));
+    }
+
+    @Override
+    public void replaceSettings(Map<String, Object> settings) throws IOException {
+        Map<String, Object> wanted = new LinkedHashMap<>(settings);
+        wanted.put("pause", true);
+        retry(
+                () -> {
+                    ClusterView view = store.read();
+                    return writeConfig(
+                                    view,
+                                    MaintenanceRunCodec.keepingRun(
+                                            view.config().orElse(Map.of()), wanted))
+                            ? Optional.empty()
+                            : Optional.of("the config key keeps changing");
+                });
+        retry(
+                () -> {
+                    member.wake();
+                    return MaintenanceRunCodec.without(member.report().settings().document())
+                                    .equals(wanted)
+                            ? Optional.empty()
+                            : Optional.of(
+                                    "the HA loop has not accepted the dynamic configuration of the backup");
+                });
+    }
+}

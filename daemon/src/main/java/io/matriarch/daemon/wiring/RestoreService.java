@@ -1,0 +1,66 @@
+package io.matriarch.daemon.wiring;
+
+import io.matriarch.engine.codec.Fields;
+import io.matriarch.engine.config.RestoreConfig;
+import io.matriarch.engine.port.MemberControl.Reply;
+import io.matriarch.engine.port.Scheduler;
+import io.matriarch.engine.restore.RestoreProcedure;
+import io.matriarch.engine.restore.RestoreTarget;
+import io.matriarch.postgres.LocalProcedures;
+import io.matriarch.postgres.restore.MemberRestore;
+import java.io.IOException;
+import java.sql.SQLException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/** This member's part in a restore: the runner, and {@code POST /restore}. */
+final class RestoreService extends ProcedureService {
+    private final MemberRestore restore;
+
+    RestoreService(
+            LocalProcedures local,
+            RestoreConnections cluster,
+            Scheduler scheduler,
+            Supplier<Optional<RestoreConfig>> config) {
+        this(local.restore(cluster, config), local, cluster, scheduler);
+    }
+
+    private RestoreService(
+            MemberRestore restore,
+            LocalProcedures local,
+            RestoreConnections cluster,
+            Scheduler scheduler) {
+        super(
+                new RestoreProcedure(),
+                new RestoreStepExecutor(restore, cluster.member),
+                local,
+                cluster,
+                scheduler);
+        this.restore = restore;
+    }
+
+    @Override
+    public CompletionStage<Reply> run(Map<String, Object> request) {
+        return "progress".equals(request.get("step"))
+                ? progress(request)
+                : reply(port.requests, () -> query(new Fields(request)));
+    }
+
+    private Map<String, Object> query(Fields request) throws IOException, SQLException {
+        return switch (request.required("step")) {
+            case "check" ->
+                    Map.of(
+                            "source",
+                            restore.check(
+                                    RestoreTarget.of(request.child("target")),
+                                    request.truthy("promote")));
+            case "archive" -> Map.of("position", restore.archiveWal().toString());
+            case "commits" -> Map.of("summary", restore.commitsSince(request.integer("timeline")));
+            default ->
+                    throw new IllegalArgumentException(
+                            "unknown step \"" + request.required("step") + "\"");
+        };
+    }
+}

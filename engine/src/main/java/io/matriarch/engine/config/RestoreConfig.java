@@ -1,0 +1,32 @@
+package io.matriarch.engine.config;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The section {@code restore}: how this member reads backups.
+ *
+ * @param command the tool with its global options, or the operator's own command
+ * @param name pgBackRest's stanza or Barman's server
+ * @param options more words for the tool's restore command
+ * @param restoreCommand replaces the tool's command for reading a WAL file
+ */
+public record RestoreConfig(
+        Tool tool,
+        String command,
+        Optional<String> name,
+        List<String> options,
+        Optional<String> restoreCommand) {
+    /** The backup tool. */
+    public enum Tool {
+        PGBACKREST,
+        BARMAN,
+        COMMAND
+    }
+
+    /** A command may contain a password. */
+    @Override
+    public String toString() {
+        return "RestoreConfig[" + tool + "]";
+    }
+}

@@ -1,0 +1,96 @@
+package io.matriarch.engine.restore;
+
+import io.matriarch.engine.procedure.Directive;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The steps of {@code --promote} and {@code --rollback}, which differ only in the incoming data.
+ */
+final class CutoverSteps {
+    private CutoverSteps() {}
+
+    /** Empty if this member waits. */
+    static Optional<Directive> next(RestoreFacts f) {
+        boolean isHost = f.me().equals(f.host());
+        return switch (f.cutover().stage()) {
+            case PLANNED -> isHost ? prepare(f) : Optional.empty();
+            case PAUSED -> f.firstOpen(RestoreStep.HOLD).or(() -> stop(f, isHost));
+            case COMMITTED -> isHost ? start(f) : Optional.empty();
+            case RESUMED ->
+                    isHost
+                                    || f.hasDone(f.me(), RestoreStep.REJOIN)
+                                    || f.hasDone(f.me(), RestoreStep.RELEASE)
+                            ? Optional.empty()
+                            : rejoin(f);
+        };
+    }
+
+    private static Optional<Directive> prepare(RestoreFacts f) {
+        return RestoreProcedure.recover(f)
+                .or(() -> f.firstOpen(RestoreStep.PREPARE))
+                .or(
+                        () ->
+                                Optional.of(
+                                                f.record(f.cutover().in(Cutover.Stage.PAUSED))
+                                                        .pausing(true))
+                                        .filter(any -> f.raw().unreachable().isEmpty()));
+    }
+
+    /** Once all members are held, none can be promoted, so their states name every primary. */
+    private static Optional<Directive> stop(RestoreFacts f, boolean isHost) {
+        if (!f.allAreHeld()) {
+            return Optional.empty();
+        }
+        boolean stopped = f.hasDone(f.me(), RestoreStep.STOP);
+        if (f.primaries().contains(f.me()) && !stopped) {
+            return Optional.of(f.run(RestoreStep.STOP));
+        }
+        if (!isHost
+                || !f.primaries().stream().allMatch(name -> f.hasDone(name, RestoreStep.STOP))) {
+            return Optional.empty();
+        }
+        if (stopped) {
+            return Optional.of(f.record(f.cutover().committed()));
+        }
+        Map<String, Object> arguments = new LinkedHashMap<>();
+        if (f.order().needsAllCommits()) {
+            arguments.put(
+                    "checkpoint",
+                    f.states().get(f.primaries().get(0)).checkpoint().orElseThrow().toString());
+        }
+        return Optional.of(f.run(RestoreStep.STOP, arguments));
+    }
+
+    private static Optional<Directive> start(RestoreFacts f) {
+        if (!f.hasDone(f.me(), RestoreStep.SWITCH)) {
+            return Optional.of(
+                    f.run(RestoreStep.SWITCH, Map.of("highest_timeline", f.highestTimeline())));
+        }
+        int timeline = f.states().get(f.me()).timeline();
+        if (f.isReleased(f.me())) {
+            return Optional.of(f.record(f.cutover().resumedOn(timeline)).pausing(false));
+        }
+        if (!f.hasDone(f.me(), RestoreStep.START) || !f.raw().serverRuns()) {
+            return Optional.of(f.run(RestoreStep.START));
+        }
+        if (f.leaderSince(timeline).filter(f.me()::equals).isEmpty()) {
+            return Optional.empty();
+        }
+        // No election may run before the DCS shows that the old timeline has been given up.
+        return f.raw().view().timeline() == timeline
+                ? f.firstOpen(RestoreStep.RESUME_POOLERS, RestoreStep.RELEASE)
+                : f.firstOpen(RestoreStep.RESUME_POOLERS);
+    }
+
+    /** A member keeps its data until there is a primary to replace it from. */
+    static Optional<Directive> rejoin(RestoreFacts f) {
+        return f.leaderSince(f.cutover().timeline())
+                .map(
+                        leader ->
+                                leader.equals(f.me())
+                                        ? f.run(RestoreStep.RELEASE)
+                                        : f.run(RestoreStep.REJOIN, Map.of("leader", leader)));
+    }
+}

@@ -1,0 +1,86 @@
+package io.matriarch.postgres;
+
+import io.matriarch.engine.config.RestoreConfig;
+import io.matriarch.engine.model.MaintenanceRun;
+import io.matriarch.engine.port.ActionResult;
+import io.matriarch.postgres.os.Cancellation;
+import io.matriarch.postgres.procedure.HeldServer;
+import io.matriarch.postgres.procedure.ProcedureCluster;
+import io.matriarch.postgres.restore.BackupGuard;
+import io.matriarch.postgres.restore.MemberRestore;
+import io.matriarch.postgres.restore.RestoreCluster;
+import io.matriarch.postgres.restore.RestoreDirectory;
+import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.upgrade.MemberUpgrade;
+import io.matriarch.postgres.upgrade.UpgradeCluster;
+import io.matriarch.postgres.upgrade.UpgradeDirectory;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
+
+/** This member's part in the procedures that can keep the HA loop from acting on PostgreSQL. */
+public final class LocalProcedures {
+    private final Instance instance;
+    private final BiFunction<String, ProcedureCluster, HeldServer> servers;
+    private final Executor threads;
+    private final UpgradeDirectory upgrade;
+    private final RestoreDirectory restore;
+    private volatile Optional<BackupGuard> backups = Optional.empty();
+
+    LocalProcedures(
+            Instance instance,
+            BiFunction<String, ProcedureCluster, HeldServer> servers,
+            Executor threads) {
+        this.instance = instance;
+        this.servers = servers;
+        this.threads = threads;
+        this.upgrade = new UpgradeDirectory(instance);
+        this.restore = new RestoreDirectory(instance);
+    }
+
+    /** Reads no disk. */
+    public boolean isHeld() {
+        return upgrade.isHeld() || restore.isHeld();
+    }
+
+    /** Says which procedure holds the member, and how to end that. */
+    public Optional<String> hold() {
+        return isHeld()
+                ? Optional.of(
+                        "a %s is in progress on this member; finish it or roll it back with matriarchctl %s"
+                                .formatted(
+                                        upgrade.isHeld()
+                                                ? MaintenanceRun.MAJOR_UPGRADE
+                                                : MaintenanceRun.RESTORE,
+                                        upgrade.isHeld() ? "upgrade" : "restore"))
+                : Optional.empty();
+    }
+
+    /** The wait keeps the HA loop from requesting the action again in a busy loop. */
+    ActionResult refuse(Cancellation cancellation) {
+        ActionResult refusal =
+                hold().<ActionResult>map(ActionResult.Failed::new)
+                        .orElseGet(ActionResult.Cancelled::new);
+        cancellation.pause(Duration.ofSeconds(1));
+        return refusal;
+    }
+
+    /** Call once. */
+    public MemberUpgrade upgrade(UpgradeCluster cluster) {
+        return new MemberUpgrade(
+                instance, upgrade, servers.apply(MaintenanceRun.MAJOR_UPGRADE, cluster), cluster);
+    }
+
+    /** Call once, before the HA loop starts. */
+    public MemberRestore restore(RestoreCluster cluster, Supplier<Optional<RestoreConfig>> config) {
+        backups = Optional.of(new BackupGuard(instance, config, threads));
+        return new MemberRestore(
+                instance, restore, servers.apply(MaintenanceRun.RESTORE, cluster), cluster, config);
+    }
+
+    Optional<String> objectionToBootstrap() {
+        return backups.flatMap(BackupGuard::objection);
+    }
+}

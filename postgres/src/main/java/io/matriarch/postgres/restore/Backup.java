@@ -1,0 +1,65 @@
+package io.matriarch.postgres.restore;
+
+import io.matriarch.engine.codec.Fields;
+import io.matriarch.engine.model.Lsn;
+import io.matriarch.engine.restore.RestoreTarget;
+import io.matriarch.postgres.server.WalDirectory;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * A base backup, as the tool lists it.
+ *
+ * @param systemId empty if the tool does not show it
+ * @param end where it becomes consistent
+ * @param tablespaces by OID
+ */
+record Backup(
+        String label,
+        Instant finishedAt,
+        int major,
+        Optional<String> systemId,
+        int timeline,
+        Lsn end,
+        long bytes,
+        Map<String, Tablespace> tablespaces) {
+    record Tablespace(String name, Path location) {}
+
+    static Map<String, Tablespace> tablespaces(List<Fields> list, String locationKey) {
+        Map<String, Tablespace> found = new TreeMap<>();
+        list.forEach(
+                entry ->
+                        found.put(
+                                entry.required("oid"),
+                                new Tablespace(
+                                        entry.required("name"),
+                                        Path.of(entry.required(locationKey)))));
+        return found;
+    }
+
+    /** Why this backup cannot reach the target along these timelines. */
+    Optional<String> objection(RestoreTarget target, WalDirectory.Timeline branch) {
+        if (target.time().filter(time -> time.toInstant().isBefore(finishedAt)).isPresent()
+                || target.lsn().filter(end::after).isPresent()) {
+            return Optional.of(
+                    "it was finished after the target, at %s (LSN %s)"
+                            .formatted(target.show(finishedAt), end));
+        }
+        boolean onBranch =
+                timeline == branch.number()
+                        || branch.history().stream()
+                                .anyMatch(
+                                        line ->
+                                                line.timeline() == timeline
+                                                        && !end.after(line.switchedAt()));
+        return onBranch
+                ? Optional.empty()
+                : Optional.of(
+                        "it is not in the history of timeline %d; use --timeline %d to restore it"
+                                .formatted(branch.number(), timeline));
+    }
+}

@@ -1,0 +1,73 @@
+package io.matriarch.postgres.restore;
+
+import io.matriarch.engine.config.RestoreConfig;
+import io.matriarch.engine.restore.RestoreTarget;
+import io.matriarch.postgres.os.ShellWords;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** A backup tool. It only copies files: Matriarch chooses the backup and runs the recovery. */
+interface BackupTool {
+    /** The complete backups, newest first. Empty if the tool cannot list them. */
+    Optional<List<String>> labels() throws IOException;
+
+    Backup describe(String label) throws IOException;
+
+    /**
+     * What to restore, and where.
+     *
+     * @param backup empty if the tool cannot list its backups
+     * @param tablespaces an empty directory for each OID
+     * @param scratch an empty directory for anything else
+     */
+    record Job(
+            Optional<Backup> backup,
+            RestoreTarget target,
+            Path data,
+            Map<String, Path> tablespaces,
+            Path scratch) {}
+
+    void restore(Job job, RestorePrograms.Watch watch) throws IOException;
+
+    /** The restore_command for a server in this data directory. */
+    String restoreCommand(Path data) throws IOException;
+
+    /** A higher exit code of that command is an error. The default is as in PostgreSQL. */
+    default int lastNotFoundCode() {
+        return 125;
+    }
+
+    /** Reads a history file from the archive that has this backup. It needs no data directory. */
+    Optional<String> history(Optional<Backup> backup, int timeline) throws IOException;
+
+    static BackupTool of(RestoreConfig config, RestorePrograms programs) {
+        String name = config.name().orElse(programs.instance().setup().scope());
+        return switch (config.tool()) {
+            case PGBACKREST -> new PgBackRest(config, name, programs);
+            case BARMAN -> new Barman(config, name, programs);
+            case COMMAND -> new CustomTool(config, programs);
+        };
+    }
+
+    /** The configured command, followed by these arguments. */
+    static List<String> words(RestoreConfig config, List<String> arguments) {
+        List<String> words = new ArrayList<>(ShellWords.split(config.command()));
+        // ssh passes the arguments to another shell.
+        boolean remote = Path.of(words.get(0)).endsWith("ssh");
+        arguments.forEach(word -> words.add(remote ? ShellWords.quote(word) : word));
+        return words;
+    }
+
+    /** These words as a part of a restore_command. */
+    static String commandLine(List<String> words) {
+        return words.stream()
+                .map(ShellWords::quote)
+                .collect(Collectors.joining(" "))
+                .replace("%", "%%");
+    }
+}

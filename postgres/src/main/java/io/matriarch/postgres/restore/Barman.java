@@ -1,0 +1,108 @@
+package io.matriarch.postgres.restore;
+
+import io.matriarch.engine.codec.Fields;
+import io.matriarch.engine.codec.Json;
+import io.matriarch.engine.config.RestoreConfig;
+import io.matriarch.engine.model.Lsn;
+import io.matriarch.postgres.procedure.FileTree;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.OffsetDateTime;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Calls Barman, on this node or through ssh. */
+record Barman(RestoreConfig config, String server, RestorePrograms programs) implements BackupTool {
+    private static final int VERSIONS_PER_MAJOR = 10_000;
+
+    private Fields query(String... arguments) throws IOException {
+        return new Fields(
+                Json.object(
+                        programs.query(
+                                BackupTool.words(
+                                        config,
+                                        Stream.concat(Stream.of("-f", "json"), Stream.of(arguments))
+                                                .toList()))));
+    }
+
+    @Override
+    public Optional<List<String>> labels() throws IOException {
+        return Optional.of(
+                query("list-backup", server).children(server).stream()
+                        .filter(backup -> backup.required("status").equals("DONE"))
+                        .map(backup -> backup.required("backup_id"))
+                        .sorted(Comparator.reverseOrder())
+                        .toList());
+    }
+
+    @Override
+    public Backup describe(String label) throws IOException {
+        Fields backup = query("show-backup", server, label).child(server);
+        Fields base = backup.child("base_backup_information");
+        long bytes =
+                base.number("disk_usage_bytes")
+                        .or(() -> base.number("backup_size_bytes"))
+                        .orElse(0L);
+        return new Backup(
+                label,
+                OffsetDateTime.parse(base.required("end_time").replace(' ', 'T')).toInstant(),
+                backup.integer("postgresql_version") / VERSIONS_PER_MAJOR,
+                backup.text("system_id"),
+                base.integer("timeline"),
+                Lsn.parse(base.required("end_lsn")),
+                bytes,
+                Backup.tablespaces(backup.children("tablespaces"), "location"));
+    }
+
+    @Override
+    public void restore(Job job, RestorePrograms.Watch watch) throws IOException {
+        Backup backup = job.backup().orElseThrow();
+        // Without --get-wal, Barman would copy all later WAL too.
+        List<String> arguments = new ArrayList<>(List.of("recover", "--get-wal"));
+        for (Map.Entry<String, Backup.Tablespace> entry : backup.tablespaces().entrySet()) {
+            String name = entry.getValue().name();
+            if (name.contains(":")) {
+                throw new IOException(
+                        "Barman cannot relocate tablespace \""
+                                + name
+                                + "\", because its name has a colon");
+            }
+            arguments.add("--tablespace=" + name + ":" + job.tablespaces().get(entry.getKey()));
+        }
+        arguments.addAll(config.options());
+        arguments.addAll(List.of(server, backup.label(), job.data().toString()));
+        programs.run(BackupTool.words(config, arguments), Map.of(), watch);
+        // Barman turns archive_command off, and keeps the original files.
+        for (String name : List.of("postgresql.conf", "postgresql.auto.conf")) {
+            if (Files.exists(job.data().resolve(name + ".origin"))) {
+                FileTree.rename(job.data().resolve(name + ".origin"), job.data().resolve(name));
+            }
+        }
+    }
+
+    @Override
+    public String restoreCommand(Path data) {
+        return walCommand();
+    }
+
+    private String walCommand() {
+        return config.restoreCommand()
+                .orElseGet(
+                        () ->
+                                BackupTool.commandLine(
+                                                BackupTool.words(
+                                                        config,
+                                                        List.of("get-wal", "--partial", server)))
+                                        + " %f > %p");
+    }
+
+    @Override
+    public Optional<String> history(Optional<Backup> backup, int timeline) throws IOException {
+        return new ArchiveProbe(programs, walCommand(), lastNotFoundCode()).history(timeline);
+    }
+}

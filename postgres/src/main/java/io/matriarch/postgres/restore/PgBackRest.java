@@ -1,0 +1,185 @@
+package io.matriarch.postgres.restore;
+
+import io.matriarch.engine.codec.Fields;
+import io.matriarch.engine.codec.Json;
+import io.matriarch.engine.config.RestoreConfig;
+import io.matriarch.engine.model.Lsn;
+import io.matriarch.postgres.server.HistoryFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Calls pgBackRest. */
+final class PgBackRest implements BackupTool {
+    /** The status codes of {@code info} for a repository that could be read. */
+    private static final int LAST_READABLE_STATUS = 5;
+
+    /**
+     * Options in pgbackrest.conf could otherwise send files to live directories, or leave some out.
+     */
+    private static final List<String> ISOLATION =
+            List.of(
+                    "--type=immediate",
+                    "--no-delta",
+                    "--no-link-all",
+                    "--reset-link-map",
+                    "--reset-db-include",
+                    "--reset-db-exclude",
+                    "--reset-recovery-option",
+                    "--archive-mode=preserve");
+
+    private final RestoreConfig config;
+    private final String stanza;
+    private final RestorePrograms programs;
+    private final Map<String, Archive> archives = new HashMap<>();
+
+    /** Where the WAL of a backup is. */
+    private record Archive(int repository, String id) {}
+
+    PgBackRest(RestoreConfig config, String stanza, RestorePrograms programs) {
+        this.config = config;
+        this.stanza = stanza;
+        this.programs = programs;
+    }
+
+    private List<String> words(String... arguments) {
+        return BackupTool.words(
+                config,
+                Stream.concat(Stream.of("--stanza=" + stanza), Stream.of(arguments)).toList());
+    }
+
+    private Fields info(String... options) throws IOException {
+        List<String> words = words("info", "--output=json", "--log-level-console=error");
+        words.addAll(List.of(options));
+        return new Fields(Json.objects(programs.query(words)).get(0));
+    }
+
+    @Override
+    public Optional<List<String>> labels() throws IOException {
+        Fields info = info();
+        for (Fields repository : info.children("repo")) {
+            Fields status = repository.child("status");
+            if (status.integer("code") > LAST_READABLE_STATUS
+                    && info.children("backup").isEmpty()) {
+                throw new IOException(
+                        "pgBackRest could not read its repository: "
+                                + RestorePrograms.excerpt(status.required("message")));
+            }
+        }
+        return Optional.of(
+                info.children("backup").stream()
+                        .sorted(Comparator.comparing(PgBackRest::finishedAt).reversed())
+                        .map(backup -> backup.required("label"))
+                        .toList());
+    }
+
+    /** pgBackRest rounds the time down to a second. */
+    private static Instant finishedAt(Fields backup) {
+        return Instant.ofEpochSecond(Long.parseLong(backup.child("timestamp").required("stop")));
+    }
+
+    @Override
+    public Backup describe(String label) throws IOException {
+        Fields info = info("--set=" + label);
+        Fields backup =
+                info.children("backup").stream()
+                        .findFirst()
+                        .orElseThrow(() -> new IOException("backup " + label + " has expired"));
+        Fields key = backup.child("database");
+        Fields database =
+                info.children("db").stream()
+                        .filter(
+                                it ->
+                                        it.integer("id") == key.integer("id")
+                                                && it.integer("repo-key")
+                                                        == key.integer("repo-key"))
+                        .findFirst()
+                        .orElseThrow();
+        archives.put(
+                label,
+                new Archive(
+                        key.integer("repo-key"),
+                        database.required("version") + "-" + key.integer("id")));
+        int timeline =
+                backup.child("archive")
+                        .text("stop")
+                        .map(name -> Integer.parseInt(name.substring(0, 8), 16))
+                        .orElse(1);
+        return new Backup(
+                label,
+                finishedAt(backup),
+                database.integer("version"),
+                database.text("system-id"),
+                timeline,
+                backup.child("lsn").text("stop").map(Lsn::parse).orElse(Lsn.ZERO),
+                backup.child("info").number("size").orElse(0L),
+                Backup.tablespaces(backup.children("tablespace"), "destination"));
+    }
+
+    @Override
+    public void restore(Job job, RestorePrograms.Watch watch) throws IOException {
+        String label = job.backup().orElseThrow().label();
+        List<String> words =
+                words(
+                        "restore",
+                        "--pg1-path=" + job.data(),
+                        "--set=" + label,
+                        "--repo=" + archives.get(label).repository,
+                        "--spool-path=" + job.scratch().resolve("spool"),
+                        "--tablespace-map-all=" + job.scratch());
+        words.addAll(ISOLATION);
+        job.tablespaces().forEach((oid, path) -> words.add("--tablespace-map=" + oid + "=" + path));
+        if (job.tablespaces().isEmpty()) {
+            words.add("--reset-tablespace-map");
+        }
+        words.addAll(config.options());
+        programs.run(words, Map.of(), watch);
+    }
+
+    /** The asynchronous mode would share its spool directory with the member's own server. */
+    @Override
+    public String restoreCommand(Path data) {
+        return config.restoreCommand()
+                .orElseGet(
+                        () ->
+                                BackupTool.commandLine(
+                                                words(
+                                                        "--pg1-path=" + data,
+                                                        "--no-archive-async",
+                                                        "archive-get"))
+                                        + " %f %p");
+    }
+
+    @Override
+    public Optional<String> history(Optional<Backup> backup, int timeline) throws IOException {
+        Archive archive = archives.get(backup.orElseThrow().label());
+        RestorePrograms.Output file =
+                programs.attempt(
+                        words(
+                                "repo-get",
+                                "--ignore-missing",
+                                "--log-level-console=error",
+                                "--repo=" + archive.repository,
+                                "archive/%s/%s/%s"
+                                        .formatted(
+                                                stanza, archive.id, HistoryFile.name(timeline))));
+        if (file.result().code() > 1) {
+            throw RestorePrograms.failure(
+                    "pgbackrest repo-get",
+                    file.result().code(),
+                    file.output() + file.result().output());
+        }
+        return Optional.of(file.output()).filter(any -> file.result().ok());
+    }
+
+    @Override
+    public int lastNotFoundCode() {
+        return 1;
+    }
+}

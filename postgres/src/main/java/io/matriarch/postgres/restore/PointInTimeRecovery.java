@@ -1,0 +1,164 @@
+package io.matriarch.postgres.restore;
+
+import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.Lsn;
+import io.matriarch.engine.model.Member;
+import io.matriarch.engine.restore.DataSet;
+import io.matriarch.engine.restore.RestoreOrder;
+import io.matriarch.engine.restore.RestoreTarget;
+import io.matriarch.postgres.procedure.FileTree;
+import io.matriarch.postgres.server.DataDirectory;
+import io.matriarch.spi.ErrorText;
+import java.io.IOException;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+
+/** The steps that bring the restored server to its target, while the cluster keeps serving. */
+record PointInTimeRecovery(
+        BackupFetch backups, SideServer server, RestoreCluster cluster, List<String> warnings) {
+    private RestoreDirectory directory() {
+        return server.directory();
+    }
+
+    void fetch(RestoreOrder order) throws IOException {
+        if (!new DataSwitch(directory()).settle().equals(Optional.of(DataSet.PREVIOUS))) {
+            throw new IOException("the restored data has been promoted; end that restore first");
+        }
+        RestoreTarget target = order.target();
+        // The end of the archive moves on, but --promote must get the data that the operator has
+        // seen.
+        boolean moves =
+                target.kind() == RestoreTarget.Kind.END
+                        && order.origin() != RestoreOrder.Origin.FOLLOW_UP;
+        boolean reached =
+                RestoredCopy.read(directory())
+                        .filter(copy -> copy.target().equals(target) && copy.position().isPresent())
+                        .isPresent();
+        if (moves || !reached || !new DataDirectory(server.data()).standbyConfigured()) {
+            server.kill();
+            backups.ensure(target);
+        }
+    }
+
+    /** Returns the text that tells the operator how to reach the server. */
+    String replay(RestoreTarget target) throws IOException, SQLException {
+        try {
+            WalReplay.Status status =
+                    RestoredCopy.require(directory()).position().isPresent()
+                            ? resume()
+                            : reach(target);
+            String locks = locks(status).map(it -> "\n" + it.warning()).orElse("");
+            return "The restored server is paused %s. To read from it, run on %s as user %s:\n  psql %s%s"
+                    .formatted(
+                            WalReplay.describe(target, status),
+                            server.programs().instance().setup().memberName(),
+                            System.getProperty("user.name"),
+                            server.clientOptions(),
+                            locks);
+        } catch (IOException | SQLException e) {
+            server.kill();
+            if (e instanceof DiskWatch.DiskFull) {
+                BackupFetch.delete(directory());
+            }
+            throw e;
+        }
+    }
+
+    /** Brings the server back to where it had paused. */
+    WalReplay.Status resume() throws IOException, SQLException {
+        RestoredCopy copy = RestoredCopy.require(directory());
+        return replayer()
+                .holdAt(
+                        copy.target(),
+                        copy.position()
+                                .orElseThrow(
+                                        () ->
+                                                new IOException(
+                                                        "the restored data has not reached its target")));
+    }
+
+    private WalReplay replayer() throws IOException {
+        // With a leader, the HA loop would clone into the same tablespace locations.
+        boolean alone =
+                server.programs().instance().vacant()
+                        && FileTree.entries(directory().aside(DataSet.PREVIOUS)).isEmpty()
+                        && cluster.read().isUnlocked();
+        DataSwitch.allowTablespaceChanges(server.data(), alone);
+        return new WalReplay(
+                server,
+                new ArchiveProbe(
+                        server.programs(),
+                        backups.tool().restoreCommand(server.data()),
+                        backups.tool().lastNotFoundCode()),
+                warnings,
+                RestoredCopy.require(directory()).timeline(),
+                backups.disks());
+    }
+
+    private Optional<HeldLocks> locks(WalReplay.Status status) throws IOException, SQLException {
+        return HeldLocks.of(
+                server, RestoredCopy.require(directory()).timeline(), status.position());
+    }
+
+    private WalReplay.Status reach(RestoreTarget target) throws IOException, SQLException {
+        if (cluster.read().timeline() > RestoredCopy.require(directory()).timeline()) {
+            server.kill();
+            backups.ensure(target); // There may have been a failover while the backup was restored.
+        }
+        Optional<Lsn> now = archiveCurrentWal(target);
+        WalReplay.Status status =
+                replayer()
+                        .run(
+                                now.filter(any -> target.kind() == RestoreTarget.Kind.END)
+                                        .map(target::before)
+                                        .orElse(target));
+        // Without a commit in between, the position before the locks has the same data.
+        Optional<Lsn> unlocked =
+                locks(status).filter(it -> !it.commitsSince()).flatMap(HeldLocks::since);
+        if (unlocked.isPresent() && backups.canReach(target.before(unlocked.get()))) {
+            server.kill();
+            backups.ensure(target.before(unlocked.get()));
+            status =
+                    new WalReplay.Status(
+                            replayer().run(target.before(unlocked.get())).position(),
+                            true,
+                            status.lastCommit());
+        }
+        RestoredCopy.require(directory()).pausedAt(target, status.position()).save(directory());
+        return status;
+    }
+
+    /**
+     * A target needs a later commit in the archive. Returns the primary's position before that
+     * commit.
+     */
+    private Optional<Lsn> archiveCurrentWal(RestoreTarget target) throws IOException {
+        ClusterView view = cluster.read();
+        int timeline = RestoredCopy.require(directory()).timeline();
+        Optional<String> systemId =
+                Optional.of(
+                        server.programs()
+                                .controlData(server.data())
+                                .get("Database system identifier"));
+        Optional<Member> leader =
+                view.leaderMember()
+                        .filter(
+                                it ->
+                                        view.isInService(it.name())
+                                                && it.timeline() == timeline
+                                                && view.systemId().equals(systemId));
+        try {
+            return leader.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(cluster.archiveWal(leader.get().name()));
+        } catch (IOException e) {
+            String text = "could not archive the primary's current WAL: " + ErrorText.of(e);
+            if (target.kind() == RestoreTarget.Kind.END) {
+                throw new IOException(text, e);
+            }
+            warnings.add(text);
+            return Optional.empty();
+        }
+    }
+}

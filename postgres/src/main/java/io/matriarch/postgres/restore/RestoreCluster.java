@@ -1,0 +1,15 @@
+package io.matriarch.postgres.restore;
+
+import io.matriarch.engine.model.Lsn;
+import io.matriarch.postgres.procedure.ProcedureCluster;
+import java.io.IOException;
+import java.util.Map;
+
+/** What the steps of a restore need from the DCS and the other members. All calls block. */
+public interface RestoreCluster extends ProcedureCluster {
+    /** Calls {@link MemberRestore#archiveWal} on that member. */
+    Lsn archiveWal(String leader) throws IOException;
+
+    /** Replaces the settings in the DCS, and waits until the HA loop has read them. */
+    void replaceSettings(Map<String, Object> settings) throws IOException;
+}

@@ -1,0 +1,2 @@
+/** One member's steps of {@code matriarchctl restore}. */
+package io.matriarch.postgres.restore;
