@@ -1,9 +1,7 @@
 package io.matriarch.engine.simulation;
 
-import io.matriarch.engine.codec.UpgradeCodec;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Member;
-import io.matriarch.engine.model.UpgradeStep;
 import io.matriarch.engine.port.PostgresPort;
 import io.matriarch.engine.port.Scheduler;
 import io.matriarch.engine.procedure.DaemonProcedure;
@@ -25,14 +23,14 @@ final class ModelProcedurePort implements ProcedurePort {
     private static final Duration PART_LIMIT = Duration.ofMinutes(1);
 
     final ProcedureRunner runner;
-    private final UpgradeSimulation simulation;
+    private final ProcedureSimulation simulation;
     private final Node node;
     private final Scheduler lane;
     private final PostgresPort postgres;
     private boolean cancelled;
 
     ModelProcedurePort(
-            UpgradeSimulation simulation,
+            ProcedureSimulation simulation,
             Node node,
             Scheduler lane,
             PostgresPort postgres,
@@ -89,13 +87,12 @@ final class ModelProcedurePort implements ProcedurePort {
 
     @Override
     public void run(Directive.Run run, Consumer<StepResult> to) {
-        UpgradeStep step = UpgradeStep.parse(run.step());
-        simulation.world.trace(node.name(), "upgrade step " + run.step());
+
+        simulation.world.trace(node.name(), "procedure step " + run.step());
         cancelled = false;
-        List<BooleanSupplier> parts =
-                new ModelUpgrade(simulation, node, postgres).plan(step, run.arguments());
+        List<BooleanSupplier> parts = simulation.plan(node, postgres, run);
         proceed(
-                step,
+                run,
                 parts,
                 lane.nanos(),
                 result -> {
@@ -103,23 +100,23 @@ final class ModelProcedurePort implements ProcedurePort {
                             .ifPresent(
                                     reason ->
                                             simulation.world.trace(
-                                                    node.name(), "upgrade step failed: " + reason));
+                                                    node.name(),
+                                                    "procedure step failed: " + reason));
                     node.control().orElseThrow().wake();
                     to.accept(result);
                 });
     }
 
     private void proceed(
-            UpgradeStep step, List<BooleanSupplier> parts, long since, Consumer<StepResult> to) {
+            Directive.Run step, List<BooleanSupplier> parts, long since, Consumer<StepResult> to) {
         lane.after(
                 latency(),
                 () -> {
                     try {
-                        boolean hangs =
-                                step == UpgradeStep.CONVERT && simulation.faults.pgUpgradeHangs;
-                        ModelUpgrade.require(!cancelled, "cancelled");
+                        boolean hangs = simulation.hangs(step);
+                        ModelSteps.require(!cancelled, "cancelled");
                         if (hangs || !parts.get(0).getAsBoolean()) {
-                            ModelUpgrade.require(
+                            ModelSteps.require(
                                     hangs || lane.nanos() - since < PART_LIMIT.toNanos(),
                                     "gave up waiting");
                             proceed(step, parts, since, to);
@@ -129,7 +126,7 @@ final class ModelProcedurePort implements ProcedurePort {
                             simulation.faults.reachPoint(node);
                             proceed(step, parts.subList(1, parts.size()), lane.nanos(), to);
                         }
-                    } catch (ModelUpgrade.Failure e) {
+                    } catch (ModelSteps.Failure e) {
                         to.accept(StepResult.failed(e.getMessage(), e.nothingCommitted));
                     }
                 });
@@ -142,7 +139,7 @@ final class ModelProcedurePort implements ProcedurePort {
 
     @Override
     public Map<String, Object> state() {
-        return UpgradeCodec.write(simulation.disk(node.name()).state);
+        return simulation.state(node.name());
     }
 
     @Override

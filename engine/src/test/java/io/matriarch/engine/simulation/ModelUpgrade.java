@@ -3,20 +3,11 @@ package io.matriarch.engine.simulation;
 import io.matriarch.engine.codec.UpgradeCodec;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Lsn;
-import io.matriarch.engine.model.Settings;
-import io.matriarch.engine.model.StandbyNames;
 import io.matriarch.engine.model.UpgradePlan;
 import io.matriarch.engine.model.UpgradeState;
 import io.matriarch.engine.model.UpgradeState.Phase;
 import io.matriarch.engine.model.UpgradeStep;
-import io.matriarch.engine.port.ActionProgress;
-import io.matriarch.engine.port.ActionResult;
-import io.matriarch.engine.port.MemberReport;
-import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.PostgresPort;
-import io.matriarch.engine.port.StopMode;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,7 +17,7 @@ import java.util.function.BooleanSupplier;
  * The steps of a major upgrade on one simulated member. A fault can strike between any two parts of
  * a step.
  */
-final class ModelUpgrade {
+final class ModelUpgrade extends ModelSteps {
     /** What survives the daemon. */
     static final class Disk {
         Optional<UpgradeState> state = Optional.empty();
@@ -38,32 +29,15 @@ final class ModelUpgrade {
         }
     }
 
-    /** Fails the running step. */
-    static final class Failure extends RuntimeException {
-        final boolean nothingCommitted;
-
-        Failure(String reason, boolean nothingCommitted) {
-            super(reason);
-            this.nothingCommitted = nothingCommitted;
-        }
-    }
-
     private final UpgradeSimulation simulation;
-    private final Node node;
-    private final Server server;
     private final Disk disk;
-    private final PostgresPort postgres;
-    private final List<BooleanSupplier> parts = new ArrayList<>();
 
     ModelUpgrade(UpgradeSimulation simulation, Node node, PostgresPort postgres) {
+        super(simulation, node, postgres);
         this.simulation = simulation;
-        this.node = node;
-        this.server = node.server();
         this.disk = simulation.disk(node.name());
-        this.postgres = postgres;
     }
 
-    /** The parts of the step. Each is called until it returns true. */
     List<BooleanSupplier> plan(UpgradeStep step, Map<String, Object> arguments) {
         switch (step) {
             case PREPARE -> prepare(UpgradeCodec.plan(arguments));
@@ -263,99 +237,8 @@ final class ModelUpgrade {
                 });
     }
 
-    private void becomePrimary() {
-        if (server.isAlive() && !server.standbySignal()) {
-            return;
-        }
-        register();
-        if (server.standbySignal()) {
-            startStandby();
-        }
-        then(
-                () -> {
-                    Settings.Synchronous mode = report().settings().synchronous();
-                    server.commits()
-                            .await(
-                                    mode.strict()
-                                            ? StandbyNames.nobody(
-                                                    mode.mode() == Settings.SynchronousMode.QUORUM)
-                                            : StandbyNames.OFF);
-                });
-        act(
-                server.standbySignal()
-                        ? new PostgresAction.Promote(server.timeline().number())
-                        : new PostgresAction.StartPrimary(Duration.ofDays(1)));
-    }
-
-    private void register() {
-        parts.add(
-                () -> {
-                    if (!simulation.reachesDcs(node)) {
-                        return false;
-                    }
-                    ClusterView view = view();
-                    return view.otherPrimary(node.name()).isEmpty()
-                            && simulation.dcs.prepareForPrimary(
-                                    view, node.name(), server.systemId().orElseThrow());
-                });
-    }
-
-    private void awaitHaLoop() {
-        parts.add(
-                () -> {
-                    node.control().orElseThrow().wake();
-                    return simulation.reachesDcs(node)
-                            && report().local()
-                                    .filter(it -> it.systemId().equals(server.systemId()))
-                                    .isPresent()
-                            && report().view()
-                                    .filter(it -> it.systemId().equals(view().systemId()))
-                                    .isPresent();
-                });
-    }
-
-    private void startStandby() {
-        if (!server.isAlive()) {
-            act(new PostgresAction.StartStandby(Optional.empty(), Duration.ofDays(1), "upgrade"));
-        }
-    }
-
-    private void stop() {
-        act(new PostgresAction.Stop(StopMode.FAST, false, Optional.empty(), "upgrade"));
-    }
-
-    /** The action queues behind one of the HA loop. */
-    private void act(PostgresAction action) {
-        List<ActionResult> results = new ArrayList<>();
-        parts.add(() -> report().action().isEmpty());
-        then(
-                () ->
-                        postgres.start(
-                                action,
-                                new PostgresPort.ActionListener() {
-                                    @Override
-                                    public void progress(ActionProgress progress) {}
-
-                                    @Override
-                                    public void finished(ActionResult result) {
-                                        results.add(result);
-                                    }
-                                }));
-        parts.add(() -> !results.isEmpty());
-        then(() -> require(results.get(0).succeeded(), action.title() + " failed"));
-    }
-
-    private ClusterView view() {
-        require(simulation.reachesDcs(node), "no DCS");
-        return simulation.dcs.read();
-    }
-
     private boolean isOld(ClusterView view) {
         return view.systemId().equals(Optional.of(state().plan().oldSystemId()));
-    }
-
-    private MemberReport report() {
-        return node.control().orElseThrow().report();
     }
 
     private UpgradeState state() {
@@ -368,19 +251,5 @@ final class ModelUpgrade {
 
     private void enter(Phase phase) {
         then(() -> save(state().in(phase)));
-    }
-
-    private void then(Runnable part) {
-        parts.add(
-                () -> {
-                    part.run();
-                    return true;
-                });
-    }
-
-    static void require(boolean condition, String failure) {
-        if (!condition) {
-            throw new Failure(failure, false);
-        }
     }
 }

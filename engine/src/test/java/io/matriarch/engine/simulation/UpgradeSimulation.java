@@ -1,24 +1,16 @@
 package io.matriarch.engine.simulation;
 
-import io.matriarch.engine.codec.ClusterStore;
-import io.matriarch.engine.codec.MaintenanceRunCodec;
+import io.matriarch.engine.codec.UpgradeCodec;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.MaintenanceRun;
-import io.matriarch.engine.model.Tags;
 import io.matriarch.engine.model.UpgradePlan;
 import io.matriarch.engine.model.UpgradeState;
 import io.matriarch.engine.model.UpgradeState.Phase;
-import io.matriarch.engine.port.MemberOptions;
-import io.matriarch.engine.port.PeerPort;
+import io.matriarch.engine.model.UpgradeStep;
 import io.matriarch.engine.port.PostgresPort;
-import io.matriarch.engine.port.Scheduler;
-import io.matriarch.engine.port.StorePort;
 import io.matriarch.engine.procedure.DaemonProcedure;
 import io.matriarch.engine.procedure.Directive;
 import io.matriarch.engine.upgrade.OrderPlanner;
-import io.matriarch.engine.upgrade.UpgradeOrder;
-import io.matriarch.spi.DcsSettings;
-import io.matriarch.spi.Guard;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -31,8 +23,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** One major upgrade with faults, and then its finish or rollback, beside the real HA loop. */
-final class UpgradeSimulation {
-    private static final List<String> NAMES = List.of("a", "b", "c");
+final class UpgradeSimulation extends ProcedureSimulation {
     private static final Duration STALL_TIMEOUT = Duration.ofMinutes(3);
     private static final Pattern COMMAND =
             Pattern.compile("off, and run: matriarchctl upgrade (\\S+).* --skip (\\w+)");
@@ -43,105 +34,44 @@ final class UpgradeSimulation {
         BLOCKED
     }
 
-    final World world;
-    final Cluster cluster;
-    final ClusterStore dcs;
-    final UpgradeFaults faults;
     final UpgradeLedger ledger;
-    final Map<String, ModelProcedurePort> ports = new HashMap<>();
     private final Map<String, ModelUpgrade.Disk> disks = new HashMap<>();
-    private final DaemonProcedure procedure;
-    private final RandomStream random;
 
     UpgradeSimulation(long seed, DaemonProcedure procedure, int traceLines) {
-        this.procedure = procedure;
-        world = new World(seed, traceLines);
-        random = world.noise("operator", "choices");
-        cluster = new Cluster(world, this::member, Cluster.Wrapping.NONE, 20_000, true);
-        StoreService store = cluster.store();
-        dcs =
-                new ClusterStore(
-                        store.provider()
-                                .open(
-                                        store.config(
-                                                Optional.empty(), DcsSettings.defaults(), world),
-                                        hint -> {}),
-                        store.scope(),
-                        world,
-                        () -> Duration.ofSeconds(1));
-        faults = new UpgradeFaults(this, seed);
-        Map<String, Object> mode = random.chance(0.25) ? Map.of() : random.pick(Timing.SYNCHRONOUS);
+        super(seed, procedure, traceLines, 100);
         ledger = new UpgradeLedger(this, !mode.isEmpty());
         ledger.newVersionRefusesLogins = random.chance(0.05);
-        NAMES.forEach(
-                name ->
-                        cluster.add(
-                                        name,
-                                        Tags.NONE,
-                                        Timing.COMMON.get(0).with(mode).document(false))
-                                .startDaemon());
-        world.trace("operator", "upgrade with " + mode);
+        startMembers();
     }
 
-    private ManagedMember member(
-            MemberOptions.Source options,
-            Scheduler lane,
-            StorePort store,
-            PostgresPort postgres,
-            PeerPort peers) {
-        Node node = cluster.find(options.options(Map.of()).name()).orElseThrow();
-        ports.put(node.name(), new ModelProcedurePort(this, node, lane, postgres, procedure));
-        return RealMember.FACTORY.create(
-                options.pausedWhile(disk(node.name())::isHeld), lane, store, postgres, peers);
+    @Override
+    boolean isHeld(String member) {
+        return disk(member).isHeld();
+    }
+
+    @Override
+    Map<String, Object> state(String member) {
+        return UpgradeCodec.write(disk(member).state);
+    }
+
+    @Override
+    List<BooleanSupplier> plan(Node node, PostgresPort postgres, Directive.Run step) {
+        return new ModelUpgrade(this, node, postgres)
+                .plan(UpgradeStep.parse(step.step()), step.arguments());
+    }
+
+    @Override
+    boolean hangs(Directive.Run step) {
+        return faults.toolHangs && UpgradeStep.parse(step.step()) == UpgradeStep.CONVERT;
+    }
+
+    @Override
+    void rollBack() {
+        command(OrderPlanner::rollback, List.of());
     }
 
     ModelUpgrade.Disk disk(String member) {
         return disks.computeIfAbsent(member, any -> new ModelUpgrade.Disk());
-    }
-
-    boolean reaches(Node from, String member) {
-        return cluster.find(member).orElseThrow().isDaemonRunning()
-                && cluster.network().talks(from.name(), member);
-    }
-
-    boolean reachesDcs(Node node) {
-        return cluster.store().serves() && node.storeLink().isWhole();
-    }
-
-    boolean write(String writer, ClusterView basis, Map<String, Object> config) {
-        boolean applied =
-                dcs.config(config, Guard.version(basis.configVersion().orElseThrow())).isApplied();
-        if (applied) {
-            world.trace(
-                    writer,
-                    "upgrade run: "
-                            + stored().map(
-                                            run ->
-                                                    run.summary()
-                                                            + " "
-                                                            + run.error().orElse("")
-                                                            + " "
-                                                            + UpgradeOrder.in(run)
-                                                                    .orElseThrow()
-                                                                    .goal())
-                                    .orElse("removed")
-                            + ", pause "
-                            + config.get("pause"));
-        }
-        return applied;
-    }
-
-    private void write(Directive.Write write) {
-        ClusterView view = dcs.read();
-        write("operator", view, write.applyTo(view.config().orElseThrow()));
-    }
-
-    void resume() {
-        write(new Directive.Write(stored(), Optional.of(false)));
-    }
-
-    private Optional<MaintenanceRun> stored() {
-        return MaintenanceRunCodec.read(dcs.read());
     }
 
     /**
@@ -265,10 +195,6 @@ final class UpgradeSimulation {
         return awaitEnd();
     }
 
-    private boolean isBlocked() {
-        return stored().filter(run -> run.isRunByDaemons() && run.error().isPresent()).isPresent();
-    }
-
     /** The spare is stopped until the upgrade is finished. */
     private boolean isHealthy() {
         ClusterView view = dcs.read();
@@ -286,14 +212,5 @@ final class UpgradeSimulation {
                                                                                 && stored().isPresent())
                                                         .isPresent()
                                                 : view.isInService(name));
-    }
-
-    private boolean await(BooleanSupplier condition, int seconds) {
-        for (int i = 0;
-                i < seconds && world.violation().isEmpty() && !condition.getAsBoolean();
-                i++) {
-            world.runFor(Duration.ofSeconds(1));
-        }
-        return condition.getAsBoolean();
     }
 }

@@ -2,10 +2,8 @@ package io.matriarch.engine.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.engine.model.MaintenanceRun;
 import io.matriarch.engine.procedure.DaemonProcedure;
 import io.matriarch.engine.procedure.Directive;
-import io.matriarch.engine.procedure.RunFacts;
 import io.matriarch.engine.upgrade.UpgradeProcedure;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,25 +72,10 @@ class UpgradeSimulationTest {
     @Test
     @Tag("long")
     void findsAStartThatIsNotRecordedInTheDcs() {
-        DaemonProcedure real = new UpgradeProcedure();
         DaemonProcedure planted =
-                new DaemonProcedure() {
-                    @Override
-                    public String name() {
-                        return real.name();
-                    }
-
-                    @Override
-                    public List<String> members(MaintenanceRun run) {
-                        return real.members(run);
-                    }
-
-                    @Override
-                    public Directive next(RunFacts facts) {
-                        Directive next = real.next(facts);
-                        return next instanceof Directive.WriteThenRun both ? both.run() : next;
-                    }
-                };
+                ProcedureSimulation.altered(
+                        new UpgradeProcedure(),
+                        next -> next instanceof Directive.WriteThenRun both ? both.run() : next);
         // The leader starts the new version at about these points of a run.
         assertThat(
                         IntStream.range(0, 20)

@@ -1,6 +1,5 @@
 package io.matriarch.engine.simulation;
 
-import io.matriarch.engine.upgrade.OrderPlanner;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -10,10 +9,7 @@ import java.util.Set;
 /**
  * Injects faults at the points between the parts of the steps, and before the runners' DCS writes.
  */
-final class UpgradeFaults {
-    /** An upgrade and its rollback pass about this many points. */
-    private static final int POINTS = 100;
-
+final class ProcedureFaults {
     private enum Kind {
         KILL_DAEMON,
         FREEZE_DAEMON,
@@ -29,8 +25,8 @@ final class UpgradeFaults {
         ROLL_BACK
     }
 
-    final boolean pgUpgradeHangs;
-    private final UpgradeSimulation simulation;
+    final boolean toolHangs;
+    private final ProcedureSimulation simulation;
     private final RandomStream random;
     private final Set<Long> due = new HashSet<>();
     private long points;
@@ -39,11 +35,11 @@ final class UpgradeFaults {
     private Optional<Node> lost = Optional.empty();
 
     /** Consecutive seeds have their first fault at consecutive points. */
-    UpgradeFaults(UpgradeSimulation simulation, long seed) {
+    ProcedureFaults(ProcedureSimulation simulation, long seed, int pointsOfRun) {
         this.simulation = simulation;
         this.random = simulation.world.noise("operator", "faults");
-        this.pgUpgradeHangs = random.chance(0.03);
-        long point = seed % POINTS;
+        this.toolHangs = random.chance(0.03);
+        long point = seed % pointsOfRun;
         do {
             due.add(point);
             point += random.between(1, 15);
@@ -74,7 +70,7 @@ final class UpgradeFaults {
 
     private void inject(Kind kind, Node node) {
         Cluster cluster = simulation.cluster;
-        simulation.world.trace(node.name(), "upgrade fault " + kind);
+        simulation.world.trace(node.name(), "procedure fault " + kind);
         switch (kind) {
             case KILL_DAEMON -> during(node::killDaemon, node::startDaemon);
             case FREEZE_DAEMON -> during(node::freezeDaemon, node::thawDaemon);
@@ -113,8 +109,7 @@ final class UpgradeFaults {
                             () -> cluster.store().set(StoreService.State.HEALTHY));
             case FAIL_STEP -> simulation.ports.get(node.name()).cancel();
             case RESUME -> simulation.resume();
-            case ROLL_BACK ->
-                    during(() -> simulation.command(OrderPlanner::rollback, List.of()), () -> {});
+            case ROLL_BACK -> during(simulation::rollBack, () -> {});
         }
     }
 

@@ -1,0 +1,91 @@
+package io.matriarch.engine.simulation;
+
+import io.matriarch.engine.restore.DataSet;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** Checks B1 and B2. Commits count separately on the previous and on the restored data. */
+final class RestoreLedger implements World.Watcher {
+    private final RestoreSimulation simulation;
+    private final Map<Timeline, Long> acknowledged = new LinkedHashMap<>();
+
+    /** Where each running primary has opened. */
+    private final Map<Node, Long> primaries = new HashMap<>();
+
+    /** The operator has gone on without the restoring member, after the warning. */
+    boolean hostGivenUp;
+
+    RestoreLedger(RestoreSimulation simulation) {
+        this.simulation = simulation;
+    }
+
+    /** The restored data leaves the first timeline exactly at the target. */
+    DataSet dataOf(Timeline timeline) {
+        WalEnd target = simulation.atTarget.wal();
+        return timeline.extentOf(target.timeline(), Long.MAX_VALUE) == target.position()
+                ? DataSet.RESTORED
+                : DataSet.PREVIOUS;
+    }
+
+    @Override
+    public void until(long time) {}
+
+    @Override
+    public void after() {
+        if (simulation.cluster.fleet().writers() > 1) {
+            simulation.world.violated(
+                    "B2", "two members accept writes: " + simulation.cluster.fleet().describe());
+        }
+        for (Node node : simulation.cluster.nodes()) {
+            if (!node.server().takesWrites()) {
+                primaries.remove(node);
+            } else if (primaries.putIfAbsent(node, node.server().received()) == null) {
+                checkNewPrimary(node);
+            }
+        }
+    }
+
+    void collectAcknowledgements() {
+        primaries.forEach(
+                (node, openedAt) -> {
+                    Server server = node.server();
+                    long confirmed =
+                            Math.min(
+                                    server.received(),
+                                    server.commits()
+                                            .confirmedNow(server.received(), server.standbys()));
+                    if (server.takesWrites() && confirmed > openedAt) {
+                        acknowledged.merge(server.timeline(), confirmed, Math::max);
+                    }
+                });
+    }
+
+    private void checkNewPrimary(Node node) {
+        WalEnd wal = WalEnd.of(node.server());
+        DataSet data = dataOf(wal.timeline());
+        boolean byCutover = simulation.disk(node.name()).isStarted;
+        if (byCutover) {
+            simulation.serving = data;
+        } else if (data != simulation.serving && !hostGivenUp) {
+            simulation.world.violated(
+                    "B1",
+                    node.name() + " was elected with the " + data + " data, which was given up");
+        }
+        // A rollback gives up the commits on the restored data.
+        boolean mayLose =
+                byCutover
+                        ? data == DataSet.RESTORED || simulation.rollbackMayLose
+                        : simulation.mode.isEmpty() || hostGivenUp && data == DataSet.RESTORED;
+        acknowledged.replaceAll(
+                (branch, end) -> {
+                    long kept = dataOf(branch) == data ? Math.min(wal.extentOn(branch), end) : end;
+                    if (kept < end && !mayLose) {
+                        simulation.world.violated(
+                                "B1",
+                                node.name() + " lacks the commits from " + kept + " to " + end);
+                    }
+                    return kept;
+                });
+    }
+}
