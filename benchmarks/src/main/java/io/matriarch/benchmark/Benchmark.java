@@ -7,6 +7,7 @@ import io.matriarch.benchmark.rest.Rest;
 import io.matriarch.benchmark.rest.StatusPageLoad;
 import io.matriarch.benchmark.sites.Moves;
 import io.matriarch.benchmark.switchover.SwitchoverBenchmark;
+import io.matriarch.benchmark.upgrade.RestoreBenchmark;
 import io.matriarch.benchmark.upgrade.UpgradeBenchmark;
 import io.matriarch.lab.Ending;
 import io.matriarch.lab.Lab;
@@ -46,7 +47,8 @@ import picocli.CommandLine.Option;
             Rest.class,
             StatusPageLoad.class,
             SwitchoverBenchmark.class,
-            UpgradeBenchmark.class
+            UpgradeBenchmark.class,
+            RestoreBenchmark.class
         },
         description =
                 "Measure the write outage that clients see after a fault, for Matriarch"

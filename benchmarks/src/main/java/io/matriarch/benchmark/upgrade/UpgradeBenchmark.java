@@ -39,10 +39,9 @@ import picocli.CommandLine.Option;
 public final class UpgradeBenchmark implements Callable<Integer> {
     private static final double MAX_GROWTH = 1.5;
     private static final double MAX_OVERHEAD_SECONDS = 3;
-    private static final int MB_PER_SCALE = 15;
-    private static final Duration PATIENCE = Duration.ofMinutes(20);
-    private static final String CREDENTIALS =
-            "  authentication: {username: admin, password: benchmark}\n";
+    static final int MB_PER_SCALE = 15;
+    static final Duration PATIENCE = Duration.ofMinutes(20);
+    static final String CREDENTIALS = "  authentication: {username: admin, password: benchmark}\n";
     private static final Pattern RECEIVED =
             Pattern.compile("received (\\d+) bytes of the upgraded cluster");
 
@@ -136,7 +135,7 @@ public final class UpgradeBenchmark implements Callable<Integer> {
                         "growth of the write outage", second.outage() / first.outage(), MAX_GROWTH);
     }
 
-    private static boolean target(String what, double value, double limit) {
+    static boolean target(String what, double value, double limit) {
         say(
                 "%s: %.2f (target: at most %.1f, %s)",
                 what, value, limit, value <= limit ? "met" : "MISSED");
@@ -186,8 +185,11 @@ public final class UpgradeBenchmark implements Callable<Integer> {
                     MemberWriter.connectPatiently(leader.postgresPort(), lab.password())) {
                 MemberWriter.makeTable(connection);
             }
-            new Thread(new MemberWriter(leader, true, lab.password(), ledger, ending), "writer")
-                    .start();
+            Thread writer =
+                    new Thread(
+                            new MemberWriter(leader, true, lab.password(), ledger, ending),
+                            "writer");
+            writer.start();
             ending.pause(Duration.ofSeconds(2));
             long begun = System.nanoTime();
             run(
@@ -201,7 +203,7 @@ public final class UpgradeBenchmark implements Callable<Integer> {
             double outage = ledger.outageNanos(begun, System.nanoTime()) / 1e9;
             use.sampleDaemons();
             ending.tell();
-            Thread.sleep(1000);
+            writer.join();
             try (Connection connection =
                     MemberWriter.connectPatiently(leader.postgresPort(), lab.password())) {
                 Result result =
@@ -299,7 +301,7 @@ public final class UpgradeBenchmark implements Callable<Integer> {
         }
     }
 
-    private static void run(Lab lab, List<String> command)
+    static void run(Lab lab, List<String> command)
             throws LabException, IOException, InterruptedException {
         Path log = lab.directory().resolve("command.log");
         Files.deleteIfExists(log);
@@ -328,7 +330,7 @@ public final class UpgradeBenchmark implements Callable<Integer> {
         return largest;
     }
 
-    private static void close(Lab lab) {
+    static void close(Lab lab) {
         try {
             lab.close();
         } catch (IOException e) {
@@ -337,7 +339,7 @@ public final class UpgradeBenchmark implements Callable<Integer> {
         }
     }
 
-    private static void say(String format, Object... arguments) {
+    static void say(String format, Object... arguments) {
         System.out.println(String.format(Locale.ROOT, format, arguments));
     }
 }
