@@ -832,6 +832,33 @@ paths:
         '503':
           description: The daemon is starting or shutting down.
           content: {text/html: {schema: {type: string}}}
+  /restore:
+    post:
+      operationId: restoreQuery
+      tags: [member]
+      summary: Check a member for a restore, report its progress, or archive the current WAL. Only matriarchctl and the members send this request, and its fields may change between releases.
+      security: [{}, {basicAuth: []}]
+      requestBody:
+        required: true
+        content: {application/json: {schema: {type: object, additionalProperties: true}}}
+      responses:
+        '200':
+          description: The result, or the member's state in the restore.
+          content: {application/json: {schema: {type: object, additionalProperties: true}}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403':
+          description: Access is denied, or the REST API has neither a password nor client certificates.
+          content: {text/html: {schema: {type: string}}}
+        '409':
+          description: The request has failed. The body gives the reason.
+          content: {text/html: {schema: {type: string}}}
+        '411': {$ref: '#/components/responses/LengthRequired'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '500': {$ref: '#/components/responses/InternalError'}
+        '503':
+          description: The daemon is starting or shutting down.
+          content: {text/html: {schema: {type: string}}}
   /failsafe:
     get:
       operationId: getFailsafe

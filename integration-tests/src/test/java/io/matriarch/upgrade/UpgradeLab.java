@@ -1,6 +1,7 @@
 package io.matriarch.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.matriarch.election.Node;
 import io.matriarch.election.Plans;
@@ -28,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -58,15 +60,16 @@ public final class UpgradeLab implements AfterEachCallback {
                 || (select string_agg(s::text, '' order by i) from spaced s) || lo_get(4711)::text)
             """;
 
-    final TestCluster cluster;
+    public final TestCluster cluster;
     private final List<Thread> writers = new ArrayList<>();
     private final Set<Long> acknowledged = ConcurrentHashMap.newKeySet();
     private final AtomicLong ids = new AtomicLong();
     private String checksum = "";
     private int commands;
     private int members = 3;
+    private ThrowingRunnable beforeStart = () -> {};
 
-    UpgradeLab() {
+    public UpgradeLab() {
         this(new TestCluster());
     }
 
@@ -129,6 +132,7 @@ public final class UpgradeLab implements AfterEachCallback {
                             node.name(),
                             List.of("env", "PG_CLUSTER_CONF_ROOT=" + directory().resolve("etc")));
         }
+        assertThatCode(beforeStart::run).doesNotThrowAnyException();
         // The standbys map the tablespace in their base backup, so it must exist before that.
         Node first = cluster.node("node1");
         first.start();
@@ -149,13 +153,18 @@ public final class UpgradeLab implements AfterEachCallback {
         return first;
     }
 
-    UpgradeLab withMembers(int count) {
+    public UpgradeLab withMembers(int count) {
         members = count;
         return this;
     }
 
+    /** Runs when the members' files exist. */
+    public void beforeStart(ThrowingRunnable setUp) {
+        beforeStart = setUp;
+    }
+
     /** Returns the primary. */
-    Node awaitSettled() {
+    public Node awaitSettled() {
         Node leader = cluster.awaitHealthy();
         if (members > 1) {
             cluster.awaitSynchronous(leader, cluster.others(leader));
@@ -174,7 +183,7 @@ public final class UpgradeLab implements AfterEachCallback {
      * Changes the section postgresql of the dynamic configuration, and waits until all members have
      * applied it.
      */
-    void configure(Map<String, Object> postgresql) throws Exception {
+    public void configure(Map<String, Object> postgresql) throws Exception {
         Path file =
                 Files.writeString(
                         directory().resolve("change.yml"),
@@ -192,7 +201,7 @@ public final class UpgradeLab implements AfterEachCallback {
         }
     }
 
-    Path script(String name, String text) throws IOException {
+    public Path script(String name, String text) throws IOException {
         Path file =
                 Files.writeString(
                         directory().resolve(name),
@@ -213,7 +222,7 @@ public final class UpgradeLab implements AfterEachCallback {
     }
 
     /** The run as the REST API shows it; empty if there is none. */
-    Map<?, ?> run(Node node) throws Exception {
+    public Map<?, ?> run(Node node) throws Exception {
         return Json.object(node.request("GET", "/cluster", "").body()).get("maintenance_run")
                         instanceof Map<?, ?> run
                 ? run
@@ -251,7 +260,7 @@ public final class UpgradeLab implements AfterEachCallback {
                                                 "\npostgresql:"));
     }
 
-    Path directory() {
+    public Path directory() {
         return cluster.lab().directory();
     }
 
@@ -279,33 +288,33 @@ public final class UpgradeLab implements AfterEachCallback {
         }
     }
 
-    void awaitCommit() {
+    public void awaitCommit() {
         int before = acknowledged.size();
         cluster.await("a commit", () -> acknowledged.size() > before);
     }
 
     /** Commits that have been acknowledged so far. */
-    Set<Long> commits() {
+    public Set<Long> commits() {
         return new HashSet<>(acknowledged);
     }
 
     /** After a rollback that was allowed to lose all commits but these. */
-    void expectOnly(Set<Long> kept) {
+    public void expectOnly(Set<Long> kept) {
         acknowledged.retainAll(kept);
     }
 
     /** A command that runs as the members' user. */
     public record Command(Process process, Path log) {
-        String output() throws IOException {
+        public String output() throws IOException {
             return Files.readString(log);
         }
 
-        int await() throws InterruptedException {
+        public int await() throws InterruptedException {
             assertThat(process.waitFor(10, TimeUnit.MINUTES)).as("the command has ended").isTrue();
             return process.exitValue();
         }
 
-        String fail() throws IOException, InterruptedException {
+        public String fail() throws IOException, InterruptedException {
             assertThat(await()).as(output()).isEqualTo(3);
             return output();
         }
@@ -340,7 +349,7 @@ public final class UpgradeLab implements AfterEachCallback {
      * Runs a script in the cluster's directory. It can call matriarchctl, whose questions get
      * $answer or a yes.
      */
-    String shell(String script) throws Exception {
+    public String shell(String script) throws Exception {
         String tool = String.join(" ", cluster.lab().toolOf(LabPlan.Product.MATRIARCH));
         return begin(
                         List.of(
@@ -356,7 +365,7 @@ public final class UpgradeLab implements AfterEachCallback {
     }
 
     /** Starts a script in the cluster's directory. It ends with the cluster. */
-    Process background(String script) throws Exception {
+    public Process background(String script) throws Exception {
         return cluster.lab()
                 .startBeside(
                         List.of("sh", "-ec", "cd " + directory() + "; " + script),
@@ -364,7 +373,7 @@ public final class UpgradeLab implements AfterEachCallback {
     }
 
     /** Kills the daemon, and PostgreSQL if it runs. */
-    void killNode(Node node) throws Exception {
+    public void killNode(Node node) throws Exception {
         Process daemon = cluster.lab().daemon(node.name());
         try {
             cluster.lab().loseNode(node.name());
@@ -376,7 +385,7 @@ public final class UpgradeLab implements AfterEachCallback {
     }
 
     /** Starts the daemon, and waits until the other members can know of it. */
-    void restart(Node node) throws Exception {
+    public void restart(Node node) throws Exception {
         node.start();
         cluster.await(
                 "the daemon of " + node.name(),
@@ -432,7 +441,7 @@ public final class UpgradeLab implements AfterEachCallback {
         return primary;
     }
 
-    void amcheck(int major, List<Node> nodes) throws Exception {
+    public void amcheck(int major, List<Node> nodes) throws Exception {
         for (Node node : nodes) {
             int port = cluster.lab().member(node.name()).postgresPort();
             shell(

@@ -1,0 +1,193 @@
+package io.matriarch.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.election.Node;
+import io.matriarch.election.TestCluster;
+import io.matriarch.lab.LabPlan;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.Statement;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Wrong targets, damaged archives, and kills. */
+@Tag("long")
+class RestoreFailuresTest {
+    @RegisterExtension final RestoreLab lab = new RestoreLab();
+    private final TestCluster cluster = lab.cluster;
+
+    @Test
+    void leavesTheClusterUntouched() throws Exception {
+        Node leader = lab.start(RestoreLab.Tool.COMMAND, LabPlan.Store.ETCD3, 18, 1);
+        long postmaster = leader.postmaster();
+        assertThat(lab.restore("--to-time", "2 days ago").fail())
+                .contains("taken after the target");
+        assertThat(lab.restore("--to-lsn", "7/0").fail()).contains("the archive ends at LSN");
+
+        String name = "it's $(touch x) \\ %p";
+        leader.value("select pg_create_restore_point($n$" + name + "$n$)");
+        leader.execute("insert into orders values (1001)");
+        lab.restore("--to-name", name).succeed();
+        assertThat(lab.queryRestored("select count(*) from orders")).isEqualTo("1000");
+        assertThat(lab.restore("--test").fail()).contains("is in use");
+        lab.restore("--discard").succeed();
+
+        Path segment = lab.file("backup/wal/" + lab.archive(leader));
+        Path hidden = Files.move(segment, lab.file("hidden"));
+        assertThat(lab.restore("--test").fail())
+                .contains(segment.getFileName() + " is missing from the archive");
+        cluster.await(
+                "the problem",
+                () ->
+                        leader.request("GET", "/metrics", "")
+                                .body()
+                                .contains("code=\"restore_test_failed\""));
+        Files.move(hidden, segment);
+        lab.restore("--to-end").succeed();
+        cluster.await(
+                "the end of the problem",
+                () ->
+                        !leader.request("GET", "/metrics", "")
+                                .body()
+                                .contains("code=\"restore_test_failed\""));
+
+        lab.members.shell("mkdir late");
+        leader.execute("create tablespace late location '" + lab.file("late") + "'");
+        leader.execute("create table late tablespace late as select 1 id");
+        leader.execute("checkpoint");
+        String listing = "find late/PG_* -type f -printf '%p %s %T@\\n'";
+        String files = lab.members.shell(listing);
+        assertThat(lab.restore("--to-end").fail())
+                .contains("creates a tablespace after this backup");
+        assertThat(lab.members.shell(listing)).isNotEmpty().isEqualTo(files);
+
+        lab.restore("--discard").succeed();
+        lab.verifyClean();
+        assertThat(lab.verify().postmaster()).isEqualTo(postmaster);
+    }
+
+    @Test
+    void passesRaisedLimitsAndOffersATargetBeforeALock() throws Exception {
+        Node leader = lab.start(RestoreLab.Tool.COMMAND, LabPlan.Store.ETCD3, 13, 1);
+        lab.members.configure(Map.of("parameters", Map.of("max_connections", 120)));
+        lab.members.ctl("restart", "demo", "--force").succeed();
+        leader.execute("alter role rewind_user password 'older'");
+        String time;
+        try (Connection connection = leader.connect();
+                Statement statement = connection.createStatement()) {
+            statement.execute("begin; drop table orders");
+            leader.execute("create table meanwhile ()");
+            time = RestoreLab.now(leader);
+            statement.execute("commit");
+        }
+        Matcher offer =
+                Pattern.compile("use: (--to-lsn \\S+ --exclusive)")
+                        .matcher(lab.restore("--to-time", time).succeed());
+        assertThat(offer.find()).isTrue();
+        lab.restore(offer.group(1).split(" ")).succeed();
+        assertThat(lab.queryRestored("select count(*) from orders")).isEqualTo("1000");
+
+        lab.restore("--promote").succeed();
+        assertThat(lab.on(leader, "psql -U rewind_user -Atc 'show max_connections' postgres"))
+                .isEqualTo("120\n");
+    }
+
+    @Test
+    void survivesAKillInEachStep() throws Exception {
+        Node leader = lab.start(RestoreLab.Tool.COMMAND, LabPlan.Store.ETCD3, 17, 2);
+        Node host = cluster.node("node2");
+        String time = RestoreLab.now(leader);
+        leader.execute("drop table orders");
+        String script = Files.readString(lab.file("restore-backup"));
+        lab.members.script("restore-backup", script + "kill -9 $$");
+        assertThat(lab.restore("--to-time", time).fail()).contains("exit code 137");
+        lab.members.script("restore-backup", script);
+        host.clearLog();
+
+        Process command = lab.restore("--to-time", time, "--promote").process();
+        Set<Long> commits = Set.of();
+        for (String step :
+                List.of("fetch", "replay", "prepare", "stop", "switch", "start", "rejoin")) {
+            Node node = step.equals("rejoin") ? leader : host;
+            cluster.await(
+                    "step " + step, () -> !node.logLines("began step \"" + step + "\"").isEmpty());
+            node.killDaemon();
+            command.destroyForcibly();
+            commits = step.equals("stop") ? lab.members.commits() : commits;
+            node.start();
+        }
+        cluster.await("the end of the run", () -> !lab.members.run(host).containsKey("owner"));
+        assertThat(lab.members.awaitSettled().value("select count(*) from orders"))
+                .isEqualTo("1000");
+
+        lab.restore("--rollback").succeed();
+        lab.members.expectOnly(commits);
+        assertThat(lab.verify().value("select to_regclass('orders') is null")).isEqualTo("t");
+        lab.restore("--finish").succeed();
+        lab.verifyClean();
+    }
+
+    @Test
+    void givesBackASmallDiskAndReplacesAnEmptyCluster() throws Exception {
+        Assumptions.assumeTrue(
+                System.getProperty("user.name").equals("root"), "mounting needs root");
+        Node node = lab.start(RestoreLab.Tool.COMMAND, LabPlan.Store.ETCD3, 14, 1);
+        String disk = Files.createDirectory(lab.file("node1.restore")).toString();
+        assertThat(
+                        new ProcessBuilder("mount", "-t", "tmpfs", "-o", "size=20M", "tmpfs", disk)
+                                .start()
+                                .waitFor())
+                .isZero();
+        try {
+            assertThat(lab.restore("--to-end", "--promote", "--check").fail())
+                    .contains("different mounts");
+            assertThat(lab.restore("--to-end").fail())
+                    .containsPattern("not enough disk space|No space left");
+            assertThat(lab.file("node1.restore/restored")).doesNotExist();
+            lab.restore("--discard").succeed();
+        } finally {
+            assertThat(new ProcessBuilder("umount", "--lazy", disk).start().waitFor()).isZero();
+        }
+
+        // The restart begins timeline 2, which the empty cluster does not know.
+        node.stop();
+        node.start();
+        lab.members.awaitSettled().execute("insert into orders values (1001)");
+        assertThat(lab.archive(node)).startsWith("00000002");
+        node.kill();
+        lab.members.shell(
+                "rm -r node1 node1-wal node1-space/*; answer='demo\\nYes I am aware\\nnode1' matriarchctl remove demo");
+        node.editConfiguration("archive_mode: 'on'", "archive_mode: 'off'");
+        node.start();
+        lab.members.awaitSettled();
+
+        assertThat(lab.restore("--to-end").fail()).contains("another system identifier");
+        lab.restore("--to-end", "--backup=latest", "--promote").succeed();
+        assertThat(node.value("select count(*) from orders")).isEqualTo("1001");
+        assertThat(lab.archive(node)).startsWith("00000003");
+
+        lab.members.ctl("pause", "demo", "--wait").succeed();
+        lab.on(node, "pg_ctl stop -D node1");
+        cluster.await(
+                "the release of the lease",
+                () ->
+                        !node.logLines("removed leader lock").isEmpty()
+                                && node.status("/leader") != 200);
+        assertThat(lab.restore("--finish").fail()).contains("--abandon");
+        lab.restore("--abandon").succeed();
+        lab.members.awaitSettled();
+        assertThat(lab.restore("--to-end", "--promote").fail())
+                .contains("is left from an earlier restore");
+        lab.restore("--discard").succeed();
+        assertThat(lab.file("node1.restore/previous/global/pg_control")).exists();
+    }
+}
