@@ -54,16 +54,21 @@ public final class HistoryText {
                             + change.get("from")
                             + " -> "
                             + change.get("to")
-                            + ", timeline "
-                            + change.get("timeline")
-                            + " at "
-                            + change.get("position"));
+                            + position(change));
             for (Map<String, Object> step : ExplanationText.objects(change.get("steps"))) {
                 lines.add(INDENT + local(step.get("at")) + "  " + step.get("what"));
             }
             lines.addAll(evidence(change));
         }
         return lines;
+    }
+
+    private static String position(Map<String, Object> change) {
+        boolean unknown =
+                change.get("timeline") instanceof Number timeline && timeline.intValue() == 0;
+        return unknown
+                ? ""
+                : ", timeline " + change.get("timeline") + " at " + change.get("position");
     }
 
     private static String outage(double least, double most) {

@@ -79,6 +79,11 @@ public final class JournalFile implements Journal, AutoCloseable {
         return changes.changes();
     }
 
+    /** Runs the task when the entries of earlier processes have been read. */
+    public void afterReading(Runnable task) {
+        wasRead.thenRun(task);
+    }
+
     /** Brings out what was added, if that takes no longer than a second. */
     @Override
     public void close() {
