@@ -317,6 +317,7 @@ paths:
       responses: {'200': {$ref: '#/components/responses/Passed'}, '503': {$ref: '#/components/responses/Failed'}}
   /liveness:
     summary: The HA loop is running.
+    description: With ?process, the response header matriarch-process identifies the daemon's process.
     get:
       operationId: getLiveness
       tags: [health]

@@ -39,7 +39,7 @@ class BadInputTest {
     @DisplayName("a misspelt key is warned of with the key that was meant, and the daemon goes on")
     void misspeltKey() throws Exception {
         Daemon daemon = bench.run(misspelt());
-        daemon.awaitLine("; retrying every");
+        daemon.awaitLine("; starting without it, and retrying");
         assertThat(daemon.lines("use_pg_rewnd")).as(daemon.text()).hasSize(1);
         assertThat(daemon.lines("use_pg_rewnd").get(0)).contains("WARN", "use_pg_rewind");
         assertThat(daemon.exitCodeOnTerm()).isZero();
@@ -58,9 +58,9 @@ class BadInputTest {
     @DisplayName("without a store the daemon says so, goes on trying, and ends when it is told to")
     void unreachableStore() throws Exception {
         Daemon daemon = bench.run(bench.yaml());
-        daemon.awaitLine("; retrying every");
+        daemon.awaitLine("; starting without it, and retrying");
         assertThat(daemon.process().isAlive()).isTrue();
-        assertThat(daemon.lines("; retrying every").get(0))
+        assertThat(daemon.lines("; starting without it, and retrying").get(0))
                 .contains(
                         "Can not get cluster from dcs", "127.0.0.1:" + bench.member().storePort());
         assertThat(daemon.exitCodeOnTerm()).isZero();

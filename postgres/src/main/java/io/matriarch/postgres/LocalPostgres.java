@@ -70,6 +70,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -280,6 +281,11 @@ public final class LocalPostgres implements PostgresPort {
         CompletableFuture<LocalState> seen = new CompletableFuture<>();
         observations.ask(seen::complete);
         return seen;
+    }
+
+    /** See {@link HealthProbes#stoppedSince}. */
+    public Optional<Instant> stoppedSince() {
+        return HealthProbes.stoppedSince(instance);
     }
 
     /** See {@link Diagnostics#diagnose}. */
@@ -608,6 +614,7 @@ public final class LocalPostgres implements PostgresPort {
         running.forEach(Cancellation::cancel);
         applier.close();
         archive.close();
+        diagnostics.close();
         actions.close();
         // Whoever hears of an end does the rest on a lane.
         exits.close();

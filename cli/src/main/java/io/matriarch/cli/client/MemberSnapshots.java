@@ -4,13 +4,20 @@ import io.matriarch.cli.terminal.CtlError;
 import io.matriarch.engine.codec.ClusterCodec;
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.ElectionReport;
+import io.matriarch.engine.model.PeerStatus;
+import io.matriarch.engine.model.Term;
 import io.matriarch.engine.rest.SnapshotDocument;
+import io.matriarch.spi.EntryKind;
 import io.matriarch.spi.Snapshot;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -21,6 +28,9 @@ import java.util.stream.Stream;
 public final class MemberSnapshots {
     /** A member answers within a second, also while the store is silent. */
     private static final Duration PATIENCE = Duration.ofSeconds(2);
+
+    /** The age of the state of a member that has not read the DCS since its start. */
+    private static final Duration NEVER_READ = ChronoUnit.FOREVER.getDuration();
 
     private final MemberApi api;
     private final String path;
@@ -59,6 +69,11 @@ public final class MemberSnapshots {
 
         /** For the operator, if it is not fresh. */
         String sentence() {
+            if (document.age().equals(NEVER_READ)) {
+                return "The DCS is unreachable. Showing the members that the member at "
+                        + address
+                        + " knew before its start, with their current status.";
+            }
             return "The DCS is unreachable. Showing the state that the member at "
                     + address
                     + " read "
@@ -94,6 +109,9 @@ public final class MemberSnapshots {
     private Optional<Told> ask(String address) {
         try {
             ApiAnswer answer = api.get(address, "/snapshot", PATIENCE);
+            if (answer.status() == 503) {
+                return savedMembers(address);
+            }
             return SnapshotDocument.read(Json.object(answer.body()))
                     .filter(document -> document.path().equals(path))
                     .map(document -> new Told(address, document));
@@ -101,5 +119,31 @@ public final class MemberSnapshots {
             // Out of reach, or of a kind that has no such answer: the store is asked instead.
             return Optional.empty();
         }
+    }
+
+    /** A member that has started without the DCS knows the other members from its saved term. */
+    private Optional<Told> savedMembers(String address) throws ApiException {
+        String status = api.get(address, "/patroni", PATIENCE).body();
+        Optional<ElectionReport> report =
+                ClusterCodec.peerStatus(status)
+                        .flatMap(PeerStatus::election)
+                        .filter(it -> it.path().equals(Optional.of(path)));
+        if (report.isEmpty() || !(Json.object(status).get("patroni") instanceof Map<?, ?> about)) {
+            return Optional.empty();
+        }
+        String prefix = EntryKind.MEMBER.key();
+        Map<String, String> keys = new TreeMap<>();
+        keys.put(prefix + about.get("name"), Json.compact(Map.of("api_url", address)));
+        Map<String, Term.Identity> saved =
+                report.get().term().map(Term::members).orElseGet(TreeMap::new);
+        saved.forEach(
+                (name, it) ->
+                        keys.put(
+                                prefix + name,
+                                Json.compact(
+                                        Map.of("api_url", it.apiUrl(), "conn_url", it.connUrl()))));
+        Snapshot snapshot = SnapshotDocument.snapshot(keys);
+        return Optional.of(
+                new Told(address, new SnapshotDocument(path, false, NEVER_READ, snapshot)));
     }
 }

@@ -18,6 +18,7 @@ import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.Problem;
 import io.matriarch.spi.DcsException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -118,6 +119,7 @@ final class ExplainCommand extends CtlCommand {
     /** A member knows best about itself, and the leader about all. */
     private Verdict explain(MemberInsight insight, ClusterView view, Optional<String> member) {
         List<Member> asked = new ArrayList<>(view.leaderFirst());
+        asked.sort(Comparator.comparing(it -> !it.isRunning() && view.isUnlocked()));
         member.map(view.members()::get)
                 .ifPresent(
                         named -> {

@@ -37,6 +37,12 @@ public final class ExplanationText {
             lines.add("");
         }
         if (Boolean.FALSE.equals(told.get("store_answers"))) {
+            if (told.get("seconds_old") == null) {
+                lines.add(
+                        told.get("told_by")
+                                + " has not reached the DCS since its daemon started, so it cannot tell which member would take over.");
+                return lines;
+            }
             lines.add(
                     "The DCS is unreachable. This is the state that "
                             + told.get("told_by")

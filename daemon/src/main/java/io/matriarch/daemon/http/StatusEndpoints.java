@@ -75,7 +75,8 @@ final class StatusEndpoints {
     }
 
     CompletionStage<Response> liveness(Request request) {
-        return now(Response.bare(HealthChecks.liveness(control.report(), ticker.nanos())));
+        int code = HealthChecks.liveness(control.report(), ticker.nanos());
+        return now(ProcessIdentity.addIfRequested(request, Response.bare(code)));
     }
 
     CompletionStage<Response> readiness(Request request) {

@@ -1,13 +1,17 @@
 package io.matriarch.daemon.overview;
 
+import io.matriarch.engine.codec.ClusterCodec;
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.model.ApplicationName;
 import io.matriarch.engine.model.CopyProgress;
+import io.matriarch.engine.model.ElectionReport;
 import io.matriarch.engine.model.Lsn;
+import io.matriarch.engine.model.PeerStatus;
 import io.matriarch.engine.model.Role;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A member's response to {@code GET /patroni}. A field of the wrong type counts as absent.
@@ -41,8 +45,16 @@ record MemberStatus(Map<String, Object> document, long receivedAt) {
         return state().equals("streaming");
     }
 
+    /** A standby that does not stream can have WAL of a later timeline than PostgreSQL reports. */
     Optional<Long> timeline() {
-        return number("timeline").map(Number::longValue);
+        Optional<Integer> onDisk =
+                ClusterCodec.peerStatus(Json.compact(document))
+                        .flatMap(PeerStatus::election)
+                        .flatMap(ElectionReport::wal)
+                        .map(wal -> wal.branch().timeline());
+        return Stream.<Number>concat(number("timeline").stream(), onDisk.stream())
+                .map(Number::longValue)
+                .max(Long::compare);
     }
 
     /** The end of the WAL that the member has written or received. */

@@ -2,7 +2,9 @@ package io.matriarch.daemon.overview;
 
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.ElectionReport;
 import io.matriarch.engine.model.Member;
+import io.matriarch.engine.model.Term;
 import io.matriarch.engine.port.MemberControl;
 import io.matriarch.engine.port.MemberReport;
 import io.matriarch.engine.rest.RestClient;
@@ -85,7 +87,15 @@ public final class Overview {
     private CompletableFuture<String> collect(Supplier<CompletionStage<String>> ownStatus) {
         MemberReport report = control.report();
         Map<String, Member> members =
-                new TreeMap<>(report.lastView().map(ClusterView::members).orElseGet(TreeMap::new));
+                new TreeMap<>(
+                        report.lastView()
+                                .map(ClusterView::members)
+                                .or(
+                                        () ->
+                                                report.election()
+                                                        .flatMap(ElectionReport::term)
+                                                        .map(Term::addresses))
+                                .orElseGet(TreeMap::new));
         members.putIfAbsent(report.name(), Member.named(report.name()));
         changes.scheduleOnly(members.keySet());
         Map<String, MemberStatus> statuses = new ConcurrentHashMap<>();

@@ -7,6 +7,7 @@ import io.matriarch.engine.model.CopyProgress;
 import io.matriarch.engine.model.FailoverRequest;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Member;
+import io.matriarch.engine.model.RemovedMembers;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.Settings.SynchronousMode;
 import io.matriarch.engine.port.MemberReport;
@@ -53,7 +54,9 @@ record OverviewDocument(
         report.lastView().ifPresent(view -> MaintenanceRunCodec.putProgress(document, view));
         leader().ifPresent(name -> document.put("lease", lease(name)));
         Map<String, Map<String, Object>> byName = new TreeMap<>();
-        lost.forEach(entry -> byName.put(entry.member().name(), lostMember(entry)));
+        lost.stream()
+                .filter(entry -> !isRemoved(entry.member()))
+                .forEach(entry -> byName.put(entry.member().name(), lostMember(entry)));
         members.forEach((name, member) -> byName.put(name, member(member)));
         document.put("members", List.copyOf(byName.values()));
         document.put("changes", changes);
@@ -85,6 +88,10 @@ record OverviewDocument(
         leaseSecondsLeft(holder)
                 .ifPresent(left -> document.put("seconds_left", Math.floor(left * 10) / 10));
         return document;
+    }
+
+    private boolean isRemoved(Member member) {
+        return RemovedMembers.of(report.settings()).covers(member.name(), member.id());
     }
 
     private static Map<String, Object> lostMember(LostMembers.Lost lost) {
@@ -127,6 +134,7 @@ record OverviewDocument(
     private void putStatus(Map<String, Object> document, MemberStatus status) {
         document.put("state", status.state());
         status.role().ifPresent(role -> document.put("role", role.text()));
+        document.remove("timeline");
         status.timeline().ifPresent(timeline -> document.put("timeline", timeline));
         status.position().ifPresent(position -> document.put("lsn", position.toString()));
         status.replayed()

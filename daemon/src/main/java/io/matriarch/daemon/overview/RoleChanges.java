@@ -12,6 +12,7 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,7 +48,11 @@ final class RoleChanges {
     /** When a member's role last changed and its journal is due, in monotonic nanoseconds. */
     private record Schedule(String fingerprint, long changedAt, long dueAt) {}
 
-    private record Entry(Instant at, Map<String, Object> document) {}
+    private record Entry(Instant at, Map<String, Object> document) {
+        boolean has(String field, Object value) {
+            return value.equals(document.get(field));
+        }
+    }
 
     private final Map<String, Schedule> schedules = new HashMap<>();
     private final TreeSet<RoleChange> changes =
@@ -110,11 +115,40 @@ final class RoleChanges {
         history.stream()
                 .skip(Math.max(0, history.size() - MAX_CHANGES))
                 .forEach(line -> missingPromotion(line).ifPresent(entries::add));
+        entries.sort(Comparator.comparing(Entry::at));
+        addOutagesAcrossRestarts(entries);
         return entries.stream()
-                .sorted(Comparator.comparing(Entry::at))
                 .skip(Math.max(0, entries.size() - MAX_CHANGES))
                 .map(Entry::document)
                 .toList();
+    }
+
+    /**
+     * A daemon cannot measure an outage that began before its start, as after a power failure. Such
+     * an outage counts from the stop in the journal of the last primary.
+     */
+    private static void addOutagesAcrossRestarts(List<Entry> entries) {
+        Object primary = "";
+        Optional<Instant> stoppedAt = Optional.empty();
+        Set<Object> restarted = new HashSet<>();
+        for (Entry entry : entries) {
+            Object member = entry.document().get("member");
+            if (entry.has("to", RoleChange.PRIMARY)) {
+                if (stoppedAt.isPresent() && restarted.contains(member)) {
+                    double seconds =
+                            Duration.between(stoppedAt.get(), entry.at()).toMillis() / 1000.0;
+                    entry.document().put("outage_at_least", seconds);
+                    entry.document().put("outage_at_most", seconds);
+                }
+                primary = member;
+                stoppedAt = Optional.empty();
+            } else if (member.equals(primary) && entry.has("from", RoleChange.PRIMARY)) {
+                stoppedAt = Optional.of(entry.at());
+                restarted.clear();
+            } else if (entry.has("from", RoleChange.UNKNOWN)) {
+                restarted.add(member);
+            }
+        }
     }
 
     private Optional<Entry> missingPromotion(HistoryLine line) {

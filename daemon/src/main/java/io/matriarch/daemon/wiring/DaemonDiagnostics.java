@@ -2,33 +2,51 @@ package io.matriarch.daemon.wiring;
 
 import io.matriarch.engine.port.DcsDiagnosis;
 import io.matriarch.engine.port.DiagnosticsPort;
+import io.matriarch.engine.port.Fault;
 import io.matriarch.engine.port.PeerPort;
 import io.matriarch.engine.port.ServerDiagnostics;
 import io.matriarch.postgres.LocalPostgres;
 import io.matriarch.spi.Dcs;
 import io.matriarch.spi.Section;
 import io.matriarch.spi.Ticker;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
-/** Connects the problem checks to the local PostgreSQL and to the DCS. */
+/** Connects the problem checks to the local PostgreSQL, the poolers and the DCS. */
 final class DaemonDiagnostics implements DiagnosticsPort {
     private final LocalPostgres postgres;
     private final PeerPort peers;
+    private final LocalFile local;
+    private final Supplier<List<Fault>> poolers;
     private final DcsProbe probe;
     private final boolean raftVoter;
 
     DaemonDiagnostics(
-            LocalPostgres postgres, PeerPort peers, Dcs dcs, Section section, Ticker ticker) {
+            LocalPostgres postgres,
+            PeerPort peers,
+            Dcs dcs,
+            LocalFile local,
+            Supplier<List<Fault>> poolers,
+            Ticker ticker) {
+        Section section = local.config().dcs();
         boolean embedded = section.name().equals("raft");
         this.postgres = postgres;
         this.peers = peers;
+        this.local = local;
+        this.poolers = poolers;
         this.probe = new DcsProbe(dcs, embedded, ticker);
         this.raftVoter = embedded && section.text("self_addr").isPresent();
     }
 
     @Override
     public void diagnoseServer(Consumer<ServerDiagnostics> to) {
-        postgres.diagnose(to);
+        List<Fault> faults = new ArrayList<>(poolers.get());
+        local.reloadError()
+                .map(place -> "error in the configuration: " + place)
+                .ifPresent(error -> faults.add(Fault.of(Fault.Kind.MEMBER_FILE, error)));
+        postgres.diagnose(server -> to.accept(server.plus(faults)));
     }
 
     @Override

@@ -33,6 +33,7 @@ public final class LocalFile implements MemberOptions.Source {
     private final PlugIns plugIns;
     private final List<String> firstWarnings;
     private volatile LocalConfig config;
+    private volatile Optional<String> reloadError = Optional.empty();
     private volatile Map<String, Object> dynamic = Map.of();
 
     /**
@@ -75,6 +76,11 @@ public final class LocalFile implements MemberOptions.Source {
 
     public LocalConfig config() {
         return config;
+    }
+
+    /** Where the last reload failed, if it did. The rest of the error could quote a password. */
+    Optional<String> reloadError() {
+        return reloadError;
     }
 
     RestApiConfig restapi() {
@@ -139,7 +145,9 @@ public final class LocalFile implements MemberOptions.Source {
                 LOG.info("No local configuration items changed.");
             }
             config = next;
+            reloadError = Optional.empty();
         } catch (ConfigException e) {
+            reloadError = Optional.of(e.getMessage().split(": ", 2)[0]);
             LOG.error(
                     "Exception when reloading local configuration from {}: {}",
                     path.map(Path::toString).orElse("the environment"),

@@ -1,5 +1,6 @@
 package io.matriarch.daemon.wiring;
 
+import io.matriarch.daemon.http.ProcessIdentity;
 import io.matriarch.daemon.http.RestServer;
 import io.matriarch.daemon.logging.JournalFile;
 import io.matriarch.daemon.logging.Logs;
@@ -34,12 +35,14 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,6 +56,9 @@ public final class MemberProcess {
 
     /** A store that is well answers a process that has just begun within this. */
     private static final Duration FIRST_ANSWER = Duration.ofSeconds(3);
+
+    /** How long the REST API waits for the first response of the DCS. */
+    private static final Duration STARTUP_WAIT = Duration.ofSeconds(5);
 
     /** The start is over by then, and nobody has to wait long for a quick change of leader. */
     private static final Duration PRACTICE = Duration.ofSeconds(4);
@@ -143,17 +149,22 @@ public final class MemberProcess {
         LocalPostgres postgres = closing(LocalServer.of(local, guardian, decision, relay)).port();
         // Before anything that takes time: a server may run whose lease is about to end.
         postgres.guardInherited();
-        Dcs dcs = closing(providers.open(store(config, first, decision), relay));
+        Dcs backend = providers.open(store(config, first, decision), relay);
+        Predicate<String> isOtherDaemon = url -> ProcessIdentity.isOtherDaemon(client, url);
+        NameCheckedDcs dcs =
+                closing(new NameCheckedDcs(backend, config.name(), isOtherDaemon, serverRuns()));
         reloadable(new StoreSection(dcs::reload, config.dcs()));
         ClusterStore store =
                 new ClusterStore(dcs, config.scope(), decision, () -> retryTimeout(first));
-        // A member that waits for its store has started. The members' own store begins only with
-        // the last of them: who starts one after the other must not be kept waiting by the first.
-        Runnable waits = () -> manager.running(decision);
-        if (!new TwinCheck(store, client, stopped, this::serverRuns, waits).pass(config.name())) {
-            return 0;
+        try {
+            // If the DCS responds, a duplicate name ends the daemon before it touches anything.
+            store.read();
+        } catch (DcsException.NotApplied | DcsException.OutcomeUnknown e) {
+            LOG.warn(
+                    "Can not get cluster from dcs: {}; starting without it, and retrying",
+                    e.getMessage());
         }
-        return serve(decision, relay, postgres, dcs, store, poolers);
+        return stopped.getCount() == 0 ? 0 : serve(decision, relay, postgres, dcs, store, poolers);
     }
 
     /** Whether the cluster is in maintenance mode, or the DCS cannot say. */
@@ -187,7 +198,7 @@ public final class MemberProcess {
             DecisionLane decision,
             Relay relay,
             LocalPostgres postgres,
-            Dcs dcs,
+            NameCheckedDcs dcs,
             ClusterStore store,
             Poolers poolers)
             throws StartFailure {
@@ -196,9 +207,7 @@ public final class MemberProcess {
         MemberMetrics metrics = new MemberMetrics(decision, lanes);
         metrics.guardian(postgres::guardianProtects);
         PeerProbe peers = new PeerProbe(decision, () -> client);
-        Path data = Path.of(local.postgresql(Map.of()).dataDir());
-        JournalFile journal =
-                closing(new JournalFile(data, config.log().directory().map(Path::of)));
+        JournalFile journal = openJournal(postgres);
         HaMember member =
                 new HaMember(
                         local.pausedWhile(postgres::isHeldByUpgrade),
@@ -248,7 +257,8 @@ public final class MemberProcess {
                         postgres,
                         new PeerProbe(decision, () -> diagnosticClient),
                         dcs,
-                        config.dcs(),
+                        local,
+                        () -> poolers.faults(member.report()),
                         decision));
         closing(StoreWarnings.begin(dcs, decision));
         new Practice(member.insight(), decision, PRACTICE).begin();
@@ -256,7 +266,22 @@ public final class MemberProcess {
         if (stopped.getCount() == 0) {
             end(running.get());
         }
-        return await(member, new Farewell(postgres));
+        dcs.rejection().thenRunAsync(this::stop);
+        int code = await(member, new Farewell(postgres));
+        if (dcs.rejection().isDone()) {
+            throw new StartFailure(dcs.rejection().join().getMessage());
+        }
+        return code;
+    }
+
+    private JournalFile openJournal(LocalPostgres postgres) {
+        Path data = Path.of(local.postgresql(Map.of()).dataDir());
+        JournalFile journal =
+                closing(new JournalFile(data, local.config().log().directory().map(Path::of)));
+        if (!serverRuns()) {
+            postgres.stoppedSince().ifPresent(time -> UnrecordedStop.addTo(journal, time));
+        }
+        return journal;
     }
 
     private RestServer listen(RestServer.Parts parts) throws StartFailure {
@@ -302,8 +327,10 @@ public final class MemberProcess {
     private Duration retryTimeout(Settings first) {
         Duration configured =
                 running.map(r -> r.member().report().settings()).orElse(first).retryTimeout();
-        boolean waits = running.isPresent() || !serverRuns();
-        return waits || configured.compareTo(FIRST_ANSWER) < 0 ? configured : FIRST_ANSWER;
+        if (running.isPresent()) {
+            return configured;
+        }
+        return Collections.min(List.of(configured, serverRuns() ? FIRST_ANSWER : STARTUP_WAIT));
     }
 
     /** The file may have been read again while the store was being opened. */

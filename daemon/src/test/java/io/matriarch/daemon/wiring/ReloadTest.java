@@ -126,6 +126,7 @@ class ReloadTest {
         process.reload();
         assertThat(SilentProvider.RELOADED.poll(10, TimeUnit.SECONDS)).isEqualTo(Set.of("token"));
         process.stop();
+        SilentProvider.TIMEOUTS.release();
         assertThat(end.get(10, TimeUnit.SECONDS)).isZero();
     }
 }

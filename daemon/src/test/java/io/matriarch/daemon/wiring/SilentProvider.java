@@ -10,10 +10,15 @@ import java.lang.reflect.Proxy;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 
 /** A store that never answers, and notes what its clients are told. */
 public final class SilentProvider implements DcsProvider {
     static final String NAME = "silent";
+
+    /** A request fails when it gets a permit. */
+    static final Semaphore TIMEOUTS = new Semaphore(0);
+
     static final BlockingQueue<String> READ = new LinkedBlockingQueue<>();
     static final BlockingQueue<Set<String>> RELOADED = new LinkedBlockingQueue<>();
 
@@ -40,6 +45,7 @@ public final class SilentProvider implements DcsProvider {
                 return Set.of();
             default:
                 READ.add(method);
+                TIMEOUTS.acquireUninterruptibly();
                 throw new DcsException.NotApplied("it is silent");
         }
     }

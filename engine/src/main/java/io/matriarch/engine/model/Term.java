@@ -123,6 +123,20 @@ public record Term(
                 floor);
     }
 
+    /** The members with their addresses, for a daemon that has not read the DCS. */
+    public SortedMap<String, Member> addresses() {
+        SortedMap<String, Member> known = new TreeMap<>();
+        members.forEach(
+                (name, it) ->
+                        known.put(
+                                name,
+                                Member.at(
+                                        name,
+                                        Optional.of(it.connUrl()),
+                                        Optional.of(it.apiUrl()))));
+        return known;
+    }
+
     /** The ID of the member with this name, if it has one. */
     public Optional<String> idOf(String name) {
         return Optional.ofNullable(members.get(name)).flatMap(Identity::id);

@@ -3,6 +3,7 @@ package io.matriarch.engine.port;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * What is wrong with the local PostgreSQL, with its own error messages. No decision depends on
@@ -17,6 +18,7 @@ import java.util.Optional;
  * @param shutdownBlocker what a shutdown in progress is waiting for
  * @param unprotected why the guardian does not protect a primary that it should protect
  * @param disks the file systems of the data directory, the WAL and the tablespaces, each once
+ * @param faults at most one of each kind
  */
 public record ServerDiagnostics(
         Optional<String> loginError,
@@ -27,7 +29,8 @@ public record ServerDiagnostics(
         Optional<WaitingCommits> waitingCommits,
         Optional<ShutdownBlocker> shutdownBlocker,
         Optional<String> unprotected,
-        List<Disk> disks) {
+        List<Disk> disks,
+        List<Fault> faults) {
 
     /** Nothing is known to be wrong. */
     public static final ServerDiagnostics NONE =
@@ -40,10 +43,27 @@ public record ServerDiagnostics(
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),
+                    List.of(),
                     List.of());
 
     public ServerDiagnostics {
         disks = List.copyOf(disks);
+        faults = List.copyOf(faults);
+    }
+
+    /** The same with more faults. */
+    public ServerDiagnostics plus(List<Fault> more) {
+        return new ServerDiagnostics(
+                loginError,
+                startError,
+                replication,
+                replayDelayed,
+                archiver,
+                waitingCommits,
+                shutdownBlocker,
+                unprotected,
+                disks,
+                Stream.concat(faults.stream(), more.stream()).toList());
     }
 
     /** Why a standby does not stream, with the error of the upstream or of the connection. */

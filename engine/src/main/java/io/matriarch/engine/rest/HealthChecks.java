@@ -5,6 +5,7 @@ import io.matriarch.engine.model.ElectionReport;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.Settings.SynchronousMode;
+import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.MemberReport;
 import io.matriarch.engine.port.PostgresStatus;
 import java.util.Map;
@@ -162,8 +163,15 @@ public final class HealthChecks {
                 && reported.role() == Role.REPLICA
                 && reported.running()
                 && !lagging()
+                && !isOfUnknownAge()
                 && report.election().filter(ElectionReport::diverged).isEmpty()
                 && (wanted.isEmpty() || wanted.equals(reported.replicationState()));
+    }
+
+    /** A server that was started without the DCS does not replicate, and may be days behind. */
+    private boolean isOfUnknownAge() {
+        return report.lastView().isEmpty()
+                && report.local().flatMap(LocalState::upstream).isEmpty();
     }
 
     /** A limit that cannot be read is no limit. */

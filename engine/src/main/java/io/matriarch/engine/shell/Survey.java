@@ -3,9 +3,11 @@ package io.matriarch.engine.shell;
 import io.matriarch.engine.decide.problems.Problems;
 import io.matriarch.engine.decide.state.PeerAnswer;
 import io.matriarch.engine.decide.state.Situation;
+import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.PeerStatus;
 import io.matriarch.engine.model.ServerState;
+import io.matriarch.engine.model.Term;
 import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.PeerPort;
 import io.matriarch.engine.port.PostgresPort;
@@ -48,7 +50,11 @@ final class Survey {
             postgres.observe(await(state -> local = Optional.of(state)));
         }
         Map<String, Member> members = new TreeMap<>();
-        known.view().or(known::lastView).ifPresent(view -> members.putAll(view.members()));
+        known.view()
+                .or(known::lastView)
+                .map(ClusterView::members)
+                .or(() -> known.term().map(Term::addresses))
+                .ifPresent(members::putAll);
         members.remove(known.me().name());
         Optional<Member> leader =
                 Problems.lastLeader(known)

@@ -30,7 +30,8 @@ final class ParameterTrial {
                     "--log_error_verbosity=default");
 
     private static final Pattern REFUSAL =
-            Pattern.compile("(?m)^(?:LOG|FATAL): +(.*)(?:\\R(?:HINT|DETAIL): +(.*))?");
+            Pattern.compile(
+                    "(?m)^(?:LOG|FATAL): ++(?!skipping missing configuration file)(.*)(?:\\R(?:HINT|DETAIL): +(.*))?");
 
     private ParameterTrial() {}
 

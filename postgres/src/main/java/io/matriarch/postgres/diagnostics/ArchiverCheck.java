@@ -2,8 +2,10 @@ package io.matriarch.postgres.diagnostics;
 
 import io.matriarch.engine.port.ServerDiagnostics.ArchiverFailure;
 import io.matriarch.postgres.monitor.Activity;
+import io.matriarch.postgres.os.ProcFs;
 import io.matriarch.postgres.os.ServerProcess;
 import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.ServerLog;
 import io.matriarch.postgres.server.WalDirectory;
 import io.matriarch.postgres.sql.Addresses;
 import io.matriarch.postgres.sql.Sql;
@@ -100,17 +102,32 @@ final class ArchiverCheck {
         checks++;
         Optional<String> failed = lastFailedFile().filter(waiting::contains);
         if (failed.isPresent()) {
-            return Optional.of(new ArchiverFailure(failed.get(), "", waiting.size()));
+            return Optional.of(
+                    new ArchiverFailure(failed.get(), loggedError().orElse(""), waiting.size()));
         }
         boolean exits = checks > 1 && (archiver.isEmpty() || !archiver.equals(before));
         if (exits) {
-            return Optional.of(new ArchiverFailure(next, ARCHIVER_EXITS, waiting.size()));
+            String error = ARCHIVER_EXITS + loggedError().map(text -> "; " + text).orElse("");
+            return Optional.of(new ArchiverFailure(next, error, waiting.size()));
         }
         String hangs =
                 "archive_command has not finished for " + HANG_LIMIT.toMinutes() + " minutes";
         return System.nanoTime() - backlogSince >= HANG_LIMIT.toNanos()
                 ? Optional.of(new ArchiverFailure(next, hangs, waiting.size()))
                 : Optional.empty();
+    }
+
+    /** The command is not run again for its error, because it writes to the archive. */
+    private Optional<String> loggedError() {
+        return ServerLog.ofCollector(instance.dataPath())
+                .or(
+                        () ->
+                                instance.lastSeen()
+                                        .map(
+                                                server ->
+                                                        ServerLog.of(
+                                                                ProcFs.of(server.pid(), "fd/2"))))
+                .flatMap(ServerLog::archiverError);
     }
 
     private List<String> waitingFiles() throws IOException {

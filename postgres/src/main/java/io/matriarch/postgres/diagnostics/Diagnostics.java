@@ -1,5 +1,6 @@
 package io.matriarch.postgres.diagnostics;
 
+import io.matriarch.engine.port.Fault;
 import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.ServerDiagnostics;
 import io.matriarch.engine.port.ServerDiagnostics.ArchiverFailure;
@@ -42,6 +43,8 @@ public final class Diagnostics {
     private final Executor threads;
     private final StartErrors startErrors = new StartErrors();
     private final CommitWaits commitWaits = new CommitWaits();
+    private final FaultCheck faultCheck;
+    private final BackgroundCheck<List<Fault>> faults;
     private final ArchiverCheck archiverCheck;
     private final ReplicationCheck replicationCheck;
     private final BackgroundCheck<Optional<ReplicationFailure>> replication;
@@ -64,6 +67,8 @@ public final class Diagnostics {
         this.stopper = stopper;
         this.guardian = guardian;
         this.threads = lanes.readers();
+        this.faultCheck = new FaultCheck(instance);
+        this.faults = new BackgroundCheck<>("the sessions and settings", List.of(), threads);
         this.archiverCheck = new ArchiverCheck(instance);
         this.replicationCheck = new ReplicationCheck(instance, files);
         this.replication = new BackgroundCheck<>("replication", Optional.empty(), threads);
@@ -87,6 +92,11 @@ public final class Diagnostics {
                             to.accept(collect());
                         },
                         threads);
+    }
+
+    /** Closes the connection to PostgreSQL. */
+    public void close() {
+        faultCheck.disconnect();
     }
 
     private static CompletableFuture<?> atMost(Duration limit, CompletableFuture<?> work) {
@@ -121,6 +131,7 @@ public final class Diagnostics {
                                         ? replicationCheck.run(state.get(), activity)
                                         : Optional.empty()),
                 archiver.start(() -> archiverCheck.run(activity)),
+                faults.start(() -> faultCheck.run(state.flatMap(LocalState::status))),
                 shutdown.start(stopper::blocker),
                 disks.start(() -> DiskSpace.of(instance.dataPath())));
     }
@@ -142,6 +153,7 @@ public final class Diagnostics {
                 activity().flatMap(commitWaits::update),
                 shutdown.result(),
                 guardian.unprotected().map(SqlErrors::oneLine),
-                disks.result());
+                disks.result(),
+                faults.result());
     }
 }

@@ -44,6 +44,10 @@ public final class Starter {
     private final PromoteRequest promoteRequest;
     private final FailedStart failedStart;
     private final SlotCopies slots;
+    private final StartOutput output;
+
+    /** The last postmaster exited during its start, and only its output can say why. */
+    private volatile boolean recordsOutput;
 
     public Starter(
             Instance instance,
@@ -52,6 +56,7 @@ public final class Starter {
             Guardian guardian,
             SlotCopies slots) {
         this.slots = slots;
+        this.output = new StartOutput(instance);
         this.instance = instance;
         this.files = files;
         this.launcher = launcher;
@@ -100,6 +105,7 @@ public final class Starter {
                 guardian.release();
                 return failed(objection.get());
             }
+            output.discard();
             Optional<ServerProcess> server =
                     launcher.launch(commandLine(recovery.standby()), cancellation);
             if (server.isEmpty()) {
@@ -218,7 +224,7 @@ public final class Starter {
         words.add(instance.config().dataDir());
         words.add("--config-file=" + files.main());
         words.addAll(PostgresParameters.commandLine(values));
-        return words;
+        return recordsOutput ? output.recording(words) : words;
     }
 
     /** The server writes into its lock file when it opens: that is read, not asked for. */
@@ -236,6 +242,8 @@ public final class Starter {
                             .isPresent();
             if (ready) {
                 instance.enter(MemberState.RUNNING);
+                recordsOutput = false;
+                output.discard();
                 files.saveBackups();
                 return new ActionResult.Succeeded();
             }
@@ -253,8 +261,10 @@ public final class Starter {
     }
 
     private String gone() {
+        Optional<String> cause = failedStart.cause();
+        recordsOutput = cause.isEmpty();
         return "postmaster is not running; "
-                + failedStart.cause().orElse("see the PostgreSQL log for the reason");
+                + cause.or(output::error).orElse("see the PostgreSQL log for the reason");
     }
 
     public ActionResult failed(String reason) {

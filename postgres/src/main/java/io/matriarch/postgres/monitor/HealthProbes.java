@@ -10,10 +10,12 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -66,6 +68,18 @@ public final class HealthProbes {
                         ErrorText.of(e));
             }
         }
+    }
+
+    /**
+     * When a stopped server last ran, by its last disk probe or checkpoint. Empty if it runs or has
+     * no data. Reads the disk.
+     */
+    public static Optional<Instant> stoppedSince(Instance instance) {
+        return Stream.of(FILE, "global/pg_control")
+                .map(name -> instance.dataPath().resolve(name).toFile().lastModified())
+                .max(Long::compare)
+                .filter(millis -> millis > 0 && instance.postmaster().isEmpty())
+                .map(Instant::ofEpochMilli);
     }
 
     /** A server that is starting or stopping need not accept connections. */

@@ -35,6 +35,7 @@ final class AdminConsole implements AutoCloseable {
     /** The application name of a session that is responsible for a pause begins with this. */
     private static final String OWNER = "Matriarch pause ";
 
+    private static final int STALLED_SECONDS = 5;
     private static final int PAUSE_RESPONSE_MILLIS = 500;
     private static final String LOOPBACK = "localhost|::1|127(\\.\\d+){3}";
 
@@ -104,6 +105,20 @@ final class AdminConsole implements AutoCloseable {
     /** The pooler's connections to PostgreSQL. A paused pooler closes each one once it is idle. */
     List<Map<String, String>> servers() throws SQLException {
         return show("SERVERS");
+    }
+
+    /** Describes a pool whose clients get no server connection. */
+    Optional<String> stalledPool() throws SQLException {
+        return show("POOLS").stream()
+                .filter(row -> Long.parseLong(row.get("maxwait")) >= STALLED_SECONDS)
+                .findFirst()
+                .map(
+                        row ->
+                                "clients of database \"%s\" have waited %s s for a server connection, with %s in use"
+                                        .formatted(
+                                                row.get("database"),
+                                                row.get("maxwait"),
+                                                row.get("sv_active")));
     }
 
     /** Returns false, and changes nothing, if the whole pooler is paused already. */

@@ -2,6 +2,9 @@ package io.matriarch.postgres.pooler;
 
 import io.matriarch.engine.config.PoolersConfig;
 import io.matriarch.engine.config.PostgresConfig;
+import io.matriarch.engine.port.Fault;
+import io.matriarch.engine.port.LocalState;
+import io.matriarch.engine.port.MemberReport;
 import io.matriarch.engine.port.PoolerControl;
 import io.matriarch.engine.port.PoolerPort;
 import io.matriarch.engine.port.PoolerStatus;
@@ -41,6 +44,7 @@ public final class Poolers implements PoolerPort, PoolerControl, AutoCloseable {
             };
 
     private final Supplier<PostgresConfig> postgres;
+    private final PoolerMonitor monitor = new PoolerMonitor(THREADS);
     private final Executor loop;
     private final BooleanSupplier maintenance;
 
@@ -84,6 +88,14 @@ public final class Poolers implements PoolerPort, PoolerControl, AutoCloseable {
         return of.hosts().stream()
                 .map(host -> new PauseWatcher(of, host, postgres, maintenance))
                 .toList();
+    }
+
+    /** What was last found wrong with the poolers. Only the primary checks. Does not block. */
+    public List<Fault> faults(MemberReport member) {
+        boolean primary = member.local().filter(LocalState::takesWrites).isPresent();
+        return config.filter(any -> primary)
+                .map(it -> monitor.poll(it, postgres))
+                .orElse(List.of());
     }
 
     @Override

@@ -16,12 +16,14 @@ public final class SessionSettings {
     /** Without it, a primary whose transactions are read-only by default looks like a standby. */
     static final String READ_WRITE = "--default_transaction_read_only=off";
 
+    private static final String WRITABLE = "default_transaction_read_only=off";
+
     /** In every supported version. Any role may set these. */
     private static final List<String> COMMON =
             List.of(
                     "role=none",
                     "search_path=pg_catalog",
-                    "default_transaction_read_only=off",
+                    WRITABLE,
                     // A standby refuses serializable transactions.
                     "default_transaction_isolation=read\\ committed",
                     "statement_timeout=0",
@@ -53,6 +55,10 @@ public final class SessionSettings {
         List<String> all = new ArrayList<>(COMMON);
         all.addAll(more);
         return all.stream().map(setting -> "-c " + setting).collect(Collectors.joining(" "));
+    }
+
+    static String withoutReadWrite(String options) {
+        return options.replace(" -c " + WRITABLE, "");
     }
 
     /** Sets what cannot be an option, because an older server would refuse the connection. */

@@ -46,6 +46,16 @@ public final class Sql {
         return session(keys, monitorProperties(keys));
     }
 
+    /** Like {@link #monitor}, but with the server's {@code default_transaction_read_only}. */
+    public static Connection diagnostics(Map<String, String> keys) throws SQLException {
+        Properties properties = monitorProperties(keys);
+        PGProperty.APPLICATION_NAME.set(properties, "Patroni diagnostics");
+        PGProperty.OPTIONS.set(
+                properties,
+                SessionSettings.withoutReadWrite(PGProperty.OPTIONS.getOrDefault(properties)));
+        return sessionOrWalSender(keys, properties);
+    }
+
     private static Properties monitorProperties(Map<String, String> keys) {
         Properties properties = properties(keys, HEARTBEAT);
         PGProperty.OPTIONS.set(

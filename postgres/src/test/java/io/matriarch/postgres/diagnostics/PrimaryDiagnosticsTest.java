@@ -73,6 +73,8 @@ class PrimaryDiagnosticsTest {
     @Test
     void aHealthyServerHasOnlyDisksAndLogsNothing() throws Exception {
         node.observe();
+        diagnose(node);
+        eventually().until(() -> node.serverLog().contains("Patroni diagnostics"));
         String log = node.serverLog();
         for (int i = 0; i < 3; i++) {
             ServerDiagnostics result = diagnose(node);
@@ -122,15 +124,56 @@ class PrimaryDiagnosticsTest {
     }
 
     @Test
+    void aRepeatedStartGivesPostgresqlsErrorAndKeepsTheLog() throws Exception {
+        node.mustRun(STOP);
+        Path file = node.data().resolve("postgresql.auto.conf");
+        Files.writeString(file, "shared_preload_libraries = 'absent'\n");
+        node.run(START);
+        assertThat(node.run(START).toString()).contains("FATAL: could not access file \"absent\"");
+
+        Files.writeString(file, "logging_collector = on\nhba_file = '/dev/null'\n");
+        assertThat(node.run(START).toString())
+                .contains("contains no entries; FATAL: could not load");
+
+        Files.writeString(file, "");
+        node.mustRun(START);
+        node.sql("DO $$ BEGIN FOR i IN 1..1500 LOOP RAISE LOG 'line %', i; END LOOP; END $$");
+        eventually().until(() -> node.serverLog().contains("line 1500"));
+        assertThat(node.data()).isDirectoryNotContaining("glob:**matriarch_start*");
+    }
+
+    @Test
+    void anInvalidValueIsAFaultButAPendingRestartIsNot() throws Exception {
+        Files.writeString(
+                node.data().resolve("postgresql.auto.conf"),
+                "max_files_per_process = 99\nwork_mem = 8gb\n");
+        assertThat(awaitPresent(node, found -> found.faults().stream().findFirst()).evidence())
+                .endsWith("line 2: work_mem: invalid value");
+    }
+
+    @Test
+    void everyFaultQueryRunsAndFindsNothingOnAHealthyServer() throws Exception {
+        try (Connection connection = node.connect()) {
+            for (FaultQuery query : FaultQuery.values()) {
+                assertThat(query.run(connection, new String[] {"postgres"})).isEmpty();
+            }
+        }
+    }
+
+    @Test
     void aFailingArchiveCommand() throws Exception {
-        set("archive_command", "false");
+        set("archive_command", "echo no space >&2; false");
         String segment = switchWal();
         switchWal();
         eventually()
                 .untilAsserted(
                         () ->
                                 assertThat(observeAndDiagnose(node).archiver())
-                                        .contains(new ArchiverFailure(segment, "", 2)));
+                                        .contains(
+                                                new ArchiverFailure(
+                                                        segment,
+                                                        "no space; LOG: archive command failed with exit code 1",
+                                                        2)));
 
         set("archive_command", "");
         awaitEmpty(node, ServerDiagnostics::archiver);

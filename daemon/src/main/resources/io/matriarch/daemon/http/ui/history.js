@@ -23,10 +23,11 @@ const RANGES = new Map([
 
 /**
  * @param {Overview} overview
+ * @param {Problem[]} problems
  * @param {number} now
  * @param {number} range the length of the axis in seconds; 0 to choose one
  */
-export function history(overview, now, range) {
+export function history(overview, problems, now, range) {
   const listed = overview.changes.filter(isNews).reverse();
   // The latest promotion has the outage and the data loss, so it always stays in view.
   const promotion = listed.find(isPromotion);
@@ -37,7 +38,7 @@ export function history(overview, now, range) {
   /** @type {(changes: RoleChange[]) => HTMLElement} */
   const list = (changes) => element("ol.changes", ...changes.map((change) => entry(change, now)));
   return [
-    chart(overview, axis),
+    chart(overview, problems, axis),
     listed.length > 0 ? list(shown) : element("p.empty", "No role changes are recorded."),
     older.length > 0 && element("details", element("summary", `${older.length} more`), list(older)),
   ];
@@ -75,16 +76,55 @@ function outageStart(change) {
 }
 
 /**
+ * When the outage that still lasts began; Infinity if there is none.
+ *
  * @param {Overview} overview
+ * @param {Problem[]} problems
+ */
+function currentOutageStart({ changes, standby_of }, problems) {
+  const problem = problems.find(({ code }) => code === "no_primary");
+  if (!problem || standby_of !== undefined) {
+    return Infinity;
+  }
+  // After a power failure, the problem is only as old as the daemon that reports it.
+  const primary = changes.findLast((change) => change.to === "primary")?.member;
+  const stop = changes.findLast(
+    ({ member, from, to }) => member === primary && (to === "primary" || from === "primary" || from === "replica"),
+  );
+  return Math.min(Date.parse(problem.since), stop?.from === "primary" ? Date.parse(stop.at) : Infinity);
+}
+
+/**
+ * Until when the last role of a member is known to have lasted.
+ *
+ * @param {Member} member
+ * @param {Problem[]} problems
+ * @param {number} now
+ */
+function lastSeen({ name, lost_at }, problems, now) {
+  const since = problems.find(({ code, member }) => code === "member_unreachable" && member === name)?.since ?? lost_at;
+  return since ? Date.parse(since) : now;
+}
+
+/**
+ * @param {Overview} overview
+ * @param {Problem[]} problems
  * @param {Axis} axis
  */
-function chart(overview, axis) {
+function chart(overview, problems, axis) {
   const outages = overview.changes
     .filter((change) => change.outage_at_most !== undefined)
     .map((change) => ({ role: "outage", start: outageStart(change), end: Date.parse(change.at) }));
+  const outageSince = currentOutageStart(overview, problems);
+  outages.push({ role: "outage", start: outageSince, end: axis.end });
+  /** @type {(member: Member) => Period[]} */
+  const roles = (member) =>
+    periods(member, overview.changes, lastSeen(member, problems, axis.end)).map((period) =>
+      period.role === "primary" ? { ...period, end: Math.min(period.end, outageSince) } : period,
+    );
   const lanes = overview.members.flatMap((member) => [
     element("div.lane-name", member.name),
-    element("div.lane", ...[...periods(member, overview.changes, axis.end), ...outages].map((p) => block(p, axis))),
+    element("div.lane", ...[...roles(member), ...outages].map((p) => block(p, axis))),
   ]);
   const legend = ["primary", "replica", "stopped", "outage"].map((role) =>
     element("span", element(`span.period.${role}`), role === "outage" ? "write outage" : role),
@@ -101,12 +141,11 @@ function chart(overview, axis) {
  *
  * @param {Member} member
  * @param {RoleChange[]} changes of all members
- * @param {number} now
+ * @param {number} last the end of its last role
  * @returns {Period[]}
  */
-function periods(member, changes, now) {
+function periods(member, changes, last) {
   const own = changes.filter((change) => change.member === member.name);
-  const last = member.lost_at ? Date.parse(member.lost_at) : now;
   return own.map((change, index) => {
     const start = Date.parse(change.at);
     const next = own[index + 1];

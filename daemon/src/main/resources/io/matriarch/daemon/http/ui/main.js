@@ -81,14 +81,15 @@ function draw() {
   const elapsed = error ? 0 : seconds;
   const now = Date.parse(data.time) + elapsed * 1000;
   const range = Number(/** @type {HTMLSelectElement} */ (byId("range")).value);
+  const current = problems.data?.problems ?? [];
   document.querySelector("main")?.removeAttribute("hidden");
   update(byId("scope"), data.scope);
   update(byId("source"), `Reported by ${data.reported_by} `, freshness(data, seconds, Boolean(error)));
   update(byId("problems"), ...problemList(problems.data, error ? undefined : problems.error, now));
   update(byId("maintenance"), maintenance(data.maintenance_run));
   update(byId("summary"), ...summary(data, now, elapsed));
-  update(byId("history"), ...history(data, now, range));
-  fitToScreen(() => update(byId("topology"), topology(data, now, widthInRem(byId("topology")))));
+  update(byId("history"), ...history(data, current, now, range));
+  fitToScreen(() => update(byId("topology"), topology(data, current, now, widthInRem(byId("topology")))));
 }
 
 /**

@@ -34,7 +34,7 @@ function leader({ lease, members, dcs_reachable, scheduled_switchover: switchove
   const confirmed = dcs_reachable || lease?.seconds_left !== undefined;
   const title = confirmed ? "Leader" : "Last known leader";
   if (!lease) {
-    return figure(title, [icon("critical"), "None"], confirmed && "no member holds the lease");
+    return figure(title, [icon("critical"), confirmed ? "None" : "Unknown"], confirmed && "no member holds the lease");
   }
   const holder = members.find((member) => member.name === lease.holder);
   if (holder?.state === "unreachable") {
@@ -51,10 +51,10 @@ function leader({ lease, members, dcs_reachable, scheduled_switchover: switchove
  * @param {Overview} overview
  * @param {number} elapsed
  */
-function lease({ lease }, elapsed) {
+function lease({ lease, dcs_reachable }, elapsed) {
   const title = "Leader lease";
   if (!lease) {
-    return figure(title, ["Not held"]);
+    return figure(title, [dcs_reachable ? "Not held" : "Unknown"]);
   }
   if (lease.seconds_left === undefined) {
     return figure(title, ["Unknown"], `${lease.holder} does not report it; ttl is ${lease.ttl} s`);

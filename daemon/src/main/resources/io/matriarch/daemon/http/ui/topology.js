@@ -22,11 +22,13 @@ const ROLES = {
 
 /**
  * @param {Overview} overview
+ * @param {Problem[]} problems
  * @param {number} now
  * @param {number} width of the diagram, in rem
  */
-export function topology(overview, now, width) {
+export function topology(overview, problems, now, width) {
   const roots = trees(overview);
+  const leader = overview.members.find((member) => member.name === overview.lease?.holder);
   const source = overview.standby_of !== undefined && roots[0]?.member.name === overview.lease?.holder;
   const levels = Math.max(...roots.map(depth)) + (source ? 1 : 0);
   const cardWidth = (width - (levels - 1) * ARROW_WIDTH) / levels;
@@ -40,7 +42,12 @@ export function topology(overview, now, width) {
     element(
       "li",
       linked && arrow(member, overview.synchronous_mode),
-      card(member, member.name === overview.lease?.holder, now),
+      card(
+        member,
+        leader,
+        problems.find((problem) => problem.member === member.name),
+        now,
+      ),
       children.length > 0 && element("ul", ...children.map((child) => item(child, true))),
     );
 
@@ -107,34 +114,48 @@ function sourceCard(url) {
 
 /**
  * @param {Member} member
- * @param {boolean} leader
+ * @param {Member | undefined} leader
+ * @param {Problem | undefined} problem the most urgent one of this member
  * @param {number} now
  */
-function card(member, leader, now) {
+function card(member, leader, problem, now) {
   const absent = member.state === "lost" || member.state === "unreachable";
   const role = ROLES[member.role] ?? member.role;
   const created = element(
-    `div.member${absent ? ".absent" : leader ? ".leader" : ""}`,
+    `div.member${absent ? ".absent" : member === leader ? ".leader" : ""}`,
     element(
       "div.title",
       element("h3", member.name),
       element("span.role", absent && member.role !== "unknown" ? `was ${role}` : role),
     ),
-    element("p.state", icon(stateIcon(member)), stateText(member, now)),
+    element("p.state", icon(stateIcon(member, problem)), stateText(member, now)),
     member.action && !member.matriarch_copy && element("p.action", member.action),
-    member.matriarch_copy ? baseBackup(member.matriarch_copy) : !absent && positions(member),
+    member.matriarch_copy ? baseBackup(member.matriarch_copy) : !absent && positions(member, leader?.timeline),
     element("p.footer", member.address && element("span.address", member.address), ...labels(member)),
   );
   return withAttributes(created, { "data-member": member.name });
 }
 
-/** @param {Member} member */
-function stateIcon({ state, role, replay_paused }) {
+/**
+ * Whether a running replica does not stream although it should.
+ *
+ * @param {Member} member
+ */
+function isDisconnected({ state, role, tags }) {
+  return role === "replica" && !tags.nostream && (state === "running" || state === "in archive recovery");
+}
+
+/**
+ * @param {Member} member
+ * @param {Problem | undefined} problem
+ */
+function stateIcon(member, problem) {
+  const { state, role, replay_paused } = member;
   if (/lost|unreachable|failed|crashed/.test(state)) {
     return "critical";
   }
-  if (state === "unknown" || state === "stopped" || replay_paused) {
-    return "warning";
+  if (problem || state === "unknown" || state === "stopped" || replay_paused || isDisconnected(member)) {
+    return problem?.severity ?? "warning";
   }
   const working = role === "primary" ? state === "running" : state === "streaming" || state === "in archive recovery";
   return working ? "ok" : "busy";
@@ -144,23 +165,31 @@ function stateIcon({ state, role, replay_paused }) {
  * @param {Member} member
  * @param {number} now
  */
-function stateText({ state, lost_at, replay_paused }, now) {
+function stateText(member, now) {
+  const { state, lost_at, replay_paused } = member;
   if (lost_at) {
     return `Lost ${age(lost_at, now)} ago`;
   }
   if (state === "unknown") {
     return "PostgreSQL does not respond";
   }
-  return capitalized(state) + (replay_paused ? ", replay paused" : "");
+  return (
+    capitalized(state) + (isDisconnected(member) ? ", not streaming" : "") + (replay_paused ? ", replay paused" : "")
+  );
 }
 
-/** @param {Member} member */
-function positions({ timeline, replay_lag, lsn }) {
+/**
+ * @param {Member} member
+ * @param {number | undefined} leaderTimeline
+ */
+function positions({ timeline, replay_lag, lsn }, leaderTimeline) {
+  const differs = timeline !== undefined && leaderTimeline !== undefined && leaderTimeline !== timeline;
   /** @type {(title: string, value: string) => HTMLElement} */
   const entry = (title, value) => element("div", element("dt", title), element("dd", value));
   return element(
     "dl.positions",
     timeline !== undefined && entry("Timeline", String(timeline)),
+    differs && entry("Leader's timeline", String(leaderTimeline)),
     replay_lag !== undefined ? entry("Replay lag", size(replay_lag)) : lsn && entry("LSN", lsn),
   );
 }

@@ -27,6 +27,7 @@ final class DynamicTables {
             failsafe_mode | boolean | off | once | [Failsafe mode](failsafe.md): during a DCS outage, the leader keeps accepting writes as long as it reaches all members.
             pause | boolean | off | once | Maintenance mode. Set by `matriarchctl pause`.
             maintenance_run | mapping | | once | Progress of a [maintenance procedure](maintenance.md), such as a rolling restart. Written by `matriarchctl`; do not set it.
+            removed_members | list | | once | Members that were [removed for good](maintenance.md#remove-a-member), and are not reported as down. `matriarchctl explain` shows the value to set.
             max_timelines_history | integer 0.. | 0 | once | Number of entries kept in the `/history` key. 0 keeps all.
             member_slots_ttl | time | 30min | once | How long the replication slot of an absent member is kept.
             slots | mapping | | once | Permanent [replication slots](slots.md), by name.

@@ -22,6 +22,7 @@ final class MemberDefect {
                     ProblemCode.POSTGRES_NOT_RESPONDING,
                     ProblemCode.NOT_STREAMING,
                     ProblemCode.REPLAY_PAUSED,
+                    ProblemCode.REPLAY_BLOCKED,
                     ProblemCode.REPLICA_LAGGING);
 
     /** These reasons hold whatever the state of the member's PostgreSQL is. */

@@ -38,7 +38,8 @@ final class RequestRules {
             s -> isRestart(s, order -> !Restarts.isWanted(order, s.local())),
             s -> refuse(s, "restart conditions are not satisfied")),
         rule(341, "A restart was requested while the DCS is unreachable, and it is safe: restart PostgreSQL",
-            s -> s.view().isEmpty() && s.ordered(Order.Restart.class) && mayRestart(s),
+            s -> s.view().isEmpty() && s.ordered(Order.Restart.class) && mayRestart(s)
+                && (s.lastView().isPresent() || s.local().postmasterAlive()),
             RequestRules::restart),
         rule(343, "A requested restart or reinitialization needs the DCS, which is unreachable: refuse it",
             s -> s.view().isEmpty() && s.order().isPresent(),

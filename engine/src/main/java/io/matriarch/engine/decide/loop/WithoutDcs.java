@@ -84,23 +84,38 @@ final class WithoutDcs {
                 .lookAgainSoon();
     }
 
-    /** Only a server that this daemon has run in the cluster before. */
+    /** Only a server that has run in the cluster before. */
     private static boolean mayStartReadOnly(Situation s) {
         Divergence divergence = s.memory().rewind().divergence();
         return !s.local().postmasterAlive()
                 && s.local().dataDirectory() == LocalState.DataDirectory.PRESENT
                 && s.local().systemId().isPresent()
-                && s.memory().actions().ledOrFollowed()
+                && (s.memory().actions().ledOrFollowed() || isBackWithoutDcs(s))
                 && s.memory().bootstrap().initializing() == Initializing.NO
                 && divergence != Divergence.YES
                 && divergence != Divergence.REWIND_FAILED
                 && s.due();
     }
 
-    /** A former primary has no upstream until the DCS names the leader. */
+    /** The daemon has waited for the DCS since its start, and its saved term lists this data. */
+    private static boolean isBackWithoutDcs(Situation s) {
+        return s.lastView().isEmpty()
+                && s.silentSince().isPresent()
+                && !s.isWithin(s.silentSince(), s.settings().retryTimeout())
+                && s.term()
+                        .flatMap(term -> term.idOf(s.me().name()))
+                        .equals(Optional.of(s.memory().terms().memberId()));
+    }
+
+    /**
+     * A former primary has no upstream until the DCS names the leader. Nor has a member that has
+     * never read the DCS: if its name is a duplicate, it would confirm commits for another member.
+     */
     private static Move startReadOnly(Situation s) {
         Optional<Upstream> upstream =
-                s.local().upstream().filter(any -> s.local().standbyConfigured());
+                s.local()
+                        .upstream()
+                        .filter(any -> s.local().standbyConfigured() && s.lastView().isPresent());
         return say(s, "starting as readonly while DCS is not accessible")
                 .start(
                         new PostgresAction.StartStandby(

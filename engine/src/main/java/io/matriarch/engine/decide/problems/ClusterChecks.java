@@ -17,6 +17,7 @@ import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.model.PeerStatus;
 import io.matriarch.engine.model.ProblemCode;
+import io.matriarch.engine.model.RemovedMembers;
 import io.matriarch.engine.model.ServerState;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -58,6 +59,24 @@ final class ClusterChecks {
                     .filter(member -> !member.name().equals(s.me().name()))
                     .forEach(member -> otherMember(cluster, member).ifPresent(findings::add));
             leadership(cluster).ifPresent(findings::add);
+        } else if (facts.surveyed() && s.term().isPresent()) {
+            findings.addAll(beforeFirstRead());
+        }
+        return findings;
+    }
+
+    /** The members are known only from the saved term. */
+    private List<Finding> beforeFirstRead() {
+        List<Finding> findings = new ArrayList<>();
+        s.peers().keySet().stream()
+                .filter(name -> Problems.response(s, name).isEmpty())
+                .forEach(name -> findings.add(unreachable(s.member(name))));
+        boolean writable =
+                s.mayTakeWrites()
+                        || facts.leaderServer() == ServerState.PRIMARY
+                        || s.peers().keySet().stream().anyMatch(this::runsAsPrimary);
+        if (!writable && !s.followsOtherSite() && DcsChecks.isFailing(s, facts.dcs())) {
+            findings.add(new Failovers(s).noPrimary(Duration.ZERO, facts.dcs()));
         }
         return findings;
     }
@@ -104,8 +123,14 @@ final class ClusterChecks {
         return s.term().stream()
                 .flatMap(term -> term.members().keySet().stream())
                 .filter(name -> !name.equals(s.me().name()) && !view.members().containsKey(name))
+                .filter(name -> stillWrites(name) || !isRemoved(name))
                 .map(this::down)
                 .toList();
+    }
+
+    private boolean isRemoved(String name) {
+
+        return RemovedMembers.of(s.settings()).covers(name, s.term().orElseThrow().idOf(name));
     }
 
     private Finding down(String name) {
@@ -116,8 +141,8 @@ final class ClusterChecks {
                         "the DCS has no member key for it"
                                 + (stillWrites(name) ? STILL_WRITES : ""))
                 .withRemedy(
-                        "start the daemon on %s, and check that it can reach the DCS; a member that you removed on purpose is forgotten after 30 minutes"
-                                .formatted(name));
+                        "start the daemon on %s, and check that it can reach the DCS; if you removed it for good, this warning ends after 30 minutes, or at once with: %s"
+                                .formatted(name, Commands.markRemoved(s, name)));
     }
 
     private boolean stillWrites(String name) {

@@ -1,7 +1,10 @@
 package io.matriarch.engine.decide.problems;
 
 import io.matriarch.engine.decide.state.Situation;
+import io.matriarch.engine.model.RemovedMembers;
+import io.matriarch.engine.model.Term;
 import java.util.Arrays;
+import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -9,6 +12,8 @@ import java.util.stream.Stream;
 /** Command lines that the operator can paste into a shell, whatever the names in them contain. */
 final class Commands {
     private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9_@%+=:,./-]+");
+
+    private static final Pattern SAFE_IN_DOUBLE_QUOTES = Pattern.compile("[^\"$`\\\\!]*");
 
     private Commands() {}
 
@@ -31,9 +36,26 @@ final class Commands {
         return ctl(s, "failover", "--candidate", candidate);
     }
 
-    /** Runs the statement on this member. It must need no quoting inside double quotes. */
+    /** Adds a member of the term to {@code removed_members}, and drops the outdated entries. */
+    static String markRemoved(Situation s, String member) {
+        Term term = s.term().orElseThrow();
+        String added = RemovedMembers.entry(member, term.idOf(member));
+        List<?> listed = RemovedMembers.of(s.settings()).entries();
+        String entries =
+                term.members().keySet().stream()
+                        .map(name -> RemovedMembers.entry(name, term.idOf(name)))
+                        .filter(entry -> entry.equals(added) || listed.contains(entry))
+                        .collect(Collectors.joining(", "));
+        return ctl(s, "edit-config", "-s", RemovedMembers.KEY + "=[" + entries + "]");
+    }
+
+    /** Runs the statement on this member. */
     static String sql(Situation s, String statement) {
-        return ctl(s, "query", "--member", s.me().name()) + " --command \"" + statement + "\"";
+        String word =
+                SAFE_IN_DOUBLE_QUOTES.matcher(statement).matches()
+                        ? '"' + statement + '"'
+                        : quoted(statement);
+        return ctl(s, "query", "--member", s.me().name()) + " --command " + word;
     }
 
     private static String quoted(String word) {

@@ -79,11 +79,11 @@ final class Failovers {
                                         ? "the standby cluster has no running leader"
                                         : "the cluster has no primary, so writes fail")
                         .critical();
-        Optional<Member> leader = cluster().leaderMember();
         if (s.view().isEmpty() || dcs.writeError().isPresent()) {
             return finding.withEvidence("no member can hold the leader lease without the DCS")
                     .withRemedy("restore the DCS first");
         }
+        Optional<Member> leader = cluster().leaderMember();
         if (leader.isPresent() && hasDaemon(leader.get())) {
             Finding held =
                     finding.withEvidence(

@@ -35,6 +35,7 @@ public final class ProblemTracker {
         List<Finding> findings = new ArrayList<>();
         DcsChecks.check(facts).ifPresent(findings::add);
         findings.addAll(new ServerChecks(facts).check());
+        findings.addAll(new FaultChecks(facts).check());
         findings.addAll(new ReplicationChecks(facts).check());
         findings.addAll(new ClusterChecks(facts, this).check());
         dropEffects(findings);

@@ -119,6 +119,12 @@ final class ServerChecks {
                                                         ? "does not accept connections"
                                                         : "is not running"))
                         .withEvidence(whyDown());
+        if (server.startError().filter(error -> error.contains("FATAL: ")).isPresent()) {
+            return Optional.of(
+                    finding.withRemedy(
+                            "provide or repair what the error names on %s, or undo the last change of a parameter (those of ALTER SYSTEM are in postgresql.auto.conf); the daemon keeps retrying"
+                                    .formatted(name)));
+        }
         if (s.paused() && !alive && !failing && s.local().systemId().isPresent()) {
             return Optional.of(
                     finding.withRemedy(
@@ -273,7 +279,7 @@ final class ServerChecks {
         return Finding.of(ARCHIVER_FAILING, "WAL archiving fails on " + name)
                 .withEvidence(evidence)
                 .withRemedy(
-                        "repair archive_command or the archive; PostgreSQL's log on %s has the command's output"
+                        "repair archive_command or the archive; PostgreSQL's log on %s has the command's whole output"
                                 .formatted(name));
     }
 

@@ -13,6 +13,7 @@ import io.matriarch.engine.model.Problem;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.ServerState;
 import io.matriarch.engine.port.DcsDiagnosis;
+import io.matriarch.engine.port.Fault;
 import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.PostgresStatus;
 import io.matriarch.engine.port.ServerDiagnostics;
@@ -104,6 +105,11 @@ final class Incident {
     Incident replication(ReplicationFailure.Cause cause, String error) {
         situations.disconnected();
         return diagnosed("replication", new ReplicationFailure(cause, error));
+    }
+
+    Incident fault(Fault.Kind kind) {
+        server = server.plus(List.of(new Fault(kind, "seen", Optional.of("FIX \"$x\""))));
+        return this;
     }
 
     Incident delayedReplica() {

@@ -16,6 +16,7 @@ import io.matriarch.engine.model.ServerState;
 import io.matriarch.engine.model.StandbyNames;
 import io.matriarch.engine.port.DcsDiagnosis;
 import io.matriarch.engine.port.DcsDiagnosis.State;
+import io.matriarch.engine.port.Fault;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.ServerDiagnostics.ReplicationFailure.Cause;
 import io.matriarch.engine.port.ServerDiagnostics.ShutdownBlocker.Kind;
@@ -403,8 +404,55 @@ class ProblemChecksTest {
                         "check the network"));
     }
 
+    static Stream<Row> faults() {
+        return Stream.of(
+                fault(Fault.Kind.READ_ONLY_SERVER, "critical primary_read_only", "reload demo a"),
+                fault(
+                        Fault.Kind.READ_ONLY_DATABASES,
+                        "critical primary_read_only",
+                        "--command 'FIX \"$x\"'"),
+                fault(
+                        Fault.Kind.NO_FREE_CONNECTION,
+                        "critical connections_exhausted",
+                        "max_connections"),
+                fault(
+                        Fault.Kind.LOCK_OF_SESSION,
+                        "warning sessions_blocked",
+                        "rolls the transaction back"),
+                fault(
+                        Fault.Kind.LOCK_OF_PREPARED_TRANSACTION,
+                        "warning sessions_blocked",
+                        "transaction manager"),
+                fault(Fault.Kind.REPLAY_CONFLICT, "warning replay_blocked", "FIX"),
+                fault(Fault.Kind.OLD_TRANSACTION_IDS, "critical wraparound_near", "VACUUM"),
+                fault(Fault.Kind.EXPIRED_PASSWORD, "warning password_expired", "FIX"),
+                fault(Fault.Kind.LOST_SLOT, "warning slot_invalidated", "resynchronize"),
+                fault(
+                        Fault.Kind.SERVER_FILE,
+                        "warning postgres_config_invalid",
+                        "before any restart"),
+                fault(Fault.Kind.MEMBER_FILE, "warning member_config_invalid", "reload demo a"),
+                fault(Fault.Kind.SOME_POOLERS, "warning pooler_failing", "pgbouncer.ini"),
+                fault(Fault.Kind.ALL_POOLERS, "critical pooler_failing", "pgbouncer.ini"));
+    }
+
+    private static Row fault(Fault.Kind kind, String expected, String advice) {
+        return new Row(onPrimary().fault(kind), expected, "seen", advice);
+    }
+
+    @Test
+    void removedMembersCoversOnlyTheListedData() {
+        Incident incident =
+                onReplica().where(s -> s.knowing(SampleTerms.term(3, "b")).withoutKey("c"));
+        incident.where(s -> s.configured("removed_members", List.of("c/earlier")));
+        assertThat(incident.after(A_WHILE).get(0).remedy())
+                .endsWith("-s 'removed_members=[c/id-c]'");
+        incident.where(s -> s.configured("removed_members", List.of("c/id-c")));
+        assertThat(incident.after(A_WHILE)).isEmpty();
+    }
+
     @ParameterizedTest
-    @MethodSource({"leadership", "dcs", "server", "replication"})
+    @MethodSource({"leadership", "dcs", "server", "replication", "faults"})
     void anIncidentGivesItsProblemsWithEvidenceAndRemedy(Row row) {
         List<Problem> problems = row.incident().after(A_WHILE);
         assertThat(problems)
@@ -457,7 +505,7 @@ class ProblemChecksTest {
     void eachCodeHasARowAndAnEntryInTheManual() throws IOException {
         List<String> codes = Arrays.stream(ProblemCode.values()).map(ProblemCode::key).toList();
         assertThat(
-                        Stream.of(leadership(), dcs(), server(), replication())
+                        Stream.of(leadership(), dcs(), server(), replication(), faults())
                                 .flatMap(rows -> rows)
                                 .map(row -> row.expected().split("[ ,]")[1]))
                 .containsAll(codes);

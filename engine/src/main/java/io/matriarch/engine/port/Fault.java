@@ -1,0 +1,33 @@
+package io.matriarch.engine.port;
+
+import java.util.Optional;
+
+/**
+ * A fault in the sessions, the configuration or the poolers of a member whose PostgreSQL runs.
+ *
+ * @param evidence names the session, the file or the object; never the text of a query
+ * @param fix the SQL statement that ends the fault, if there is one
+ */
+public record Fault(Kind kind, String evidence, Optional<String> fix) {
+    /** What is wrong. */
+    public enum Kind {
+        READ_ONLY_SERVER,
+        READ_ONLY_DATABASES,
+        NO_FREE_CONNECTION,
+        LOCK_OF_SESSION,
+        LOCK_OF_PREPARED_TRANSACTION,
+        REPLAY_CONFLICT,
+        OLD_TRANSACTION_IDS,
+        EXPIRED_PASSWORD,
+        LOST_SLOT,
+        SERVER_FILE,
+        MEMBER_FILE,
+        SOME_POOLERS,
+        ALL_POOLERS
+    }
+
+    /** A fault that no statement ends. */
+    public static Fault of(Kind kind, String evidence) {
+        return new Fault(kind, evidence, Optional.empty());
+    }
+}

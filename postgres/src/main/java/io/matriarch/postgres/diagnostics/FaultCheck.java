@@ -1,0 +1,129 @@
+package io.matriarch.postgres.diagnostics;
+
+import io.matriarch.engine.config.PostgresConfig;
+import io.matriarch.engine.port.Fault;
+import io.matriarch.engine.port.PostgresStatus;
+import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.sql.Addresses;
+import io.matriarch.postgres.sql.Sql;
+import io.matriarch.postgres.sql.SqlErrors;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs each {@link FaultQuery}. It has a connection of its own, so that a slow query cannot delay
+ * the HA loop. It keeps that connection, so that a healthy server logs no logins.
+ */
+final class FaultCheck {
+    private static final Logger log = LoggerFactory.getLogger(FaultCheck.class);
+
+    /** Clients of the REST API must not be able to multiply the load on PostgreSQL. */
+    private static final Duration INTERVAL = Duration.ofSeconds(4);
+
+    private final Instance instance;
+    private final Set<FaultQuery> failing = EnumSet.noneOf(FaultQuery.class);
+    private final AtomicReference<Connection> kept = new AtomicReference<>();
+    private List<Fault> faults = List.of();
+    private long dueAt = System.nanoTime();
+
+    FaultCheck(Instance instance) {
+        this.instance = instance;
+    }
+
+    /**
+     * @param status empty if the server does not respond to queries
+     */
+    List<Fault> run(Optional<PostgresStatus> status) {
+        // A major upgrade makes the primary read-only on purpose.
+        if (status.isEmpty() || instance.writesHeld()) {
+            disconnect();
+            faults = List.of();
+        } else if (System.nanoTime() - dueAt >= 0) {
+            dueAt = System.nanoTime() + INTERVAL.toNanos();
+            faults = find(status.get().inRecovery());
+        }
+        return faults;
+    }
+
+    private List<Fault> find(boolean standby) {
+        List<Fault> found = new ArrayList<>();
+        try {
+            Connection connection = connect();
+            for (FaultQuery query : FaultQuery.values()) {
+                if (query.appliesTo(standby)) {
+                    run(query, connection).ifPresent(found::add);
+                }
+            }
+            // On a full server, the reserved slots are left to the operator.
+            if (Sql.usesWalSender(connection)
+                    || found.stream().anyMatch(it -> it.kind() == Fault.Kind.NO_FREE_CONNECTION)) {
+                disconnect();
+            }
+        } catch (SQLException e) {
+            // A server that is down or rejects the daemon is a problem of its own.
+            log.debug("the connection for diagnostics failed: {}", SqlErrors.text(e));
+            disconnect();
+        }
+        return found;
+    }
+
+    private Connection connect() throws SQLException {
+        Connection connection = kept.get();
+        if (connection == null) {
+            connection =
+                    Sql.diagnostics(
+                            Addresses.local(instance.config(), instance.config().superuser()));
+            kept.set(connection);
+        }
+        return connection;
+    }
+
+    private Optional<Fault> run(FaultQuery query, Connection connection) throws SQLException {
+        try {
+            Optional<Fault> fault = query.run(connection, ownRoles());
+            failing.remove(query);
+            return fault;
+        } catch (SQLException e) {
+            if (Sql.connectionLost(e)) {
+                throw e;
+            }
+            if (failing.add(query)) {
+                log.warn(
+                        "could not run the diagnostic query {}: {}",
+                        query.name(),
+                        SqlErrors.text(e));
+            }
+            return Optional.empty();
+        }
+    }
+
+    private String[] ownRoles() {
+        PostgresConfig config = instance.config();
+        return Stream.of(config.superuser(), config.replication(), config.rewind())
+                .filter(login -> login.password().isPresent())
+                .map(login -> login.values().get("username"))
+                .toArray(String[]::new);
+    }
+
+    /** Closes the socket without waiting for the server. Any thread may call this. */
+    void disconnect() {
+        Connection connection = kept.getAndSet(null);
+        try {
+            if (connection != null) {
+                connection.abort(Runnable::run);
+            }
+        } catch (SQLException e) {
+            log.debug("could not close the connection for diagnostics: {}", SqlErrors.text(e));
+        }
+    }
+}

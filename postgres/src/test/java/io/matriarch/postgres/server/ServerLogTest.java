@@ -1,0 +1,46 @@
+package io.matriarch.postgres.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ServerLogTest {
+    private static ServerLog log(String lines) {
+        return new ServerLog(List.of(lines.split(" / ")));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            12:00 [7] FATAL:  no memory / 12:00 [7] HINT:  Use less. / LOG:  shut down | FATAL: no memory; HINT: Use less.
+            PANIC:  no checkpoint / FATAL:  the database system is starting up | PANIC: no checkpoint
+            LOG:  bad method / CONTEXT:  line 3 / FATAL:  could not load pg_hba.conf | LOG: bad method; FATAL: could not load pg_hba.conf
+            FATAL:  of an earlier start / LOG:  starting PostgreSQL 15.1 |
+            STATEMENT:  select 'FATAL:  secret' / \tFATAL:  secret |
+            """)
+    void startError(String lines, String expected) {
+        assertThat(log(lines).startError()).isEqualTo(Optional.ofNullable(expected));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            LOG:  checkpoint / ERROR: [103]: no repository | 'ERROR: [103]: no repository; '
+            2026-01-01 12:00:00,001 INFO: no action / cp: disk full | 'cp: disk full; '
+            STATEMENT:  select / \tsecret | ''
+            """)
+    void archiverError(String before, String output) {
+        assertThat(
+                        log(before
+                                        + " / LOG:  archive command failed with exit code 1 / DETAIL:  secret")
+                                .archiverError())
+                .contains(output + "LOG: archive command failed with exit code 1");
+    }
+}
