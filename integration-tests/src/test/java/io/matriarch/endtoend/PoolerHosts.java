@@ -53,7 +53,7 @@ public final class PoolerHosts {
         return pgbouncers.get(host);
     }
 
-    Path file(int host, String name) {
+    public Path file(int host, String name) {
         return lab.directory().resolve("pooler" + host).resolve(name);
     }
 
@@ -168,7 +168,7 @@ public final class PoolerHosts {
     }
 
     /** Runs a command on the admin console, as an operator would. */
-    ToolRun console(int host, String command) throws Exception {
+    public ToolRun console(int host, String command) throws Exception {
         List<String> words = new ArrayList<>(List.of("env", "PGPASSWORD=" + PASSWORD));
         words.add(lab.binaries().postgres().resolve("psql").toString());
         words.addAll(List.of("-XAt", "-h", "127.0.0.1", "-p", ports.get(host).toString()));

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /** Headless Chromium for one test, driven through the WebDriver protocol. */
-final class Browser implements BeforeEachCallback, AfterEachCallback {
+public final class Browser implements BeforeEachCallback, AfterEachCallback {
     private static final Path SCREENSHOTS = Path.of("target", "status-page");
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
@@ -78,28 +78,28 @@ final class Browser implements BeforeEachCallback, AfterEachCallback {
         resize(1440, 900);
     }
 
-    void open(String url) throws Exception {
+    public void open(String url) throws Exception {
         send("POST", session + "/url", Map.of("url", url));
     }
 
     /** Runs the body of a JavaScript function in the page, and returns its result. */
-    JsonNode run(String script, Object... arguments) throws Exception {
+    public JsonNode run(String script, Object... arguments) throws Exception {
         return send("POST", session + "/execute/sync", Map.of("script", script, "args", arguments));
     }
 
     /** The visible text of the elements that match a CSS selector, on one line. */
-    String text(String selector) throws Exception {
+    public String text(String selector) throws Exception {
         String script =
                 "return [...document.querySelectorAll(arguments[0])].map(e => e.innerText).join(' ')";
         return run(script, selector).asText().replaceAll("\\s+", " ").trim();
     }
 
-    int count(String selector) throws Exception {
+    public int count(String selector) throws Exception {
         return run("return document.querySelectorAll(arguments[0]).length", selector).asInt();
     }
 
     /** Waits until the text of the elements contains a match of the regular expression. */
-    void await(String selector, String pattern) {
+    public void await(String selector, String pattern) {
         Awaitility.await(selector)
                 .atMost(TIMEOUT)
                 .pollInterval(Duration.ofMillis(300))
@@ -138,13 +138,13 @@ final class Browser implements BeforeEachCallback, AfterEachCallback {
     }
 
     /** Saves the viewport as target/status-page/NAME.png. */
-    void screenshot(String name) throws Exception {
+    public void screenshot(String name) throws Exception {
         String png = send("GET", session + "/screenshot", Map.of()).asText();
         Files.write(SCREENSHOTS.resolve(name + ".png"), Base64.getDecoder().decode(png));
     }
 
     /** Script errors and policy violations since the last call, without failed requests. */
-    List<String> errors() throws Exception {
+    public List<String> errors() throws Exception {
         List<String> messages = new ArrayList<>();
         for (JsonNode entry : send("POST", session + "/se/log", Map.of("type", "browser"))) {
             if (!entry.path("source").asText().equals("network")) {

@@ -13,6 +13,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.OffsetDateTime;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -199,5 +200,29 @@ class StatusPageRenderingTest {
         browser.resize(1920, 1400);
         browser.screenshot("standby-cluster");
         assertThat(browser.errors()).isEmpty();
+    }
+
+    @Test
+    void aDeadPrimaryAndAReplicaThatDoesNotStreamLookUnhealthy() throws Exception {
+        ObjectNode overview = (ObjectNode) responses.get("overview");
+        ((ObjectNode) overview.at("/members/1")).put("state", "unreachable");
+        ((ObjectNode) overview.at("/members/3"))
+                .put("state", "in archive recovery")
+                .put("timeline", 1);
+        String since =
+                OffsetDateTime.parse(overview.get("time").asText()).minusMinutes(2).toString();
+        ((ObjectNode) responses.at("/problems/problems/0"))
+                .put("code", "no_primary")
+                .put("since", since);
+        open();
+        browser.screenshot("dead-primary");
+
+        assertThat(browser.text("[data-member=pg-d]"))
+                .contains("not streaming", "Leader's timeline 4");
+        assertThat(browser.count("[data-member=pg-d] .icon.warning")).isOne();
+        String lastEnd =
+                "return Math.max(...[...document.querySelectorAll(arguments[0])].map(e => parseFloat(e.style.left) + parseFloat(e.style.width)))";
+        assertThat(browser.run(lastEnd, ".lane .primary").asDouble()).isLessThan(95);
+        assertThat(browser.run(lastEnd, ".lane .outage").asDouble()).isGreaterThan(99);
     }
 }
