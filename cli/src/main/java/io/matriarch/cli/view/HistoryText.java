@@ -53,10 +53,7 @@ public final class HistoryText {
                             + change.get("member")
                             + ": "
                             + event(change.get("from"), change.get("to"))
-                            + ", timeline "
-                            + change.get("timeline")
-                            + " at "
-                            + change.get("position"));
+                            + position(change));
             for (Map<String, Object> step : ExplanationText.objects(change.get("steps"))) {
                 lines.add(INDENT + local(step.get("at")) + "  " + step.get("what"));
             }
@@ -67,6 +64,14 @@ public final class HistoryText {
 
     private static String event(Object from, Object to) {
         return Objects.equals(from, to) ? "discarded commits" : from + " -> " + to;
+    }
+
+    private static String position(Map<String, Object> change) {
+        boolean unknown =
+                change.get("timeline") instanceof Number timeline && timeline.intValue() == 0;
+        return unknown
+                ? ""
+                : ", timeline " + change.get("timeline") + " at " + change.get("position");
     }
 
     private static String outage(double least, double most) {

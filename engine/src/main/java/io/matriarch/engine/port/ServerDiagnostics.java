@@ -4,6 +4,7 @@ import io.matriarch.engine.model.DiscardedCommits;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * What is wrong with the local PostgreSQL, with its own error messages. No decision depends on
@@ -20,6 +21,7 @@ import java.util.Optional;
  * @param unprotected why the guardian does not protect a primary that it should protect
  * @param disks the file systems of the data directory, the WAL and the tablespaces, each once
  * @param discarded the records of discarded commits that the operator has not reviewed
+ * @param faults at most one of each kind
  */
 public record ServerDiagnostics(
         Optional<String> loginError,
@@ -32,7 +34,8 @@ public record ServerDiagnostics(
         Optional<ShutdownBlocker> shutdownBlocker,
         Optional<String> unprotected,
         List<Disk> disks,
-        List<DiscardedCommits> discarded) {
+        List<DiscardedCommits> discarded,
+        List<Fault> faults) {
 
     /** Nothing is known to be wrong. */
     public static final ServerDiagnostics NONE =
@@ -47,11 +50,30 @@ public record ServerDiagnostics(
                     Optional.empty(),
                     Optional.empty(),
                     List.of(),
+                    List.of(),
                     List.of());
 
     public ServerDiagnostics {
         disks = List.copyOf(disks);
         discarded = List.copyOf(discarded);
+        faults = List.copyOf(faults);
+    }
+
+    /** The same with more faults. */
+    public ServerDiagnostics plus(List<Fault> more) {
+        return new ServerDiagnostics(
+                loginError,
+                startError,
+                replication,
+                replayDelayed,
+                archiver,
+                archiveGap,
+                waitingCommits,
+                shutdownBlocker,
+                unprotected,
+                disks,
+                discarded,
+                Stream.concat(faults.stream(), more.stream()).toList());
     }
 
     /** Why a standby does not stream, with the error of the upstream or of the connection. */

@@ -2,6 +2,7 @@ package io.matriarch.postgres.diagnostics;
 
 import io.matriarch.engine.model.DiscardedCommits;
 import io.matriarch.engine.port.ArchiveGap;
+import io.matriarch.engine.port.Fault;
 import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.ServerDiagnostics;
 import io.matriarch.engine.port.ServerDiagnostics.ArchiverFailure;
@@ -45,6 +46,8 @@ public final class Diagnostics {
     private final Executor threads;
     private final StartErrors startErrors = new StartErrors();
     private final CommitWaits commitWaits = new CommitWaits();
+    private final FaultCheck faultCheck;
+    private final BackgroundCheck<List<Fault>> faults;
     private final ArchiverCheck archiverCheck;
     private final ReplicationCheck replicationCheck;
     private final BackgroundCheck<Optional<ReplicationFailure>> replication;
@@ -70,6 +73,8 @@ public final class Diagnostics {
         this.stopper = stopper;
         this.guardian = guardian;
         this.threads = lanes.readers();
+        this.faultCheck = new FaultCheck(instance);
+        this.faults = new BackgroundCheck<>("the sessions and settings", List.of(), threads);
         this.archiverCheck = new ArchiverCheck(instance);
         this.replicationCheck = new ReplicationCheck(instance, files);
         this.replication = new BackgroundCheck<>("replication", Optional.empty(), threads);
@@ -95,6 +100,11 @@ public final class Diagnostics {
                             to.accept(collect(gap));
                         },
                         threads);
+    }
+
+    /** Closes the connection to PostgreSQL. */
+    public void close() {
+        faultCheck.disconnect();
     }
 
     private static CompletableFuture<?> atMost(Duration limit, CompletableFuture<?> work) {
@@ -129,6 +139,7 @@ public final class Diagnostics {
                                         ? replicationCheck.run(state.get(), activity)
                                         : Optional.empty()),
                 archiver.start(() -> archiverCheck.run(activity)),
+                faults.start(() -> faultCheck.run(state.flatMap(LocalState::status))),
                 shutdown.start(stopper::blocker),
                 discarded.start(() -> discardedWal.refresh(activity.isPresent())),
                 disks.start(() -> DiskSpace.of(instance.dataPath())));
@@ -153,6 +164,7 @@ public final class Diagnostics {
                 shutdown.result(),
                 guardian.unprotected().map(SqlErrors::oneLine),
                 disks.result(),
-                discarded.result());
+                discarded.result(),
+                faults.result());
     }
 }

@@ -29,6 +29,7 @@ final class DynamicTables {
             maintenance_run | mapping | | once | Progress of a [maintenance procedure](maintenance.md), such as a rolling restart. Written by `matriarchctl`; do not set it.
             restore_test | mapping | | once | Result of the last [restore test](backups.md#test-your-backups). Written by the daemons; do not set it.
             restore_test_max_age | integer 0.. s | 0 | once | Report a problem if no restore test has succeeded for this long. 0 turns the check off.
+            removed_members | list | | once | Members that were [removed for good](maintenance.md#remove-a-member), and are not reported as down. `matriarchctl explain` shows the value to set.
             max_timelines_history | integer 0.. | 0 | once | Number of entries kept in the `/history` key. 0 keeps all.
             member_slots_ttl | time | 30min | once | How long the replication slot of an absent member is kept.
             slots | mapping | | once | Permanent [replication slots](slots.md), by name.

@@ -37,6 +37,7 @@ public final class ProblemTracker {
         RestoreTestChecks.check(s).ifPresent(findings::add);
         findings.addAll(new ServerChecks(facts).check());
         ArchiveChecks.check(facts).ifPresent(findings::add);
+        findings.addAll(new FaultChecks(facts).check());
         findings.addAll(new ReplicationChecks(facts).check());
         findings.addAll(new ClusterChecks(facts, this).check());
         DiscardedCommitsCheck.check(facts).ifPresent(findings::add);
