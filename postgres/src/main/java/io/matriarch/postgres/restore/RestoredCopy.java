@@ -3,7 +3,9 @@ package io.matriarch.postgres.restore;
 import io.matriarch.engine.codec.Fields;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.restore.RestoreTarget;
+import io.matriarch.postgres.procedure.FileTree;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -36,9 +38,10 @@ record RestoredCopy(
                 .orElseThrow(() -> new IOException("this member has no restored data"));
     }
 
-    /** Call before the files are deleted. */
+    /** Call before the files are deleted. It needs no free space. */
     static void forget(RestoreDirectory directory) throws IOException {
-        directory.write(FILE, Map.of());
+        Files.deleteIfExists(directory.file(FILE));
+        FileTree.sync(directory.work());
     }
 
     void save(RestoreDirectory directory) throws IOException {
