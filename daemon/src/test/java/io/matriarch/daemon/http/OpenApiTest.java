@@ -71,7 +71,7 @@ class OpenApiTest {
         failsafe();
         statusPage();
         maintenanceRun();
-        upgrade();
+        procedures();
         assertThat(succeeded).as("operations that succeeded").isEqualTo(file.operations());
         assertThat(fieldsSeen).as("fields sent or received").containsAll(file.fields());
     }
@@ -335,12 +335,12 @@ class OpenApiTest {
     }
 
     /** Leaves the API with a password, so it comes last. */
-    private void upgrade() {
-        api.server.serve(
+    private void procedures() {
+        ProcedureRequests requests =
                 new ProcedureRequests() {
                     @Override
-                    public boolean isHeld() {
-                        return true;
+                    public Optional<String> hold() {
+                        return Optional.of("held");
                     }
 
                     @Override
@@ -348,9 +348,11 @@ class OpenApiTest {
                         return CompletableFuture.completedFuture(
                                 new MemberControl.Reply(200, "{}"));
                     }
-                });
+                };
+        api.server.serve(requests, requests);
         expect(409, "POST /restart", "{}");
         expect(409, "POST /reinitialize", "{}");
+        expect(403, "POST /restore", "{'step': 'progress'}");
         expect(403, "POST /upgrade", "{'step': 'status'}");
         Api.Settings settings = new Api.Settings();
         settings.username = Optional.of("admin");
@@ -358,19 +360,21 @@ class OpenApiTest {
         api.server.reload(settings.config());
         String login =
                 Base64.getEncoder().encodeToString("admin:secret".getBytes(StandardCharsets.UTF_8));
-        HttpResponse<String> response =
-                api.send(
-                        "POST",
-                        "/upgrade",
-                        "{\"step\": \"status\"}",
-                        Map.of("Authorization", "Basic " + login));
-        assertThat(response.statusCode()).isEqualTo(200);
-        file.checkResponse(
-                "POST /upgrade",
-                200,
-                response.headers().firstValue("content-type").orElse(""),
-                response.body());
-        succeeded.add("POST /upgrade");
+        for (String route : List.of("/upgrade", "/restore")) {
+            HttpResponse<String> response =
+                    api.send(
+                            "POST",
+                            route,
+                            "{\"step\": \"status\"}",
+                            Map.of("Authorization", "Basic " + login));
+            assertThat(response.statusCode()).isEqualTo(200);
+            file.checkResponse(
+                    "POST " + route,
+                    200,
+                    response.headers().firstValue("content-type").orElse(""),
+                    response.body());
+            succeeded.add("POST " + route);
+        }
     }
 
     private void expect(int status, String request, String body) {
