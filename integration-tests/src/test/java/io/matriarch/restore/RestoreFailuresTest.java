@@ -158,10 +158,12 @@ class RestoreFailuresTest {
             assertThat(new ProcessBuilder("umount", "--lazy", disk).start().waitFor()).isZero();
         }
 
+        Files.delete(Path.of(disk));
+
         // The restart begins timeline 2, which the empty cluster does not know.
         node.stop();
         node.start();
-        lab.members.awaitSettled().execute("insert into orders values (1001)");
+        cluster.awaitPrimary(cluster.nodes()).execute("insert into orders values (1001)");
         assertThat(lab.archive(node)).startsWith("00000002");
         node.kill();
         lab.members.shell(

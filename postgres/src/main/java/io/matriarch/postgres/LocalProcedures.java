@@ -47,15 +47,13 @@ public final class LocalProcedures {
 
     /** Says which procedure holds the member, and how to end that. */
     public Optional<String> hold() {
-        return isHeld()
-                ? Optional.of(
-                        "a %s is in progress on this member; finish it or roll it back with matriarchctl %s"
-                                .formatted(
-                                        upgrade.isHeld()
-                                                ? MaintenanceRun.MAJOR_UPGRADE
-                                                : MaintenanceRun.RESTORE,
-                                        upgrade.isHeld() ? "upgrade" : "restore"))
-                : Optional.empty();
+        if (upgrade.isHeld()) {
+            return Optional.of(
+                    "a major upgrade is in progress on this member; finish it or roll it back with matriarchctl upgrade");
+        }
+        return Optional.of(
+                        "a restore is in progress on this member; finish it or roll it back with matriarchctl restore")
+                .filter(any -> restore.isHeld());
     }
 
     /** The wait keeps the HA loop from requesting the action again in a busy loop. */

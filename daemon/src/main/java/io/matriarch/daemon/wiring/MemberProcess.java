@@ -224,12 +224,7 @@ public final class MemberProcess {
                         postgres.procedures(),
                         new UpgradeConnections(member, store, () -> client),
                         decision);
-        RestoreService restore =
-                new RestoreService(
-                        postgres.procedures(),
-                        new RestoreConnections(member, store, () -> client),
-                        decision,
-                        () -> local.config().restore());
+        RestoreService restore = restoreService(postgres, member, store, decision);
         LeftOvers leftOvers = new LeftOvers(decision, System::gc);
         decision.watchedBy(
                 () -> {
@@ -272,6 +267,20 @@ public final class MemberProcess {
         if (stopped.getCount() == 0) {
             end(running.get());
         }
+        return awaitEnd(member, postgres, dcs);
+    }
+
+    private RestoreService restoreService(
+            LocalPostgres postgres, HaMember member, ClusterStore store, DecisionLane decision) {
+        return new RestoreService(
+                postgres.procedures(),
+                new RestoreConnections(member, store, () -> client),
+                decision,
+                () -> local.config().restore());
+    }
+
+    private int awaitEnd(HaMember member, LocalPostgres postgres, NameCheckedDcs dcs)
+            throws StartFailure {
         dcs.rejection().thenRunAsync(this::stop);
         int code = await(member, new Farewell(postgres));
         if (dcs.rejection().isDone()) {

@@ -178,6 +178,27 @@ class ProblemChecksTest {
                         "no response from b",
                         "run --skip b"),
                 new Row(
+                        onPrimary()
+                                .where(
+                                        s ->
+                                                s.configured(
+                                                        "restore_test",
+                                                        Map.of("error", "WAL is missing"))),
+                        "warning restore_test_failed",
+                        "WAL is missing",
+                        "restore demo --test"),
+                new Row(
+                        onPrimary()
+                                .where(
+                                        s ->
+                                                s.configured("restore_test_max_age", 60)
+                                                        .configured(
+                                                                "restore_test",
+                                                                Map.of("last_success", 0))),
+                        "warning restore_test_overdue",
+                        "1970",
+                        "restore demo --test"),
+                new Row(
                         onPrimary().where(Situations::paused),
                         "warning maintenance_mode",
                         "",

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.matriarch.election.Node;
 import io.matriarch.lab.LabPlan;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** One short restore, with a dump and a cutover. */
-class RestoreTest {
+@Tag("real")
+class DroppedTableTest {
     @RegisterExtension final RestoreLab lab = new RestoreLab();
 
     @Test
