@@ -17,6 +17,7 @@ import io.matriarch.problems.Operator;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.MethodOrderer;
@@ -90,6 +91,9 @@ class OperationsTest {
         assertThat(primary.rows("replicated")).isEqualTo(TestCluster.ROWS);
         assertThat(primary.rows("diverged")).isZero();
         assertThat(Files.isSameFile(table, original)).as("the old data directory is kept").isTrue();
+        cluster.await(
+                "the report of the discarded commits",
+                () -> !primary.logLines("had 100 committed transactions").isEmpty());
     }
 
     @Test
@@ -109,6 +113,7 @@ class OperationsTest {
     void explainNamesTheCauseAndAWorkingRemedy() throws Exception {
         SHARED.configure(primary, "{\"primary_health\": {\"mode\": \"observe\", \"timeout\": 5}}");
         Operator operator = new Operator(cluster);
+        reviewDiscardedCommits();
         operator.awaitNoProblems();
 
         Signals.freeze(primary.postmaster());
@@ -152,6 +157,20 @@ class OperationsTest {
             assertThat(primary.isPrimary()).as("the old primary accepts writes").isFalse();
         } finally {
             primary.start();
+        }
+    }
+
+    /** The earlier tests lose commits on purpose, which is a problem until it is reviewed. */
+    private void reviewDiscardedCommits() throws Exception {
+        for (Node node : cluster.nodes()) {
+            Path directory = cluster.lab().directory().resolve(node.name() + ".discarded");
+            if (Files.isDirectory(directory)) {
+                try (Stream<Path> records = Files.list(directory)) {
+                    for (Path record : records.filter(Files::isDirectory).toList()) {
+                        Files.writeString(record.resolve("reviewed"), "");
+                    }
+                }
+            }
         }
     }
 }
