@@ -10,6 +10,7 @@ import io.matriarch.postgres.procedure.OperatorFiles;
 import io.matriarch.postgres.server.ControlFile;
 import io.matriarch.postgres.server.DataDirectory;
 import io.matriarch.postgres.server.ServerFiles;
+import io.matriarch.postgres.server.WalDirectory;
 import java.io.IOException;
 import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.Files;
@@ -350,8 +351,8 @@ record BackupFetch(
         DataDirectory.deleteTree(wal.resolve("archive_status"));
         Files.createDirectories(wal.resolve("archive_status"));
         for (Path entry : FileTree.entries(wal)) {
-            if (FileTree.name(entry).matches("\\p{XDigit}{24}")) {
-                Files.createFile(wal.resolve("archive_status/" + FileTree.name(entry) + ".done"));
+            if (WalDirectory.isSegment(FileTree.name(entry))) {
+                Files.createFile(WalDirectory.status(entry, "done"));
             } else if (FileTree.name(entry).startsWith("matriarch")) {
                 DataDirectory.deleteTree(entry);
             }

@@ -7,6 +7,7 @@ import io.matriarch.postgres.os.ProcFs;
 import io.matriarch.postgres.os.ServerProcess;
 import io.matriarch.postgres.os.ShellWords;
 import io.matriarch.postgres.procedure.FileTree;
+import io.matriarch.postgres.procedure.LoginTriggers;
 import io.matriarch.postgres.server.DataDirectory;
 import io.matriarch.postgres.server.Instance;
 import io.matriarch.postgres.server.PostmasterFile;
@@ -40,7 +41,6 @@ record SideServer(RestoreDirectory directory, RestorePrograms programs, DataSet 
     private static final String SOCKET = ".s.PGSQL." + PORT;
     private static final int LONGEST_SOCKET_PATH = 106;
     private static final int LOG_TAIL_BYTES = 16 << 10;
-    private static final int LOGIN_TRIGGERS_SINCE = 17;
 
     static void requireShortPath(RestoreDirectory directory) throws IOException {
         if (directory.file(SOCKET).toString().getBytes(StandardCharsets.UTF_8).length
@@ -191,9 +191,7 @@ record SideServer(RestoreDirectory directory, RestorePrograms programs, DataSet 
                         programs.instance().configured().database(),
                         "user",
                         superuser()),
-                new DataDirectory(data()).major() >= LOGIN_TRIGGERS_SINCE
-                        ? List.of("event_triggers=off")
-                        : List.of());
+                LoginTriggers.off(new DataDirectory(data()).major()));
     }
 
     /** The options with which psql and pg_dump reach this server. */

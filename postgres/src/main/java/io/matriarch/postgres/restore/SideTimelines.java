@@ -49,13 +49,8 @@ final class SideTimelines {
         return HistoryFile.read(server.data(), timeline, "").stream()
                 .map(
                         line ->
-                                "%08X%08X%08X"
-                                        .formatted(
-                                                line.timeline(),
-                                                line.switchedAt().bytes() >>> Integer.SIZE,
-                                                Integer.toUnsignedLong(
-                                                                (int) line.switchedAt().bytes())
-                                                        / size))
+                                WalDirectory.segmentName(
+                                        line.timeline(), line.switchedAt().bytes(), size))
                 .toList();
     }
 }

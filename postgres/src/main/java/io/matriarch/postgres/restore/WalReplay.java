@@ -183,9 +183,7 @@ record WalReplay(
         }
         WalDirectory wal = WalDirectory.read(server.data());
         WalDirectory.Timeline branch = WalDirectory.timeline(server.data(), timeline);
-        long start =
-                (Long.parseLong(needed.substring(8, 16), 16) << Integer.SIZE)
-                        + Long.parseLong(needed.substring(16), 16) * wal.segmentSize();
+        long start = wal.startOf(needed);
         for (int ahead = 1; ahead <= LOOK_AHEAD; ahead++) {
             String later =
                     wal.segmentName(

@@ -165,8 +165,20 @@ public final class WalDirectory {
                         .map(HistoryLine::timeline)
                         .findFirst()
                         .orElse(timeline.number());
+        return segmentName(owner, position, segmentSize);
+    }
+
+    public static String segmentName(int timeline, long position, long segmentSize) {
+        long segment = position / segmentSize;
         long perId = (1L << 32) / segmentSize;
-        return String.format(Locale.ROOT, "%08X%08X%08X", owner, segment / perId, segment % perId);
+        return String.format(
+                Locale.ROOT, "%08X%08X%08X", timeline, segment / perId, segment % perId);
+    }
+
+    /** The position at which the segment with this name begins. */
+    public long startOf(String name) {
+        return (Long.parseLong(name.substring(8, 16), 16) << 32)
+                + Long.parseLong(name.substring(16), 16) * segmentSize;
     }
 
     /**
@@ -179,9 +191,7 @@ public final class WalDirectory {
         try (WalReader reader = reader(timeline)) {
             for (String name : fileNames(dataDirectory)) {
                 if (SEGMENT.matcher(name).matches()) {
-                    long start =
-                            (Long.parseLong(name.substring(8, 16), 16) << 32)
-                                    + Long.parseLong(name.substring(16), 16) * segmentSize;
+                    long start = startOf(name);
                     if (start + segmentSize > from.bytes()
                             && name.equals(segmentName(timeline, start))
                             && reader.hasPageBefore(new Lsn(start + 1))) {

@@ -1,6 +1,7 @@
 package io.matriarch.postgres.upgrade;
 
 import io.matriarch.postgres.os.Commands;
+import io.matriarch.postgres.procedure.LoginTriggers;
 import io.matriarch.postgres.server.Instance;
 import io.matriarch.postgres.sql.Addresses;
 import io.matriarch.postgres.sql.ConnInfo;
@@ -25,9 +26,7 @@ record LiveServer(Instance instance) {
     }
 
     Connection connect(String database) throws SQLException {
-        return Sql.unhurried(
-                address(database),
-                ServerSettings.withoutLoginTriggers(instance.directory().major()));
+        return Sql.unhurried(address(database), LoginTriggers.off(instance.directory().major()));
     }
 
     /** The databases that accept connections. */
@@ -58,7 +57,7 @@ record LiveServer(Instance instance) {
     static String clientOptions(int major) {
         return SessionSettings.forVersion(major)
                 + " -c synchronous_commit=off"
-                + ServerSettings.withoutLoginTriggers(major).stream()
+                + LoginTriggers.off(major).stream()
                         .map(" -c "::concat)
                         .collect(Collectors.joining());
     }

@@ -1,5 +1,6 @@
 package io.matriarch.postgres.upgrade;
 
+import io.matriarch.postgres.procedure.LoginTriggers;
 import io.matriarch.postgres.server.ServerFiles;
 import io.matriarch.postgres.sql.Sql;
 import java.io.IOException;
@@ -69,7 +70,7 @@ record PrivateServer(
                                 directory.resolve("private_hba.conf"), "local all all trust\n"));
         all.add("ident_file=" + Files.writeString(directory.resolve("private_ident.conf"), ""));
         all.addAll(ISOLATION);
-        all.addAll(ServerSettings.withoutLoginTriggers(major));
+        all.addAll(LoginTriggers.off(major));
         return all.stream().map(PrivateServer::option).collect(Collectors.joining(" "));
     }
 
@@ -125,7 +126,7 @@ record PrivateServer(
         // Only a superuser may override ALTER DATABASE here.
         return Sql.unhurried(
                 address(database, user),
-                user.equals(superuser) ? ServerSettings.withoutLoginTriggers(major) : List.of());
+                user.equals(superuser) ? LoginTriggers.off(major) : List.of());
     }
 
     Connection connect(String database) throws SQLException {

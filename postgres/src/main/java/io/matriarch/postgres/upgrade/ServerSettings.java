@@ -47,11 +47,6 @@ record ServerSettings(List<String> lines) {
     FROM pg_catalog.pg_file_settings WHERE name IS NOT NULL AND setting IS NOT NULL ORDER BY seqno
     """;
 
-    /**
-     * Login triggers, and the parameter that disables all event triggers, came with this version.
-     */
-    private static final int LOGIN_TRIGGERS = 17;
-
     /** What a primary of this version gets when the daemon starts it. */
     static ServerSettings of(Connection server, Instance instance, int major) throws SQLException {
         Map<String, String> values = new LinkedHashMap<>();
@@ -99,11 +94,6 @@ record ServerSettings(List<String> lines) {
     private static Map<String, String> configured(Instance instance, int major) {
         return PostgresParameters.forVersion(
                 instance.configured(), major, instance.setup().scope(), Role.PRIMARY);
-    }
-
-    /** As {@code name=value}. A login trigger would write to the database. */
-    static List<String> withoutLoginTriggers(int major) {
-        return major >= LOGIN_TRIGGERS ? List.of("event_triggers=off") : List.of();
     }
 
     ServerSettings forPrivateServer() {

@@ -2,6 +2,7 @@ package io.matriarch.postgres.upgrade;
 
 import io.matriarch.engine.model.Role;
 import io.matriarch.postgres.os.Commands;
+import io.matriarch.postgres.procedure.LoginTriggers;
 import io.matriarch.postgres.server.Instance;
 import io.matriarch.postgres.server.PostmasterFile;
 import io.matriarch.postgres.sql.Sql;
@@ -191,8 +192,7 @@ final class UpgradeRehearsal {
                         "user",
                         superuser));
         try {
-            Sql.unhurried(keys, ServerSettings.withoutLoginTriggers(instance.directory().major()))
-                    .close();
+            Sql.unhurried(keys, LoginTriggers.off(instance.directory().major())).close();
             return Optional.empty();
         } catch (SQLException e) {
             return Optional.of(ErrorText.of(e));
