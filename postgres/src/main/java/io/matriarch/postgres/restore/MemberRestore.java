@@ -160,9 +160,10 @@ public final class MemberRestore {
         for (DataSet set : DataSet.values()) {
             side(set).kill();
         }
+        RestoredFiles restored = new RestoredFiles(directory);
         // What an abandoned restore has left is not this one's to delete.
-        if (!keepsData && BackupFetch.hasBegun(directory)) {
-            BackupFetch.delete(directory);
+        if (!keepsData && restored.hasBegun()) {
+            restored.delete();
         }
         if (!keepsData && directories.hasMoved()) {
             directories.deleteAside(DataSet.PREVIOUS, List.of());

@@ -37,7 +37,7 @@ record PointInTimeRecovery(
                         .isPresent();
         if (moves || !reached || !new DataDirectory(server.data()).standbyConfigured()) {
             server.kill();
-            backups.ensure(target);
+            backups.fetchOrReuse(target);
         }
     }
 
@@ -59,7 +59,7 @@ record PointInTimeRecovery(
         } catch (IOException | SQLException e) {
             server.kill();
             if (e instanceof DiskWatch.DiskFull) {
-                BackupFetch.delete(directory());
+                backups.files().delete();
             }
             throw e;
         }
@@ -104,7 +104,8 @@ record PointInTimeRecovery(
     private WalReplay.Status reach(RestoreTarget target) throws IOException, SQLException {
         if (cluster.read().timeline() > RestoredCopy.require(directory()).timeline()) {
             server.kill();
-            backups.ensure(target); // There may have been a failover while the backup was restored.
+            backups.fetchOrReuse(
+                    target); // There may have been a failover while the backup was restored.
         }
         Optional<Lsn> now = archiveCurrentWal(target);
         WalReplay.Status status =
@@ -118,7 +119,7 @@ record PointInTimeRecovery(
                 locks(status).filter(it -> !it.commitsSince()).flatMap(HeldLocks::since);
         if (unlocked.isPresent() && backups.canReach(target.before(unlocked.get()))) {
             server.kill();
-            backups.ensure(target.before(unlocked.get()));
+            backups.fetchOrReuse(target.before(unlocked.get()));
             status =
                     new WalReplay.Status(
                             replayer().run(target.before(unlocked.get())).position(),
