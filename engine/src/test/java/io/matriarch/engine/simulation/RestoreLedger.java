@@ -1,22 +1,16 @@
 package io.matriarch.engine.simulation;
 
 import io.matriarch.engine.restore.DataSet;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
-import java.util.Map;
 
 /** Checks B1 and B2. Commits count separately on the previous and on the restored data. */
-final class RestoreLedger implements World.Watcher {
+final class RestoreLedger extends ProcedureLedger {
     private final RestoreSimulation simulation;
-    private final Map<Timeline, Long> acknowledged = new LinkedHashMap<>();
-
-    /** Where each running primary has opened. */
-    private final Map<Node, Long> primaries = new HashMap<>();
 
     /** The operator has gone on without the restoring member, after the warning. */
     boolean hostGivenUp;
 
     RestoreLedger(RestoreSimulation simulation) {
+        super(simulation, "B2");
         this.simulation = simulation;
     }
 
@@ -29,39 +23,7 @@ final class RestoreLedger implements World.Watcher {
     }
 
     @Override
-    public void until(long time) {}
-
-    @Override
-    public void after() {
-        if (simulation.cluster.fleet().writers() > 1) {
-            simulation.world.violated(
-                    "B2", "two members accept writes: " + simulation.cluster.fleet().describe());
-        }
-        for (Node node : simulation.cluster.nodes()) {
-            if (!node.server().takesWrites()) {
-                primaries.remove(node);
-            } else if (primaries.putIfAbsent(node, node.server().received()) == null) {
-                checkNewPrimary(node);
-            }
-        }
-    }
-
-    void collectAcknowledgements() {
-        primaries.forEach(
-                (node, openedAt) -> {
-                    Server server = node.server();
-                    long confirmed =
-                            Math.min(
-                                    server.received(),
-                                    server.commits()
-                                            .confirmedNow(server.received(), server.standbys()));
-                    if (server.takesWrites() && confirmed > openedAt) {
-                        acknowledged.merge(server.timeline(), confirmed, Math::max);
-                    }
-                });
-    }
-
-    private void checkNewPrimary(Node node) {
+    void checkNewPrimary(Node node) {
         WalEnd wal = WalEnd.of(node.server());
         DataSet data = dataOf(wal.timeline());
         boolean byCutover = simulation.disk(node.name()).isStarted;

@@ -3,7 +3,6 @@ package io.matriarch.engine.simulation;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.UpgradeState;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
@@ -11,22 +10,19 @@ import java.util.Optional;
  * Checks U1 and U2 on the simulated servers: no acknowledged commit is lost, and no two members
  * accept writes.
  */
-final class UpgradeLedger implements World.Watcher {
+final class UpgradeLedger extends ProcedureLedger {
     boolean newVersionRefusesLogins;
 
     private final UpgradeSimulation simulation;
     private final boolean synchronous;
-    private final Map<Timeline, Long> acknowledged = new LinkedHashMap<>();
 
     /** For the first timeline of each new cluster, the WAL that pg_upgrade has converted. */
     private final Map<Timeline, WalEnd> converted = new HashMap<>();
 
-    /** Where each running primary has opened. */
-    private final Map<Node, Long> primaries = new HashMap<>();
-
     private Optional<String> lossAcceptedOn = Optional.empty();
 
     UpgradeLedger(UpgradeSimulation simulation, boolean synchronous) {
+        super(simulation, "U2");
         this.simulation = simulation;
         this.synchronous = synchronous;
     }
@@ -54,42 +50,7 @@ final class UpgradeLedger implements World.Watcher {
     }
 
     @Override
-    public void until(long time) {}
-
-    @Override
-    public void after() {
-        if (simulation.cluster.fleet().writers() > 1) {
-            simulation.world.violated(
-                    "U2", "two members accept writes: " + simulation.cluster.fleet().describe());
-        }
-        for (Node node : simulation.cluster.nodes()) {
-            if (!node.server().takesWrites()) {
-                primaries.remove(node);
-            } else if (primaries.putIfAbsent(node, node.server().received()) == null) {
-                checkNewPrimary(node);
-            }
-        }
-    }
-
-    void collectAcknowledgements() {
-        primaries.forEach(
-                (node, openedAt) -> {
-                    Server server = node.server();
-                    long confirmed =
-                            Math.min(
-                                    server.received(),
-                                    server.commits()
-                                            .confirmedNow(server.received(), server.standbys()));
-                    boolean refuses =
-                            newVersionRefusesLogins
-                                    && converted.containsKey(server.timeline().root());
-                    if (server.takesWrites() && confirmed > openedAt && !refuses) {
-                        acknowledged.merge(server.timeline(), confirmed, Math::max);
-                    }
-                });
-    }
-
-    private void checkNewPrimary(Node node) {
+    void checkNewPrimary(Node node) {
         WalEnd wal = WalEnd.of(node.server());
         WalEnd before = converted.getOrDefault(wal.timeline().root(), wal);
         ModelUpgrade.Disk disk = simulation.disk(node.name());
@@ -111,5 +72,10 @@ final class UpgradeLedger implements World.Watcher {
                     }
                     return Math.min(kept, end);
                 });
+    }
+
+    @Override
+    boolean refusesClients(Server server) {
+        return newVersionRefusesLogins && converted.containsKey(server.timeline().root());
     }
 }
