@@ -6,10 +6,10 @@ import java.util.Optional;
 /**
  * The section {@code restore}: how this member reads backups.
  *
- * @param command the tool with its global options, or the operator's own command
+ * @param command the backup tool with its global options, or the operator's own command
  * @param name pgBackRest's stanza or Barman's server
- * @param options more words for the tool's restore command
- * @param restoreCommand replaces the tool's command for reading a WAL file
+ * @param options more words for the backup tool's restore command
+ * @param restoreCommand replaces the backup tool's command for reading a WAL file
  */
 public record RestoreConfig(
         Tool tool,
