@@ -8,7 +8,7 @@ import java.util.Optional;
  *
  * @param command the backup tool with its global options, or the operator's own command
  * @param name pgBackRest's stanza or Barman's server
- * @param options more words for the backup tool's restore command
+ * @param options more arguments for the backup tool's restore command
  * @param restoreCommand replaces the backup tool's command for reading a WAL file
  */
 public record RestoreConfig(

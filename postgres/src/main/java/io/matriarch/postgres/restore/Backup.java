@@ -12,9 +12,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * A base backup, as the tool lists it.
+ * A base backup, as the backup tool lists it.
  *
- * @param systemId empty if the tool does not show it
+ * @param systemId empty if the backup tool does not show it
  * @param end where it becomes consistent
  * @param tablespaces by OID
  */

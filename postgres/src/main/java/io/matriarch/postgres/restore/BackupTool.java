@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 
 /** A backup tool. It only copies files: Matriarch chooses the backup and runs the recovery. */
 interface BackupTool {
-    /** The complete backups, newest first. Empty if the tool cannot list them. */
+    /** The complete backups, newest first. Empty if the backup tool cannot list them. */
     Optional<List<String>> labels() throws IOException;
 
     Backup describe(String label) throws IOException;
@@ -21,7 +21,7 @@ interface BackupTool {
     /**
      * What to restore, and where.
      *
-     * @param backup empty if the tool cannot list its backups
+     * @param backup empty if the backup tool cannot list its backups
      * @param tablespaces an empty directory for each OID
      * @param scratch an empty directory for anything else
      */

@@ -40,7 +40,7 @@ final class DiskWatch {
                 - Math.min(MAX_RESERVE, store.getTotalSpace() / 100 * RESERVE_PERCENT);
     }
 
-    /** The tools do not list the size of each tablespace, so the disks count together. */
+    /** The backup tools do not list the size of each tablespace, so the disks count together. */
     void require(long bytes) throws IOException {
         long spare = 0;
         for (FileStore store : stores.keySet()) {

@@ -65,7 +65,7 @@ record RestoredFiles(RestoreDirectory directory) {
     }
 
     void delete() throws IOException {
-        // The links of a partial copy are as the tool has left them, and can lead anywhere.
+        // The links of a partial copy are as the backup tool has left them, and can lead anywhere.
         boolean complete = RestoredCopy.read(directory).isPresent();
         RestoredCopy.forget(directory);
         DataSwitch directories = new DataSwitch(directory);
@@ -81,8 +81,8 @@ record RestoredFiles(RestoreDirectory directory) {
     }
 
     /**
-     * Whatever the links or the tablespace map say, only the directories that the tool was given
-     * count.
+     * Whatever the links or the tablespace map say, only the directories that the backup tool was
+     * given count.
      */
     private void linkTablespaces(Map<String, Path> homes) throws IOException {
         Map<String, Path> original = new TreeMap<>();

@@ -107,10 +107,10 @@ final class MemberTables {
     private static final String RESTORE =
             """
             tool | word pgbackrest barman command | | reload | Backup tool. With `command`, your own command restores the backup.
-            command | text | | reload | The tool with its global options, such as `ssh barman@backup barman`, or your own command. The default is the name of the tool.
+            command | text | | reload | The backup tool with its global options, such as `ssh barman@backup barman`, or your own command. The default is `pgbackrest` or `barman`.
             name | text | | reload | pgBackRest's stanza or Barman's server. The default is `scope`.
             options | lines | | reload | More arguments for `pgbackrest restore`, `barman recover` or your own command, one in each entry.
-            restore_command | text | | reload | Reads one file from the WAL archive. The default is the tool's own, or else the one in `postgresql.recovery_conf`.
+            restore_command | text | | reload | Reads one file from the WAL archive. The default is the backup tool's own, or else the one in `postgresql.recovery_conf`.
             """;
 
     private static final String POOLERS =
