@@ -99,14 +99,7 @@ public final class RestoreBenchmark implements Callable<Integer> {
                             "-D" + lab.directory().resolve("backup")));
             Ledger ledger = new Ledger();
             for (LabMember member : lab.members()) {
-                new Thread(
-                                new MemberWriter(
-                                        member,
-                                        member.equals(leader),
-                                        lab.password(),
-                                        ledger,
-                                        ending),
-                                "writer")
+                new Thread(new MemberWriter(member, true, lab.password(), ledger, ending), "writer")
                         .start();
             }
             run(lab, lab.toolOf(LabPlan.Product.MATRIARCH, "restore", "--force", "--to-end"));
