@@ -111,7 +111,8 @@ public final class Terms {
 
     private TermMemory begin(SyncState sync) {
         RecordedState recorded = s.recorded();
-        Optional<Branch> own = s.myWal().map(WalPosition::branch);
+        Optional<Branch> own =
+                s.myWal().map(wal -> branchToRecord(wal, recorded.branch().orElse(wal.branch())));
         // Until its promotion, a standby carries on the branch of the previous leader.
         Branch branch =
                 own.filter(it -> leadsOwnBranch() || it.timeline() > recorded.highestTimeline())
@@ -150,6 +151,14 @@ public final class Terms {
 
     private boolean leadsOwnBranch() {
         return s.primary() || !StandbyCluster.allowsWrites(s);
+    }
+
+    /** A standby that has not reached the recorded timeline yet must not mark it as abandoned. */
+    private Branch branchToRecord(WalPosition own, Branch recorded) {
+        boolean behind =
+                own.branch().timeline() < recorded.timeline()
+                        && recorded.shareOf(own).equals(Optional.of(own.end()));
+        return behind && !s.primary() ? recorded : own.branch();
     }
 
     private TermMemory revise() {
@@ -194,7 +203,8 @@ public final class Terms {
         Term.Timelines timelines =
                 s.myWal()
                         .filter(wal -> leadsOwnBranch())
-                        .map(wal -> term.timelines().on(wal.branch(), historyInDcs()))
+                        .map(wal -> branchToRecord(wal, term.timelines().current()))
+                        .map(branch -> term.timelines().on(branch, historyInDcs()))
                         .orElse(withOwnPromotion(term).timelines());
         return new Term(
                 term.systemId(),

@@ -91,6 +91,23 @@ class TermsTest {
         assertThat(begun.sync()).isEqualTo(sync("c", 0, "a"));
     }
 
+    /** Timeline 2 begins at 1000. Only WAL past that point shows that timeline 1 goes on. */
+    @ParameterizedTest
+    @CsvSource({"900, 2", "1000, 2", "1100, 1"})
+    void aStandbyLeaderThatIsOnlyBehindKeepsTheRecordedBranch(long position, int recorded) {
+        Situations leader =
+                leaseHolder()
+                        .following()
+                        .standbyOn(1, position)
+                        .knowing(term(3, "c", branch(2, 1, 1000), SyncState.NONE));
+        Memory memory = Terms.begin(leader.now());
+        Term begun = memory.terms().newest().orElseThrow();
+        Term revised = updated(leader.remembering(memory).knowing(begun));
+
+        assertThat(begun.timelines().current().timeline()).isEqualTo(recorded);
+        assertThat(revised.timelines().current().timeline()).isEqualTo(recorded);
+    }
+
     /** After a loss of the DCS, the outdated set alone would let b win without the last commits. */
     @Test
     void aNewTermDoesNotRepeatASetThatTheDcsContradicts() {
