@@ -195,6 +195,7 @@ public final class Ballots {
         boolean willing = allowed && status.impediment().isEmpty();
         int priority = status.tags().failoverPriority();
         // As in Patroni, the priority of the member that has just stopped leading delays nobody.
+        // No priority takes the lease from its holder, who may have won it in a switchover.
         boolean formerLeader = s.oldView().filter(view -> view.isLeader(name)).isPresent();
         return new Contender(
                 name,
@@ -204,7 +205,9 @@ public final class Ballots {
                 status.replayed(),
                 status.runningAsPrimary(),
                 willing,
-                formerLeader ? Math.min(priority, s.me().tags().failoverPriority()) : priority,
+                formerLeader || s.leading()
+                        ? Math.min(priority, s.me().tags().failoverPriority())
+                        : priority,
                 placement(s, name));
     }
 

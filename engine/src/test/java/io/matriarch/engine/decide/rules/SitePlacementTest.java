@@ -110,15 +110,16 @@ class SitePlacementTest {
     }
 
     /** The winner of a switchover has cleared the request, and a slow DCS makes it run again. */
-    @Test
-    void theHolderOfTheLeaseDoesNotYieldToTheFormerSite() {
+    @ParameterizedTest
+    @CsvSource({"west, 1", "east, 2"})
+    void theHolderOfTheLeaseYieldsNeitherToASiteNorToAPriority(String site, int priorityOfB) {
         Situation s =
                 member().standby(1000)
                         .formerlyLedBy("c")
                         .leaseFound()
-                        .inSite("west", "a")
+                        .inSite(site, "a")
                         .inSite("east", "b", "c")
-                        .peer("b", false, 1000, Map.of())
+                        .peer("b", false, 1000, Map.of("failover_priority", priorityOfB))
                         .silentPeer("c")
                         .now();
 
