@@ -9,6 +9,7 @@ import io.matriarch.engine.model.PeerStatus;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.ServerState;
 import io.matriarch.engine.model.Settings;
+import io.matriarch.engine.model.SlotStatus;
 import io.matriarch.engine.model.StandbyNames;
 import io.matriarch.engine.model.Tags;
 import io.matriarch.engine.model.Term;
@@ -122,7 +123,8 @@ final class StandInPostgres implements PostgresPort {
                 Map.of(),
                 "2026-01-01 00:00:00.000000+00:00",
                 SERVER_VERSION,
-                Optional.of(WalPosition.withoutHistory(wal.timeline(), position)));
+                Optional.of(WalPosition.withoutHistory(wal.timeline(), position)),
+                SlotStatus.NONE);
     }
 
     /** What its daemon tells other members; empty while no server answers. */

@@ -7,6 +7,7 @@ import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.ScheduledRestart;
 import io.matriarch.engine.model.Settings;
+import io.matriarch.engine.model.SlotStatus;
 import io.matriarch.engine.model.Tags;
 import io.matriarch.engine.port.FailsafeQuestion;
 import io.matriarch.engine.port.FailsafeReport;
@@ -110,7 +111,8 @@ final class FakeMember implements MemberControl {
                                 Map.of(),
                                 "2026-11-23 02:24:37.768886+00:00",
                                 150018,
-                                Optional.empty())),
+                                Optional.empty(),
+                                SlotStatus.NONE)),
                 Optional.empty(),
                 Optional.empty(),
                 false,

@@ -17,6 +17,7 @@ import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.RoleChange;
 import io.matriarch.engine.model.ScheduledRestart;
 import io.matriarch.engine.model.SiteLosses;
+import io.matriarch.engine.model.SlotStatus;
 import io.matriarch.engine.model.SyncState;
 import io.matriarch.engine.model.Tags;
 import io.matriarch.engine.model.Term;
@@ -158,7 +159,8 @@ final class SampleStates {
                         Map.of("old", new Lsn(1)),
                         "2026-11-23 02:24:37.768886+00:00",
                         150018,
-                        Optional.of(new WalPosition(BRANCH, new Lsn(200))));
+                        Optional.of(new WalPosition(BRANCH, new Lsn(200))),
+                        SlotStatus.NONE);
         return local(MemberState.RUNNING, role, Optional.of(status));
     }
 
@@ -264,6 +266,7 @@ final class SampleStates {
                 false,
                 false,
                 false,
+                Optional.empty(),
                 Optional.empty());
     }
 }

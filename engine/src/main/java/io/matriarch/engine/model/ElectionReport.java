@@ -29,30 +29,6 @@ public record ElectionReport(
         Optional<String> path,
         Optional<Set<String>> logicalSlots) {
 
-    /** A report without logical slots. */
-    public ElectionReport(
-            String id,
-            Optional<Term> term,
-            Optional<WalPosition> wal,
-            boolean hasData,
-            boolean mayWrite,
-            boolean abstains,
-            boolean diverged,
-            boolean recovering,
-            Optional<String> path) {
-        this(
-                id,
-                term,
-                wal,
-                hasData,
-                mayWrite,
-                abstains,
-                diverged,
-                recovering,
-                path,
-                Optional.empty());
-    }
-
     /** The release that added the path also introduced the final position. */
     public boolean knowsFinalPosition() {
         return path.isPresent();

@@ -54,48 +54,6 @@ public record PostgresStatus(
         Optional<WalPosition> wal,
         SlotStatus logical) {
 
-    /** Of a server without logical slots. */
-    public PostgresStatus(
-            boolean inRecovery,
-            int timeline,
-            Lsn position,
-            boolean flushAwaited,
-            Optional<Lsn> confirmed,
-            Lsn received,
-            Lsn replayed,
-            boolean replayPaused,
-            Optional<String> replayedTimestamp,
-            boolean streaming,
-            Lsn latestEnd,
-            boolean archiveRecovery,
-            List<Map<String, Object>> senders,
-            SynchronousStandbys synchronous,
-            Map<String, Lsn> slots,
-            String postmasterStartTime,
-            int serverVersion,
-            Optional<WalPosition> wal) {
-        this(
-                inRecovery,
-                timeline,
-                position,
-                flushAwaited,
-                confirmed,
-                received,
-                replayed,
-                replayPaused,
-                replayedTimestamp,
-                streaming,
-                latestEnd,
-                archiveRecovery,
-                senders,
-                synchronous,
-                slots,
-                postmasterStartTime,
-                serverVersion,
-                wal,
-                SlotStatus.NONE);
-    }
-
     /**
      * The same with the end of the WAL on disk. A restarted standby has more WAL than SQL shows, so
      * this also corrects {@code received}.

@@ -121,6 +121,7 @@ class TermCodecTest {
                         true,
                         false,
                         false,
+                        Optional.empty(),
                         Optional.empty());
         String response =
                 Json.compact(

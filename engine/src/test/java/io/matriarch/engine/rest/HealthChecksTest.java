@@ -280,6 +280,7 @@ class HealthChecksTest {
                                 false,
                                 true,
                                 false,
+                                Optional.empty(),
                                 Optional.empty()));
 
         assertThat(replica.code(path)).isEqualTo(code);

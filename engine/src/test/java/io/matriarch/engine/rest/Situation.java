@@ -13,6 +13,7 @@ import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.ScheduledRestart;
 import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.model.Settings.SynchronousMode;
+import io.matriarch.engine.model.SlotStatus;
 import io.matriarch.engine.model.Tags;
 import io.matriarch.engine.port.FailsafeReport;
 import io.matriarch.engine.port.LocalState;
@@ -172,7 +173,8 @@ final class Situation {
                 Map.of(),
                 startTime,
                 150018,
-                Optional.empty());
+                Optional.empty(),
+                SlotStatus.NONE);
     }
 
     String document() {

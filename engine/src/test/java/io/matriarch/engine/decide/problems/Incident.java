@@ -224,6 +224,7 @@ final class Incident {
                                     false,
                                     false,
                                     false,
+                                    Optional.empty(),
                                     Optional.empty());
                     peers.put(
                             name,

@@ -31,6 +31,7 @@ import io.matriarch.engine.model.Placement;
 import io.matriarch.engine.model.Records;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.ServerState;
+import io.matriarch.engine.model.SlotStatus;
 import io.matriarch.engine.model.StandbyNames;
 import io.matriarch.engine.model.SyncState;
 import io.matriarch.engine.model.Tags;
@@ -178,7 +179,8 @@ public final class Situations {
                         Map.of(),
                         "2026-11-23 02:24:37+00:00",
                         150018,
-                        Optional.of(WalPosition.withoutHistory(timeline, new Lsn(position))));
+                        Optional.of(WalPosition.withoutHistory(timeline, new Lsn(position))),
+                        SlotStatus.NONE);
         return new LocalState(
                 LocalState.DataDirectory.PRESENT,
                 "",
@@ -285,7 +287,8 @@ public final class Situations {
                         Map.of(),
                         s.postmasterStartTime(),
                         s.serverVersion(),
-                        s.wal()));
+                        s.wal(),
+                        SlotStatus.NONE));
     }
 
     private Situations status(PostgresStatus status) {
@@ -364,7 +367,8 @@ public final class Situations {
                         Map.of(),
                         s.postmasterStartTime(),
                         s.serverVersion(),
-                        s.wal()));
+                        s.wal(),
+                        SlotStatus.NONE));
     }
 
     /** A standby that was told of nobody to stream from. */
@@ -464,7 +468,8 @@ public final class Situations {
                         s.slots(),
                         s.postmasterStartTime(),
                         s.serverVersion(),
-                        s.wal()));
+                        s.wal(),
+                        SlotStatus.NONE));
     }
 
     /** Commits are known to wait for the standbys of {@link #awaiting}. */
@@ -815,6 +820,7 @@ public final class Situations {
                         false,
                         false,
                         false,
+                        Optional.empty(),
                         Optional.empty());
         PeerStatus status =
                 new PeerStatus(
@@ -1008,7 +1014,8 @@ public final class Situations {
                         false,
                         false,
                         false,
-                        path));
+                        path,
+                        Optional.empty()));
     }
 
     /** The leader key has been written this many times. */

@@ -12,6 +12,7 @@ import io.matriarch.engine.decide.state.Memory;
 import io.matriarch.engine.decide.state.RewindMemory;
 import io.matriarch.engine.decide.state.RewindMemory.Divergence;
 import io.matriarch.engine.model.Role;
+import io.matriarch.engine.model.SlotStatus;
 import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.PostgresAction;
@@ -169,7 +170,8 @@ class StandbyRulesTest {
                         Map.of(),
                         status.postmasterStartTime(),
                         status.serverVersion(),
-                        Optional.empty());
+                        Optional.empty(),
+                        SlotStatus.NONE);
         return new LocalState(
                 s.dataDirectory(),
                 s.problem(),

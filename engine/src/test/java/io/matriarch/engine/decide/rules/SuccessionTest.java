@@ -229,6 +229,7 @@ class SuccessionTest {
                                 false,
                                 false,
                                 recovering,
+                                Optional.empty(),
                                 Optional.empty()));
     }
 
