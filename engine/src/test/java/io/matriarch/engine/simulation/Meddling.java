@@ -26,7 +26,7 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /** A PostgresPort with a planted bug. */
-final class Meddling implements PostgresPort {
+class Meddling implements PostgresPort {
     private final PostgresPort port;
     private final boolean fences;
     private final UnaryOperator<PostgresAction> action;
@@ -45,6 +45,21 @@ final class Meddling implements PostgresPort {
     /** Does something else than it was told. */
     static Cluster.Wrapping replacing(UnaryOperator<PostgresAction> action) {
         return of(true, action);
+    }
+
+    /** Makes commits wait for these standbys, whichever the leader has chosen. */
+    static Cluster.Wrapping awaiting(StandbyNames wrong) {
+        return new Cluster.Wrapping() {
+            @Override
+            public PostgresPort postgres(Node node, PostgresPort port) {
+                return new Meddling(port, true, UnaryOperator.identity()) {
+                    @Override
+                    public void awaitStandbys(StandbyNames names) {
+                        port.awaitStandbys(names.count() == 0 ? names : wrong);
+                    }
+                };
+            }
+        };
     }
 
     /** Takes any question for answered with yes. */
