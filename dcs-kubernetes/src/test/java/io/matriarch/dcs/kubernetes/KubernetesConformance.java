@@ -48,10 +48,13 @@ abstract class KubernetesConformance extends DcsConformance {
         return Duration.ofSeconds(5);
     }
 
-    /** Each client that reconnects costs the API server a TLS handshake, and all do at once. */
+    /**
+     * Each client that reconnects costs the API server a TLS handshake, and all do at once. With
+     * too many clients, each handshake exceeds its deadline and is repeated without end.
+     */
     @Override
     protected int historiesTogether() {
-        return 6;
+        return 2;
     }
 
     @Override
