@@ -38,8 +38,8 @@ final class ExternalDirectory {
             Pattern.compile(
                     "\\p{XDigit}{24}.*|\\p{XDigit}{8}\\.history.*|archive_status|summaries"
                             + "|xlogtemp.*|RECOVERY.*|\\.wal-g|walg_data"
-                            + "|matriarch\\.(owner|fetch).*|matriarch_unarchived|"
-                            + Pattern.quote(PROBE));
+                            + "|matriarch\\.(owner|fetch).*|matriarch_unarchived"
+                            + "|matriarch_archive_checked_.*|pgsql_tmp[._]matriarch.*");
 
     /** The offset of the system identifier in the first page of a WAL segment. */
     private static final int SYSTEM_ID = 24;

@@ -103,6 +103,20 @@ class ExternalDirectoriesTest {
     }
 
     @Test
+    void filesOfTheArchiveCheckDoNotPreventAReinitialization() throws Exception {
+        a.mustRun(new PostgresAction.Bootstrap());
+        copyWith("--waldir=" + wal);
+        b.mustRun(cloneOfA());
+        own(Files.createFile(wal.resolve("matriarch_archive_checked_2")));
+        own(Files.createFile(wal.resolve("pgsql_tmp_matriarch_segment.tmp")));
+        own(Files.createDirectory(wal.resolve("pgsql_tmp_matriarch_backfill")));
+
+        b.mustRun(reinitialize());
+
+        assertWalOnItsDisk();
+    }
+
+    @Test
     void walWithoutAnOwnerFileIsMovedAside() throws Exception {
         a.mustRun(new PostgresAction.Bootstrap());
         own(Files.createDirectory(wal));
