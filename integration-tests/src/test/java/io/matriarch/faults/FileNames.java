@@ -15,9 +15,11 @@ import java.util.stream.Stream;
 
 /** What kinds of files members have: their names with # for each number. */
 final class FileNames {
-    /** What PostgreSQL itself keeps of a former timeline, for its slots, or when it stops. */
+    /** What PostgreSQL and the daemon keep of a former timeline, for slots, or after a stop. */
     private static final Set<String> USUAL =
             Set.of(
+                    "node#.discarded",
+                    "node#/pg_wal/matriarch_archive_checked_#",
                     "node#/pg_wal/#.history",
                     "node#/pg_wal/#.partial",
                     "node#/pg_wal/#.#.backup",
