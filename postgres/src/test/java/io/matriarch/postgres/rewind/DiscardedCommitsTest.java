@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.matriarch.engine.model.DiscardedCommits;
+import io.matriarch.engine.model.PostgresFeature;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.PostgresAction;
@@ -37,7 +38,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Member a was the primary, and b is promoted without its last commits. */
 @Tag("real")
 @Tag("long")
-@Tag("version-dependent")
 class DiscardedCommitsTest {
     @TempDir Path base;
     private Node a;
@@ -55,6 +55,13 @@ class DiscardedCommitsTest {
     void close() {
         a.close();
         b.close();
+    }
+
+    private static void keepNoWal(Node node) throws SQLException {
+        boolean bySize = PostgresFeature.WAL_KEEP_SIZE.isIn(node.major());
+        node.sql(
+                "ALTER SYSTEM SET %s = 0"
+                        .formatted(bySize ? "wal_keep_size" : "wal_keep_segments"));
     }
 
     private static void commit(Node node, int count) throws SQLException {
@@ -157,7 +164,7 @@ class DiscardedCommitsTest {
 
     @Test
     void crashRecoveryDoesNotRecycleArchivedSegments() throws Exception {
-        a.sql("ALTER SYSTEM SET wal_keep_size = 0");
+        keepNoWal(a);
         promote(b);
         commit(a, 5);
         String segment = a.sql("SELECT pg_walfile_name(pg_switch_wal())");
@@ -200,7 +207,7 @@ class DiscardedCommitsTest {
     @Test
     void recycledWalAndAnUnwritableDirectoryAreReported() throws Exception {
         Files.createFile(root());
-        a.sql("ALTER SYSTEM SET wal_keep_size = 0");
+        keepNoWal(a);
         a.sql("SELECT pg_reload_conf()");
         promote(b);
         commit(a, 5);
