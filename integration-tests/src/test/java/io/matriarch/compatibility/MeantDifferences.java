@@ -110,6 +110,11 @@ final class MeantDifferences {
                             "runs one step of a [major upgrade](upgrade.md)"),
                     added(
                             Section.REST,
+                            "POST /restore",
+                            ANY,
+                            "checks a [restore](backups.md), and reports its progress"),
+                    added(
+                            Section.REST,
                             "POST /config-check",
                             ANY,
                             "validates a dynamic configuration without storing it"));
@@ -178,7 +183,18 @@ final class MeantDifferences {
                             "raft.*",
                             ONLY_HERE,
                             "shows and changes the voters of [embedded Raft](raft.md)"),
+                    added(Section.TOOL, "restore.*", ONLY_HERE, "the [restore](backups.md)"),
+                    added(
+                            Section.TOOL,
+                            ".* --site",
+                            ONLY_HERE,
+                            "[sites](sites.md), as in Patroni after 4.1"),
                     added(Section.TOOL, "upgrade.*", ONLY_HERE, "the [major upgrade](upgrade.md)"),
+                    added(
+                            Section.TOOL,
+                            "generate",
+                            ONLY_HERE,
+                            "generates [a new cluster](install.md), or [files for other tools](clients.md)"),
                     added(
                             Section.TOOL,
                             "generate.*",

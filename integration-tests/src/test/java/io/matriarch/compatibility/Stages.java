@@ -171,7 +171,8 @@ final class Stages {
                         "/explain",
                         "/config-check",
                         "/poolers",
-                        "/upgrade")) {
+                        "/upgrade",
+                        "/restore")) {
             sights.add(RestSights.order("node2", "POST", path, "{\"type\":\"none\"}"));
         }
         for (String path : List.of("/problems", "/overview", "/ui")) {
