@@ -4,6 +4,7 @@ import static io.matriarch.engine.model.ProblemCode.NO_FAILOVER_CANDIDATE;
 import static io.matriarch.engine.model.ProblemCode.NO_PRIMARY;
 
 import io.matriarch.engine.decide.explain.Foresight;
+import io.matriarch.engine.decide.rules.BootstrapGuard;
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Explanation.Prospect;
@@ -107,8 +108,7 @@ final class Failovers {
     }
 
     private Finding beforeBootstrap(Finding finding) {
-        Optional<String> backups =
-                s.formerMembers().backups().filter(any -> !s.formerMembers().overridden());
+        Optional<String> backups = BootstrapGuard.backups(s);
         if (backups.isEmpty()) {
             return finding.withEvidence("the cluster has not been bootstrapped yet")
                     .withRemedy("wait for the bootstrap; the members' logs show its progress");

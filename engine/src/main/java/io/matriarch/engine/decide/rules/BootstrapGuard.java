@@ -44,8 +44,8 @@ public final class BootstrapGuard {
         if (withData.isPresent()) {
             return Optional.of(refusal(s, withData.get() + " has data"));
         }
-        if (s.formerMembers().backups().isPresent()) {
-            return s.formerMembers().backups().map(reason -> refusal(s, reason));
+        if (backups(s).isPresent()) {
+            return backups(s).map(reason -> refusal(s, reason));
         }
         Set<String> missing = answers.missing(others);
         List<String> silent =
@@ -70,6 +70,16 @@ public final class BootstrapGuard {
                 s.memory().election().vacancy().isDcsJustBack(s)
                         || s.isWithin(s.memory().bootstrap().unansweredAt(), Vacancy.REGISTRATION);
         return registering ? Optional.of(Candidacy.awaitAbsent(s)) : Optional.empty();
+    }
+
+    /**
+     * Why the backup repository forbids a bootstrap. A standby cluster may share it, and runs no
+     * initdb.
+     */
+    public static Optional<String> backups(Situation s) {
+        return s.formerMembers()
+                .backups()
+                .filter(any -> !s.formerMembers().overridden() && StandbyCluster.allowsWrites(s));
     }
 
     /** The other members that this one knows, but whose member key does not show their role. */

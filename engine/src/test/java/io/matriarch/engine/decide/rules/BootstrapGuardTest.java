@@ -31,9 +31,17 @@ class BootstrapGuardTest {
                                 Map.of("b", "http://b:8008/patroni"), overridden, "rm members"));
     }
 
+    private static Situations withBackups() {
+        return alone().formerMembers(
+                        FormerMembers.NONE.withBackups(Optional.of("there are backups")));
+    }
+
     static Stream<Arguments> allowed() {
         return Stream.of(
                 arguments("a first installation", alone()),
+                arguments(
+                        "a standby cluster with the primary cluster's backups",
+                        withBackups().following()),
                 arguments("b responds and has no data", knowingB(false).emptyPeer("b")),
                 arguments("the operator has overridden the guard", knowingB(true).silentPeer("b")));
     }
@@ -51,6 +59,7 @@ class BootstrapGuardTest {
                         member().local(Situations.empty()).initialize(Optional.empty()),
                         "b has data"),
                 arguments(knowingB(false).peerOn(1, "b", 1000), "b has data"),
+                arguments(withBackups(), "there are backups"),
                 arguments(knowingB(false).stoppedPeer("b"), "b may have data"),
                 arguments(knowingB(false).silentPeer("b"), "b may have data and did not respond"),
                 arguments(
