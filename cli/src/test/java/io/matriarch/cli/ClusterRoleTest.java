@@ -137,6 +137,18 @@ class ClusterRoleTest {
     }
 
     @Test
+    void aDemotionWarnsOfLogicalSlotsBeforeItAsks() {
+        ctl.key(
+                "status",
+                "{\"optime\":1,\"matriarch_logical_slots\":{\"timeline\":1,\"required\":[\"cdc\"]}}");
+
+        CtlRun.Result result = ctl.run("n\n", "demote-cluster", "demo", "--host", "127.0.0.1");
+
+        assertThat(result.err()).contains("logical slot \"cdc\"", "miss");
+        assertThat(ctl.requests).isEmpty();
+    }
+
+    @Test
     void aDemotionIsAwaited() {
         ctl.naps.add(() -> become("demoted", "stopped"));
         ctl.naps.add(() -> become("standby_leader", "running"));

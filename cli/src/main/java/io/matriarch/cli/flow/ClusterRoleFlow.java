@@ -14,6 +14,7 @@ import io.matriarch.cli.terminal.OperatorTime;
 import io.matriarch.cli.terminal.Verdict;
 import io.matriarch.cli.view.MemberListing;
 import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.LogicalSlots;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.OtherSite;
 import io.matriarch.engine.model.Role;
@@ -92,6 +93,9 @@ public final class ClusterRoleFlow {
         if (!force && turn == Turn.PROMOTE && streams(leader)) {
             mindTheOther(picture);
         }
+        if (turn == Turn.DEMOTE) {
+            warnOfLogicalSlots(picture.view().status().logicalSlots());
+        }
         boolean mayLoseCommits = turn == Turn.PROMOTE && warnIfPrimaryUnreachable(picture);
         if (!force) {
             confirm();
@@ -110,6 +114,19 @@ public final class ClusterRoleFlow {
                             + " its last commits. If the primary cluster comes back and accepts writes, demote it immediately.");
         }
         return verdict;
+    }
+
+    private void warnOfLogicalSlots(LogicalSlots slots) {
+        if (!slots.required().isEmpty()) {
+            console.warn(
+                    surroundings.clock(),
+                    "The other cluster does not get the "
+                            + LogicalSlots.describe(slots.required())
+                            + ", so consumers will miss the changes that they have not read."
+                            + (slots.failover().isEmpty()
+                                    ? ""
+                                    : " Drop the failover slots first, or their copies on the standbys will retain WAL without end."));
+        }
     }
 
     /** Whether the primary cluster is still unreachable after a short wait. */

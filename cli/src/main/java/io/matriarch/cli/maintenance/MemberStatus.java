@@ -6,6 +6,7 @@ import io.matriarch.cli.client.MemberApi;
 import io.matriarch.engine.codec.ClusterCodec;
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.config.value.GucNumber;
+import io.matriarch.engine.model.LogicalSlots;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.PeerStatus;
 import java.util.List;
@@ -64,7 +65,16 @@ record MemberStatus(Map<String, Object> fields, Optional<String> failure) {
 
     /** What keeps the member from leading, as the election reads it from this response. */
     Optional<PeerStatus.Impediment> impediment() {
-        return ClusterCodec.peerStatus(Json.compact(fields)).flatMap(PeerStatus::impediment);
+        return asPeer().flatMap(PeerStatus::impediment);
+    }
+
+    /** The leader's logical slots of which the member has no usable copy. */
+    List<String> missingSlots(LogicalSlots slots) {
+        return asPeer().map(slots::missingOn).orElse(List.of());
+    }
+
+    private Optional<PeerStatus> asPeer() {
+        return ClusterCodec.peerStatus(Json.compact(fields));
     }
 
     /** Changes with every start of PostgreSQL. */

@@ -3,6 +3,7 @@ package io.matriarch.cli.maintenance;
 import io.matriarch.cli.client.ClusterPicture;
 import io.matriarch.engine.model.Cascade;
 import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.LogicalSlots;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.PeerStatus;
 import io.matriarch.engine.model.Settings.SynchronousMode;
@@ -76,6 +77,7 @@ final class RestartOrder {
                     plan, replicas.isEmpty() ? "there is no replica" : "no replica can take over");
             return;
         }
+        refuseSuccessorsWithoutSlots(plan);
         String title = "switch over from " + leader;
         plan.step(id(title, leader), title, context -> steps.switchOver(context, leader));
         restart(
@@ -100,6 +102,28 @@ final class RestartOrder {
         }
         restartLeader(plan, "a replica cannot lower " + String.join(", ", lowered) + " before it");
         selectedReplicas().forEach(name -> restart(plan, name, "restart replica " + name, false));
+    }
+
+    /**
+     * With {@code synchronous_mode: on}, the restarts can leave any of them as the only candidate.
+     */
+    private void refuseSuccessorsWithoutSlots(Plan plan) {
+        List<String> successors =
+                replicas.stream().filter(this::canTakeOver).map(Member::name).toList();
+        List<String> lacking =
+                successors.stream().filter(name -> !missingSlots(name).isEmpty()).toList();
+        if (lacking.equals(successors)
+                || picture.settings().synchronousMode() == SynchronousMode.ON) {
+            lacking.forEach(
+                    name ->
+                            plan.obstacle(
+                                    LogicalSlots.lacking(name, missingSlots(name))
+                                            + ", so a switchover to it would be refused; see matriarchctl explain"));
+        }
+    }
+
+    private List<String> missingSlots(String name) {
+        return health.status(name).missingSlots(view.status().logicalSlots());
     }
 
     private void restartLeader(Plan plan, String reason) {

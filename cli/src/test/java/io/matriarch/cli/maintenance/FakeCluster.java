@@ -45,6 +45,7 @@ final class FakeCluster implements MemberApi, AutoCloseable {
         boolean applied = true;
         boolean failsToStart;
         boolean watchdogFailed;
+        List<String> logicalSlots = List.of();
         Map<String, Object> tags = Map.of();
         int accessStatus = 200;
 
@@ -175,7 +176,9 @@ final class FakeCluster implements MemberApi, AutoCloseable {
     private Map<String, Object> status(String name) {
         Server server = server(name);
         Map<String, Object> status = new HashMap<>();
-        status.put("matriarch", Map.of());
+        status.put(
+                "matriarch",
+                Map.of("election", Map.of("id", name, "logical_slots", server.logicalSlots)));
         status.put("state", server.state);
         status.put("postmaster_start_time", "start " + server.starts);
         status.put("server_version", 150018);

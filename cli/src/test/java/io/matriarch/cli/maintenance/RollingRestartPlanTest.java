@@ -213,4 +213,21 @@ class RollingRestartPlanTest {
         cluster.site("pg3", "west");
         assertRuns(false, "restart pg2", "restart pg3", "restart pg1");
     }
+
+    @Test
+    void eachReplicaThatCanBecomeSynchronousNeedsTheLogicalSlots() throws Exception {
+        cluster.put(
+                "status",
+                "{'optime':1,'matriarch_logical_slots':{'timeline':1,'required':['cdc']}}");
+        assertThat(cluster.runner().dryRun(procedure(false))).isEqualTo(Verdict.REFUSED);
+
+        cluster.server("pg2").logicalSlots = List.of("cdc");
+        assertThat(cluster.runner().dryRun(procedure(false))).isEqualTo(Verdict.DONE);
+
+        cluster.put("config", "{'synchronous_mode':true}");
+        cluster.put("sync", "{'leader':'pg1','sync_standby':'pg2'}");
+        assertThat(run(false)).isEqualTo(Verdict.REFUSED);
+        assertThat(cluster.output()).contains("pg3 has no usable copy of logical slot \"cdc\"");
+        assertThat(cluster.actions).isEmpty();
+    }
 }
