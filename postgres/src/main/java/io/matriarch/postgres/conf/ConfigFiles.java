@@ -391,6 +391,7 @@ public final class ConfigFiles {
 
     /** After a base backup: files that the source kept elsewhere come from their copies. */
     public void restoreBackups() throws IOException {
+        instance.files().createDirectory(Path.of(config().configDir()));
         for (Path file : allFiles()) {
             Path backup = instance.dataPath().resolve(file.getFileName() + ".backup");
             if (!Files.exists(file)) {

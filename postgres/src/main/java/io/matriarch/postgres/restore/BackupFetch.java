@@ -8,6 +8,7 @@ import io.matriarch.engine.restore.RestoreTarget;
 import io.matriarch.postgres.procedure.FileTree;
 import io.matriarch.postgres.server.ControlFile;
 import io.matriarch.postgres.server.DataDirectory;
+import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,6 +25,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Chooses a base backup, and restores it beside the data directory. */
 record BackupFetch(
@@ -31,6 +34,8 @@ record BackupFetch(
         RestorePrograms programs,
         BackupTool tool,
         RestoreCluster cluster) {
+    private static final Logger log = LoggerFactory.getLogger(BackupFetch.class);
+
     /** Replay of CREATE TABLESPACE empties the tablespace's location in these releases. */
     private static final Pattern EMPTIES_TABLESPACES =
             Pattern.compile("\\) (12\\.[0-8]|13\\.[0-4])\\b");
@@ -96,10 +101,29 @@ record BackupFetch(
                 homes.put(FileTree.name(link), DataSwitch.target(link));
             }
         }
+        if (programs.instance().vacant()) {
+            programs.instance()
+                    .unfinished()
+                    .external()
+                    .intendedWal()
+                    .filter(BackupFetch::isUsableForWal)
+                    .ifPresent(home -> homes.put(RestoredFiles.WAL, home));
+        }
         for (Path home : homes.values()) {
             files().requireOutside(home);
         }
         return homes;
+    }
+
+    /** A rebuild with the WAL on the wrong disk is better than none. */
+    private static boolean isUsableForWal(Path home) {
+        try {
+            DataSwitch.requireSameMount(home);
+            return true;
+        } catch (IOException e) {
+            log.warn("the restored WAL stays in the data directory: {}", ErrorText.of(e));
+            return false;
+        }
     }
 
     private DiskWatch disks(Collection<Path> homes) throws IOException {

@@ -209,13 +209,16 @@ record DataSwitch(RestoreDirectory directory) {
             homes.add(target(link));
         }
         for (Path home : homes) {
-            if (!Files.getFileStore(RestoreDirectory.requireWritable(home))
-                    .equals(
-                            Files.getFileStore(
-                                    RestoreDirectory.requireWritable(
-                                            RestoreDirectory.beside(home))))) {
-                throw otherMount(home);
-            }
+            requireSameMount(home);
+        }
+    }
+
+    static void requireSameMount(Path home) throws IOException {
+        if (!Files.getFileStore(RestoreDirectory.requireWritable(home))
+                .equals(
+                        Files.getFileStore(
+                                RestoreDirectory.requireWritable(RestoreDirectory.beside(home))))) {
+            throw otherMount(home);
         }
     }
 

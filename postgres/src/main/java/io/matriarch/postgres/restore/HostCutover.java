@@ -47,6 +47,9 @@ record HostCutover(PointInTimeRecovery recovery, SideServer incoming, RestoreClu
             if (Files.notExists(incoming.data().resolve("global/pg_control"))) {
                 throw new IOException("this member has no " + incoming.set().text() + " data");
             }
+            if (instance().vacant() && !directories.hasMoved()) {
+                emptyWalDirectory();
+            }
             directories.rehearse(incoming.set());
             if (isOtherCluster() && settingsOfIncoming().isEmpty()) {
                 throw new IOException(
@@ -72,6 +75,18 @@ record HostCutover(PointInTimeRecovery recovery, SideServer incoming, RestoreClu
                 tool,
                 label.isEmpty() ? Optional.empty() : Optional.of(tool.describe(label.get())),
                 Math.max(knownTimeline, copy.timeline()));
+    }
+
+    private void emptyWalDirectory() throws IOException {
+        Path link = incoming.data().resolve(RestoredFiles.WAL);
+        if (Files.isSymbolicLink(link)) {
+            instance()
+                    .unfinished()
+                    .external()
+                    .emptyWal(
+                            RestoreDirectory.homeOf(DataSwitch.target(link), incoming.set())
+                                    .orElseThrow());
+        }
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.matriarch.postgres.restore;
 
+import io.matriarch.engine.config.PostgresConfig;
 import io.matriarch.engine.config.guc.PostgresParameters;
 import io.matriarch.engine.model.PostgresFeature;
 import io.matriarch.engine.model.Role;
@@ -43,7 +44,7 @@ final class SideSettings {
             throws IOException {
         Map<String, String> values = new TreeMap<>();
         int major = new DataDirectory(data).major();
-        preloaded(data.resolve("postgresql.base.conf"), values);
+        preloaded(baseFile(instance.configured(), data), values);
         values.putAll(
                 PostgresParameters.forVersion(
                         instance.setup().effective().apply(DynamicCache.read(data)),
@@ -86,6 +87,14 @@ final class SideSettings {
         return !StandbyMinimums.larger(values, control).isEmpty()
                 || AS_IN_CONTROL_FILE.stream()
                         .anyMatch(name -> !values.get(name).equals(control.get(name + " setting")));
+    }
+
+    /** With a config_dir, a backup has only a copy of the file. */
+    private static Path baseFile(PostgresConfig config, Path data) {
+        String name = config.configBaseName() + ".base.conf";
+        return config.customConf()
+                .map(Path.of(config.configDir())::resolve)
+                .orElse(data.resolve(Files.exists(data.resolve(name)) ? name : name + ".backup"));
     }
 
     private static void preloaded(Path file, Map<String, String> values) throws IOException {

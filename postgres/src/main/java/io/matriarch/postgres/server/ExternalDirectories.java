@@ -137,6 +137,20 @@ public final class ExternalDirectories {
         return listed(WAL).stream().filter(path -> Files.isDirectory(path.getParent())).findFirst();
     }
 
+    /** The separate WAL directory that a base backup, or else initdb, would use on this member. */
+    public Optional<Path> intendedWal() throws IOException {
+        Optional<Path> former = formerWal();
+        return walOption(instance.configured().basebackupOptions())
+                .or(() -> former)
+                .or(() -> instance.setup().bootstrap().get().flatMap(it -> walOption(it.initdb())))
+                .filter(Path::isAbsolute);
+    }
+
+    /** Moves aside the WAL that a lost data directory has left there. */
+    public void emptyWal(Path directory) throws IOException {
+        new ExternalDirectory(instance, Kind.WAL, directory).makeEmpty();
+    }
+
     /** Options for initdb or pg_basebackup that keep the WAL where it was, unless they move it. */
     public List<String> withWalDirectory(List<String> options) throws IOException {
         List<String> result = new ArrayList<>(options);
@@ -154,8 +168,8 @@ public final class ExternalDirectories {
 
     private static Optional<Path> walOption(List<String> options) {
         return options.stream()
-                .filter(option -> option.startsWith(WALDIR))
-                .map(option -> Path.of(option.substring(WALDIR.length())))
+                .filter(option -> option.startsWith(WALDIR) || option.startsWith(XLOGDIR))
+                .map(option -> Path.of(option.substring(option.indexOf('=') + 1)))
                 .reduce((first, last) -> last);
     }
 
