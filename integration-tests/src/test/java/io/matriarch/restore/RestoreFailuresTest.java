@@ -179,6 +179,61 @@ class RestoreFailuresTest {
         node.kill();
         lab.members.shell(
                 "rm -r node1 node1-wal node1-space/*; answer='demo\\nYes I am aware\\nnode1' matriarchctl remove demo");
+        startWithoutBootstrap(node);
+
+        assertThat(lab.restore("--to-end").succeed())
+                .contains("has followed timeline 4", "does not contain: 1, 2, 3.");
+        assertThat(lab.restore("--to-end", "--timeline=3").succeed())
+                .doesNotContain("has followed");
+    }
+
+    @Test
+    void keepsThePrimaryRunningIfReplayIsPausedOnTheRestoringMember() throws Exception {
+        Node leader = lab.start(RestoreLab.Tool.COMMAND, LabPlan.Store.ETCD3, 12, 2);
+        Node host = cluster.node("node2");
+        // Early releases of PostgreSQL 12 cannot restore beside a tablespace.
+        leader.execute("drop table orders, spaced");
+        leader.execute("drop tablespace extra");
+        lab.backUp(leader);
+        cluster.await(
+                "the drop on the standby",
+                () -> host.value("select count(*) from pg_tablespace").equals("2"));
+        long postmaster = leader.postmaster();
+        host.value("select pg_wal_replay_pause()");
+
+        assertThat(lab.restore("--to-end", "--promote").fail()).contains("replay is paused");
+        assertThat(leader.postmaster()).isEqualTo(postmaster);
+
+        host.value("select pg_wal_replay_resume()");
+        lab.restore("--promote").succeed();
+        assertThat(lab.members.awaitSettled()).isSameAs(host);
+    }
+
+    @Test
+    void rebuildsWithSeparateDirectoriesForWalAndConfiguration() throws Exception {
+        Node node = lab.start(RestoreLab.Tool.COMMAND, LabPlan.Store.ETCD3, 15, 1);
+        node.stop();
+        lab.members.shell(
+                "mkdir conf; mv node1/pg_*.conf node1/postgresql.conf node1/postgresql.base.conf conf; echo \"shared_preload_libraries = 'auto_explain'\" >>conf/postgresql.base.conf");
+        node.editConfiguration("\npostgresql:", "\npostgresql:\n  config_dir: " + lab.file("conf"));
+        node.start();
+        lab.backUp(cluster.awaitPrimary(cluster.nodes()));
+        lab.archive(node);
+        node.kill();
+        lab.members.shell(
+                "rm -r conf node1 node1-space/*; answer='demo\\nYes I am aware\\nnode1' matriarchctl remove demo");
+        startWithoutBootstrap(node);
+
+        lab.restore("--to-end").succeed();
+        assertThat(lab.queryRestored("show shared_preload_libraries")).isEqualTo("auto_explain");
+        lab.restore("--promote").succeed();
+
+        assertThat(node.value("select count(*) from orders")).isEqualTo("1000");
+        assertThat(Files.readSymbolicLink(lab.file("node1/pg_wal"))).hasFileName("node1-wal");
+        assertThat(lab.members.shell("ls node1-wal.saved-*")).containsPattern("\\p{XDigit}{24}");
+    }
+
+    private void startWithoutBootstrap(Node node) throws Exception {
         node.editConfiguration("\nbootstrap:", "\nunused:");
         node.start();
         cluster.await(
@@ -186,11 +241,6 @@ class RestoreFailuresTest {
                 () ->
                         node.status("/cluster") == 200
                                 && node.request("GET", "/cluster", "").body().contains("api_url"));
-
-        assertThat(lab.restore("--to-end").succeed())
-                .contains("has followed timeline 4", "does not contain: 1, 2, 3.");
-        assertThat(lab.restore("--to-end", "--timeline=3").succeed())
-                .doesNotContain("has followed");
     }
 
     @Test

@@ -8,6 +8,8 @@ import io.matriarch.cli.maintenance.ProcedureApi;
 import io.matriarch.cli.maintenance.StepFailure;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.MaintenanceRun;
+import io.matriarch.engine.model.Member;
+import io.matriarch.engine.model.SyncSites;
 import io.matriarch.engine.procedure.Directive;
 import io.matriarch.engine.procedure.MemberProgress;
 import io.matriarch.engine.restore.RestoreOrder;
@@ -16,7 +18,6 @@ import io.matriarch.engine.restore.RestoreState;
 import io.matriarch.engine.restore.RestoreTarget;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -83,6 +84,7 @@ public record Restore(CtlSession session, RestoreOptions options) implements Pro
                                             && RestoreOrder.in(run.data()).asksForTheSameAs(order));
             if (planner.current().filter(last -> last.attempt() == order.attempt()).isEmpty()) {
                 addConsequences(order, view, plan);
+                warnOfMissingStandby(order, picture, plan);
             }
             return plan.delegate(
                     new Plan.Delegation(
@@ -131,7 +133,7 @@ public record Restore(CtlSession session, RestoreOptions options) implements Pro
                 options.member()
                         .or(() -> planner.current().map(RestoreOrder::host))
                         .map(List::of)
-                        .orElseGet(() -> candidates(planner))) {
+                        .orElseGet(planner::candidates)) {
             String id = UUID.randomUUID().toString();
             RestoreOrder order =
                     options.action() == RestoreOptions.Action.TEST
@@ -170,23 +172,6 @@ public record Restore(CtlSession session, RestoreOptions options) implements Pro
                                 "no member can run the restore; check the name of the cluster, and start the daemons"));
     }
 
-    /**
-     * A streaming standby that may lead comes first, and one that commits wait for comes after the
-     * others.
-     */
-    private static List<String> candidates(RestorePlanner planner) {
-        ClusterView view = planner.view();
-        return planner.responses().keySet().stream()
-                .sorted(
-                        Comparator.comparing(
-                                        (String name) ->
-                                                view.members().get(name).tags().nofailover()
-                                                        || !view.isInService(name))
-                                .thenComparing(view::isLeader)
-                                .thenComparing(view.sync()::names))
-                .toList();
-    }
-
     private void addConsequences(RestoreOrder order, ClusterView view, Plan plan) {
         if (order.goal() == RestoreOrder.Goal.CANCEL && options.skipped().contains(order.host())) {
             plan.note(
@@ -217,6 +202,18 @@ public record Restore(CtlSession session, RestoreOptions options) implements Pro
             }
             plan.note(
                     "Logical replication consumers and standby clusters will be ahead of this cluster. Stop them now, and set them up again afterwards.");
+        }
+    }
+
+    private static void warnOfMissingStandby(
+            RestoreOrder order, ClusterPicture picture, Plan plan) {
+        Map<String, Member> members = picture.view().members();
+        if (order.goal().isCutover()) {
+            SyncSites.missingStandby(
+                            picture.settings().synchronous(),
+                            members.get(order.host()),
+                            members.values())
+                    .ifPresent(warning -> plan.note(warning + "."));
         }
     }
 

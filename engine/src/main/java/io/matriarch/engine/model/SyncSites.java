@@ -1,5 +1,6 @@
 package io.matriarch.engine.model;
 
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -22,6 +23,28 @@ public final class SyncSites {
     /** Whether the standbys of some sites must never acknowledge a commit. */
     public boolean excludesSites() {
         return mode == CrossSiteMode.LOCAL_ONLY || mode == CrossSiteMode.REMOTE_ONLY;
+    }
+
+    /** A warning if the site of a future primary leaves it without a synchronous standby. */
+    public static Optional<String> missingStandby(
+            Settings.Synchronous settings, Member primary, Collection<Member> members) {
+        SyncSites sites = new SyncSites(settings, primary.placement());
+        boolean missing =
+                settings.mode() != Settings.SynchronousMode.OFF
+                        && sites.excludesSites()
+                        && members.stream()
+                                .filter(
+                                        it ->
+                                                !it.name().equals(primary.name())
+                                                        && !it.tags().nosync())
+                                .noneMatch(sites::allows);
+        return missing
+                ? Optional.of(
+                        "synchronous_cross_site allows no standby for %s, so commits would %s"
+                                .formatted(
+                                        primary.name(),
+                                        settings.strict() ? "block" : "be asynchronous"))
+                : Optional.empty();
     }
 
     /** Whether commits may wait for this standby. */

@@ -4,6 +4,7 @@ import io.matriarch.engine.codec.MaintenanceRunCodec;
 import io.matriarch.engine.config.dynamic.DynamicConfig;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.MaintenanceRun;
+import io.matriarch.engine.model.Member;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -73,6 +74,31 @@ public record RestorePlanner(
 
     private boolean hasPrimary() {
         return view.leader().filter(view::isInService).isPresent();
+    }
+
+    /**
+     * The members that can restore, the best first. The member will lead after a promotion, so one
+     * in the leader's site is preferred. The restore should slow down no commit.
+     */
+    public List<String> candidates() {
+        Optional<String> site = view.leaderMember().flatMap(Member::site);
+        return responses.keySet().stream()
+                .sorted(
+                        Comparator.comparing(
+                                        (String name) ->
+                                                view.members().get(name).tags().nofailover()
+                                                        || !getsAllWal(name))
+                                .thenComparing(view::isLeader)
+                                .thenComparing(
+                                        name -> !view.members().get(name).placement().isIn(site))
+                                .thenComparing(view.sync()::names))
+                .toList();
+    }
+
+    /** The last WAL of a primary that shuts down does not reach the archive. */
+    private boolean getsAllWal(String name) {
+        return view.isInService(name)
+                && (view.isLeader(name) || !view.members().get(name).tags().nostream());
     }
 
     /** Begins a restore, or gives the unfinished one another target. */
@@ -194,9 +220,7 @@ public record RestorePlanner(
                     !DynamicConfig.settings(view.config().orElse(Map.of())).settings().pause(),
                     "maintenance mode is on; run matriarchctl resume first");
             require(
-                    goal == RestoreOrder.Goal.ROLLBACK
-                            || !hasPrimary()
-                            || view.isInService(order.host()),
+                    goal == RestoreOrder.Goal.ROLLBACK || !hasPrimary() || getsAllWal(order.host()),
                     order.host()
                             + " does not stream from the primary, so a rollback would lose commits; see matriarchctl explain");
         }

@@ -154,6 +154,16 @@ public final class HeldServer {
                 cancellation);
     }
 
+    /** Why this standby would not replay the last WAL of a primary that shuts down. */
+    public static Optional<String> replayObstacle(Connection standby) throws SQLException {
+        String held =
+                "SELECT pg_catalog.pg_is_wal_replay_paused() OR pg_catalog.current_setting('recovery_min_apply_delay') <> '0'";
+        return Sql.column(standby, held).contains("t")
+                ? Optional.of(
+                        "WAL replay is paused or delayed; resume it, and remove recovery_min_apply_delay")
+                : Optional.empty();
+    }
+
     /** Waits until this member has the logical slots that a failover needs. */
     public void awaitSlots(Predicate<String> isExpected, Cancellation cancellation)
             throws IOException, SQLException {
@@ -170,7 +180,7 @@ public final class HeldServer {
                     throw new IOException(
                             "these logical slots are missing, so a failover would make their consumers miss changes: "
                                     + String.join(", ", missing)
-                                    + "; see this member's log");
+                                    + "; start the consumers of failover slots, and see this member's log");
                 }
             }
         }

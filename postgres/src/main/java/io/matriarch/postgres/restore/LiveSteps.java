@@ -6,6 +6,7 @@ import io.matriarch.engine.model.Member;
 import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.Upstream;
+import io.matriarch.engine.restore.RestoreOrder;
 import io.matriarch.engine.restore.RestoreState;
 import io.matriarch.postgres.conf.RestoreCommand;
 import io.matriarch.postgres.os.Cancellation;
@@ -31,6 +32,26 @@ record LiveSteps(
         Cancellation cancellation) {
     private static final Duration LEADER_LIMIT = Duration.ofMinutes(1);
 
+    private boolean acceptsConnections() {
+        return PostmasterFile.read(directory.data())
+                .filter(file -> file.ready() && server.isRunning())
+                .isPresent();
+    }
+
+    /** Fails while the primary still serves if {@link #stop} would wait for its WAL in vain. */
+    void requireReplay(RestoreOrder order) throws IOException, SQLException {
+        if (order.needsAllCommits()
+                && instance.directory().standbyConfigured()
+                && acceptsConnections()) {
+            try (Connection connection = server.connect()) {
+                Optional<String> obstacle = HeldServer.replayObstacle(connection);
+                if (obstacle.isPresent()) {
+                    throw new IOException(obstacle.get());
+                }
+            }
+        }
+    }
+
     void hold() throws IOException, SQLException {
         directory.update(state -> state.holding(false));
         server.awaitActions(cancellation);
@@ -38,10 +59,7 @@ record LiveSteps(
         int timeline = SideTimelines.newest(directory.data());
         directory.update(
                 state -> state.holding(primary).withTimeline(Math.max(timeline, state.timeline())));
-        if (directory.state().orElseThrow().order().needsAllCommits()
-                && PostmasterFile.read(directory.data())
-                        .filter(file -> file.ready() && server.isRunning())
-                        .isPresent()) {
+        if (directory.state().orElseThrow().order().needsAllCommits() && acceptsConnections()) {
             // Leaves little to write for the shutdown.
             try (Connection connection = server.connect();
                     Statement statement = connection.createStatement()) {

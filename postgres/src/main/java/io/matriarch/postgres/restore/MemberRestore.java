@@ -96,6 +96,7 @@ public final class MemberRestore {
             case REPLAY -> directory.report(recovery(warnings).replay(order));
             case PREPARE -> {
                 directory.report("");
+                live.requireReplay(order);
                 recordTimeline(
                         cutover(order, warnings)
                                 .prepare(Math.max(state.timeline(), cluster.read().timeline())));

@@ -2,6 +2,7 @@ package io.matriarch.postgres.upgrade;
 
 import io.matriarch.engine.model.ApplicationName;
 import io.matriarch.engine.model.PostgresFeature;
+import io.matriarch.postgres.procedure.HeldServer;
 import io.matriarch.postgres.server.Instance;
 import io.matriarch.postgres.sql.Sql;
 import io.matriarch.spi.ErrorText;
@@ -77,12 +78,8 @@ final class ServerInventory {
         boolean standby = holds(server, "pg_catalog.pg_is_in_recovery()");
         if (standby == leads) {
             obstacles.add("PostgreSQL is not running as a " + (leads ? "primary" : "standby"));
-        } else if (standby
-                && holds(
-                        server,
-                        "pg_catalog.pg_is_wal_replay_paused() OR pg_catalog.current_setting('recovery_min_apply_delay') <> '0'")) {
-            obstacles.add(
-                    "WAL replay is paused or delayed; resume it, and remove recovery_min_apply_delay");
+        } else if (standby) {
+            HeldServer.replayObstacle(server).ifPresent(obstacles::add);
         }
         List<String> clients = Sql.column(server, LAGGING);
         instance.view().stream()

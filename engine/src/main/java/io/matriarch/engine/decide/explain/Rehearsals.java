@@ -116,18 +116,13 @@ public final class Rehearsals {
     /** Warns if the site of a new leader leaves it without a synchronous standby. */
     private String excludedStandbys(List<String> successors) {
         Settings.Synchronous settings = here.settings().synchronous();
-        for (String name : successors) {
-            SyncSites sites = new SyncSites(settings, cluster.members().get(name).placement());
-            if (settings.mode() != Settings.SynchronousMode.OFF
-                    && sites.excludesSites()
-                    && cluster.members().values().stream()
-                            .filter(it -> !it.name().equals(name) && !it.tags().nosync())
-                            .noneMatch(sites::allows)) {
-                return ". synchronous_cross_site allows no standby for %s, so commits would %s"
-                        .formatted(name, settings.strict() ? "block" : "be asynchronous");
-            }
-        }
-        return "";
+        return successors.stream()
+                .map(cluster.members()::get)
+                .map(it -> SyncSites.missingStandby(settings, it, cluster.members().values()))
+                .flatMap(Optional::stream)
+                .findFirst()
+                .map(warning -> ". " + warning)
+                .orElse("");
     }
 
     /** A request waits for a running action, unless PostgreSQL hangs. */
