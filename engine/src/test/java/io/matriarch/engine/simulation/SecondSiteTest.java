@@ -125,12 +125,8 @@ class SecondSiteTest {
         assertThat(walLostWithTheOtherSite(sites)).isZero();
     }
 
-    /**
-     * A known bug: a standby leader that has not reached the timeline of the other site ignores a
-     * member that has. When that is fixed, this test fails, and must expect zero.
-     */
     @Test
-    void knownFailureAStandbyLeaderOnTheOldTimelineIsPromotedWithLessWal() {
+    void aStandbyLeaderOnTheOldTimelineGivesWayToAMemberOnTheNewOne() {
         Sites sites = new Sites();
         sites.other.move();
         sites.stage.await(
@@ -141,7 +137,7 @@ class SecondSiteTest {
         }
         sites.awaitStandbyLeader();
 
-        assertThat(walLostWithTheOtherSite(sites)).isPositive();
+        assertThat(walLostWithTheOtherSite(sites)).isZero();
     }
 
     /** Only the standby leader receives WAL, loses the lease, and then the other site is lost. */
