@@ -67,6 +67,7 @@ public final class LocalProcedures {
 
     /** Call once. */
     public MemberUpgrade upgrade(UpgradeCluster cluster) {
+        upgrade.completeRemoval();
         return new MemberUpgrade(
                 instance, upgrade, servers.apply(MaintenanceRun.MAJOR_UPGRADE, cluster), cluster);
     }

@@ -27,6 +27,7 @@ import org.slf4j.LoggerFactory;
 public final class RestoreDirectory {
     private static final Logger log = LoggerFactory.getLogger(RestoreDirectory.class);
     static final String SUFFIX = ".restore";
+    private static final String STATE = "state.json";
 
     private final Instance instance;
     private final Path data;
@@ -43,14 +44,14 @@ public final class RestoreDirectory {
 
     private Optional<String> load() {
         try {
-            if (Files.exists(file("state.json"))) {
-                state = RestoreState.of(read("state.json").values());
+            if (Files.exists(file(STATE))) {
+                state = RestoreState.of(read(STATE).values());
             }
             return Optional.empty();
         } catch (IOException | IllegalArgumentException e) {
             return Optional.of(
                     "could not read the state of the restore in %s: %s; this member stays in maintenance mode"
-                            .formatted(file("state.json"), ErrorText.of(e)));
+                            .formatted(file(STATE), ErrorText.of(e)));
         }
     }
 
@@ -82,7 +83,7 @@ public final class RestoreDirectory {
 
     private void save(RestoreState next) throws IOException {
         if (!state.equals(Optional.of(next))) {
-            write("state.json", next.toJson());
+            write(STATE, next.toJson());
             state = Optional.of(next);
         }
     }
@@ -92,8 +93,16 @@ public final class RestoreDirectory {
         state = state.map(it -> it.reporting(text));
     }
 
-    /** Ends this member's part in the restore. */
+    /**
+     * Ends this member's part in the restore. The state goes last, so that no later restore finds
+     * the journal of this one.
+     */
     void remove() throws IOException {
+        for (Path entry : FileTree.entries(work())) {
+            if (!entry.endsWith(STATE)) {
+                DataDirectory.deleteTree(entry);
+            }
+        }
         DataDirectory.deleteTree(work());
         FileTree.sync(beside(data));
         state = Optional.empty();

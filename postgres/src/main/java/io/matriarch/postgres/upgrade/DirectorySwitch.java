@@ -20,6 +20,7 @@ import java.util.Set;
 final class DirectorySwitch {
 
     static final String OLD = "old";
+    static final String NEW = "new";
 
     /** In a separate WAL directory. While it exists, all other WAL there is of the new version. */
     private static final String OLD_WAL = "matriarch.old";
@@ -39,7 +40,7 @@ final class DirectorySwitch {
     }
 
     Path newData() {
-        return work.resolve("new");
+        return work.resolve(NEW);
     }
 
     /** Where the old data directory is now. */

@@ -110,6 +110,22 @@ public final class UpgradeDirectory {
         DataDirectory.deleteTree(path());
     }
 
+    /**
+     * Without its state, a member gets no further step that would remove the rest. No data
+     * directory is deleted.
+     */
+    public void completeRemoval() {
+        if (Files.exists(path().resolve(MARKER))
+                && Files.notExists(stateFile())
+                && Files.notExists(path().resolve(DirectorySwitch.NEW))) {
+            try {
+                remove();
+            } catch (IOException e) {
+                log.warn("could not remove the files of an earlier upgrade: {}", ErrorText.of(e));
+            }
+        }
+    }
+
     /** Fails if the operator has something else under this directory's name. */
     void requireOwnership() throws IOException {
         boolean vacant =
