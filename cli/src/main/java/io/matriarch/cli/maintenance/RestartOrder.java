@@ -112,8 +112,10 @@ final class RestartOrder {
                 replicas.stream().filter(this::canTakeOver).map(Member::name).toList();
         List<String> lacking =
                 successors.stream().filter(name -> !missingSlots(name).isEmpty()).toList();
+        boolean mayBeListed =
+                !selectedReplicas().isEmpty() || lacking.stream().anyMatch(view.sync()::isVoter);
         if (lacking.equals(successors)
-                || picture.settings().synchronousMode() == SynchronousMode.ON) {
+                || mayBeListed && picture.settings().synchronousMode() == SynchronousMode.ON) {
             lacking.forEach(
                     name ->
                             plan.obstacle(

@@ -229,5 +229,8 @@ class RollingRestartPlanTest {
         assertThat(run(false)).isEqualTo(Verdict.REFUSED);
         assertThat(cluster.output()).contains("pg3 has no usable copy of logical slot \"cdc\"");
         assertThat(cluster.actions).isEmpty();
+
+        cluster.server("pg1").pending("shared_buffers", 1, 2);
+        assertRuns(true, "switchover");
     }
 }

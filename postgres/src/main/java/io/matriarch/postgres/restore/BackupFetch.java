@@ -106,7 +106,7 @@ record BackupFetch(
                     .unfinished()
                     .external()
                     .intendedWal()
-                    .filter(BackupFetch::isUsableForWal)
+                    .filter(this::isUsableForWal)
                     .ifPresent(home -> homes.put(RestoredFiles.WAL, home));
         }
         for (Path home : homes.values()) {
@@ -116,8 +116,9 @@ record BackupFetch(
     }
 
     /** A rebuild with the WAL on the wrong disk is better than none. */
-    private static boolean isUsableForWal(Path home) {
+    private boolean isUsableForWal(Path home) {
         try {
+            files().requireOutside(home);
             DataSwitch.requireSameMount(home);
             return true;
         } catch (IOException e) {
