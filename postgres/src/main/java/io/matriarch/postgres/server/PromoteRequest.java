@@ -23,7 +23,7 @@ public final class PromoteRequest {
     private static final Logger log = LoggerFactory.getLogger(PromoteRequest.class);
     private static final String FILE = "promote";
 
-    /** The second one is read up to PostgreSQL 12. */
+    /** The second one is read up to PostgreSQL 13. */
     private static final List<String> FILES = List.of(FILE, "fallback_promote");
 
     private static final String NOTE = "matriarch.promotion";

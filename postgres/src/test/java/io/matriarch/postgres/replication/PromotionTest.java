@@ -102,8 +102,8 @@ public class PromotionTest {
                         .until(() -> node.progress.contains(new ActionProgress.Promoted()));
                 node.open();
                 signal("CONT", recovery);
-                // PostgreSQL 12 promotes on the signal alone, also without the request file.
-                if (node.major() > 12) {
+                // PostgreSQL 12 and 13 promote on the signal alone, also without the request file.
+                if (node.major() > 13) {
                     assertThat(node.observe().role()).isEqualTo(Role.PROMOTED);
                 }
 
