@@ -323,6 +323,8 @@ class MajorUpgradeTest {
         cluster.awaitSynchronous(primary, candidates);
         lab.killNode(primary);
         Node successor = cluster.awaitPrimary(candidates);
+        // A member with logical slots first advances its WAL past its consumers.
+        cluster.await("writes", () -> successor.value("show transaction_read_only").equals("off"));
         successor.execute("set synchronous_commit = local; insert into scratch values (1)");
         lab.restart(primary);
         cluster.await(
