@@ -3,6 +3,7 @@ package io.matriarch.election;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.faults.OldPlugin;
+import io.matriarch.lab.LabPlan;
 import io.matriarch.lab.LabPlan.Store;
 import io.matriarch.lab.Signals;
 import org.junit.jupiter.api.Order;
@@ -58,7 +59,10 @@ class DeletedLeaderKeyTest {
     }
 
     private void causesNoSplitBrain(Store store) throws Throwable {
-        Node primary = cluster.start(Plans.on(store, Plans.withTtl(Plans.asynchronous(), TTL)));
+        LabPlan plan = Plans.withTtl(Plans.asynchronous(), TTL).on(store);
+        // On embedded Raft, the deletion needs a start of matriarchctl and perhaps a Raft election.
+        Node primary =
+                cluster.start(store.isApart() ? plan : plan.timed(3 * TTL, Plans.LOOP_WAIT, 10));
         causesNoSplitBrain(primary, () -> cluster.dcs().deleteLeaderKey(primary));
     }
 

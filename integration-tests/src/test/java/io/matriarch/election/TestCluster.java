@@ -2,6 +2,7 @@ package io.matriarch.election;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.matriarch.faults.NetworkCluster;
 import io.matriarch.faults.OldPlugin;
@@ -157,7 +158,7 @@ public final class TestCluster implements AfterEachCallback {
                 });
     }
 
-    /** Waits until both PostgreSQL and the DCS name one of these members as synchronous. */
+    /** Waits until PostgreSQL, the DCS and the term name one of these members as synchronous. */
     public Node awaitSynchronous(Node primary, List<Node> candidates) {
         return awaitNode(
                 "a synchronous standby among " + candidates.stream().map(Node::name).toList(),
@@ -167,12 +168,25 @@ public final class TestCluster implements AfterEachCallback {
                                     "select application_name from pg_stat_replication where sync_state in ('sync', 'quorum')");
                     for (Node node : candidates) {
                         if (names.contains(node.name())
-                                && (node.status("/sync") == 200 || node.status("/quorum") == 200)) {
+                                && (node.status("/sync") == 200 || node.status("/quorum") == 200)
+                                && isListedInItsTerm(node)) {
                             return Optional.of(node);
                         }
                     }
                     return Optional.empty();
                 });
+    }
+
+    /**
+     * The term follows the /sync key by a moment, and a failover needs both. Patroni has no term.
+     */
+    private static boolean isListedInItsTerm(Node node) throws Exception {
+        JsonNode term =
+                new ObjectMapper()
+                        .readTree(node.request("GET", "/patroni", "").body())
+                        .at("/matriarch/election/term");
+        return term.isMissingNode()
+                || term.at("/sync/standbys").toString().contains('"' + node.name() + '"');
     }
 
     /** Waits until the standbys have flushed all WAL that the primary has now. */
