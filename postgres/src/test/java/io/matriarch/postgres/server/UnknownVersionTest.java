@@ -55,10 +55,11 @@ class UnknownVersionTest {
             Files.writeString(node.data().resolve("PG_VERSION"), "99\n");
             node.reopen();
             assertThat(log.lines()).singleElement().asString().contains("99 is untested");
-            // It is the installed server that refuses these files.
+            // The installed server refuses the configuration for version 19 and later.
             assertThat(node.run(new PostgresAction.StartPrimary(Standbys.LIMIT)))
                     .isInstanceOf(ActionResult.Failed.class);
-            assertThat(node.serverLog()).contains("initialized by PostgreSQL version 99");
+            assertThat(node.serverLog())
+                    .contains("unrecognized configuration parameter \"hosts_file\"");
         }
     }
 
