@@ -108,7 +108,7 @@ final class Failovers {
     }
 
     private Finding beforeBootstrap(Finding finding) {
-        Optional<String> backups = BootstrapGuard.backups(s);
+        Optional<String> backups = BootstrapGuard.backupObjection(s);
         if (backups.isEmpty()) {
             return finding.withEvidence("the cluster has not been bootstrapped yet")
                     .withRemedy("wait for the bootstrap; the members' logs show its progress");

@@ -44,8 +44,9 @@ public final class BootstrapGuard {
         if (withData.isPresent()) {
             return Optional.of(refusal(s, withData.get() + " has data"));
         }
-        if (backups(s).isPresent()) {
-            return backups(s).map(reason -> refusal(s, reason));
+        Optional<String> backups = backupObjection(s);
+        if (backups.isPresent()) {
+            return backups.map(reason -> refusal(s, reason));
         }
         Set<String> missing = answers.missing(others);
         List<String> silent =
@@ -76,7 +77,7 @@ public final class BootstrapGuard {
      * Why the backup repository forbids a bootstrap. A standby cluster may share it, and runs no
      * initdb.
      */
-    public static Optional<String> backups(Situation s) {
+    public static Optional<String> backupObjection(Situation s) {
         return s.formerMembers()
                 .backups()
                 .filter(any -> !s.formerMembers().overridden() && StandbyCluster.allowsWrites(s));
