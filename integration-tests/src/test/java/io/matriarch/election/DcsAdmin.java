@@ -146,7 +146,7 @@ final class DcsAdmin {
         lab.startStore();
     }
 
-    private void killServers() throws InterruptedException {
+    void killServers() throws InterruptedException {
         for (Process server : lab.storeServers()) {
             server.destroyForcibly().waitFor();
         }

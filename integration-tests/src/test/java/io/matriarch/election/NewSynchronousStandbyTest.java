@@ -41,7 +41,9 @@ class NewSynchronousStandbyTest {
                     "/sync to list " + next.name(),
                     () -> cluster.dcs().listedStandbys().contains(next.name()));
             cluster.awaitWithin(
-                    AT_ONCE, "the term that lists it on " + next.name(), () -> isInOwnTerm(next));
+                    AT_ONCE,
+                    "the term that lists it on " + next.name(),
+                    () -> TestCluster.isListedInItsTerm(next));
             leader.commitRows("acknowledged");
             leader.kill();
             cluster.dcs().restore(List.of(former, next));
@@ -52,13 +54,6 @@ class NewSynchronousStandbyTest {
         Node promoted = cluster.awaitPrimary(List.of(former, next));
         assertThat(promoted.rows("acknowledged")).isEqualTo(TestCluster.ROWS);
         assertThat(promoted.name()).isEqualTo(next.name());
-    }
-
-    private static boolean isInOwnTerm(Node node) throws Exception {
-        return status(node)
-                .at("/matriarch/election/term/sync/standbys/0")
-                .asText()
-                .equals(node.name());
     }
 
     private static JsonNode status(Node node) throws Exception {

@@ -65,6 +65,19 @@ public final class Plans {
         return replace(plan, member::equals, "tags: {", "tags: {" + tag + ", ");
     }
 
+    /** All members archive to, and restore from, {@link TestCluster#archived}. */
+    static LabPlan withWalArchive(LabPlan plan) {
+        return replace(
+                plan,
+                "    unix_socket_directories:",
+                """
+                    archive_mode: 'on'
+                    archive_command: test ! -f ../archived-%f && cp %p ../archived-%f
+                    restore_command: cp ../archived-%f %p
+                    unix_socket_directories:\
+                """);
+    }
+
     static LabPlan withNofailover(LabPlan plan, String member) {
         return replace(plan, member::equals, "nofailover: false", "nofailover: true");
     }

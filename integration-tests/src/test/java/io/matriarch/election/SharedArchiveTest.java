@@ -12,25 +12,14 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("real")
 @Tag("long")
 class SharedArchiveTest {
-    private static final String PARAMETERS =
-            """
-                archive_mode: 'on'
-                archive_command: test ! -f ../archived-%f && cp %p ../archived-%f
-                restore_command: cp ../archived-%f %p
-                unix_socket_directories:\
-            """;
-
     @RegisterExtension final TestCluster cluster = new TestCluster();
 
     @Test
     void commitsSurviveAPowerFailure() throws Exception {
-        Node primary =
-                cluster.start(
-                        Plans.replace(
-                                Plans.synchronous(), "    unix_socket_directories:", PARAMETERS));
+        Node primary = cluster.start(Plans.withWalArchive(Plans.synchronous()));
         cluster.awaitSynchronous(primary, cluster.others(primary));
         promoteACopy(primary);
-        String foreign = Files.readString(archived("00000002.history"));
+        String foreign = Files.readString(cluster.archived("00000002.history"));
         // Two promotions within one segment would both archive its .partial file.
         primary.execute("select pg_switch_wal()");
         primary.commitRows("acknowledged");
@@ -53,8 +42,8 @@ class SharedArchiveTest {
         }
         String segment = promoted.value("select pg_walfile_name(pg_switch_wal())");
         assertThat(segment).startsWith("00000003");
-        cluster.await("the archived segment", () -> Files.exists(archived(segment)));
-        assertThat(archived("00000002.history")).hasContent(foreign);
+        cluster.await("the archived segment", () -> Files.exists(cluster.archived(segment)));
+        assertThat(cluster.archived("00000002.history")).hasContent(foreign);
         assertThat(promoted.logLines("skipping timeline 2, which is in the WAL archive"))
                 .hasSize(1);
     }
@@ -82,9 +71,5 @@ class SharedArchiveTest {
             // The shutdown archives the last segment.
             cluster.run(pgCtl, "stop", "-D", copy);
         }
-    }
-
-    private Path archived(String name) {
-        return cluster.lab().directory().resolve("archived-" + name);
     }
 }

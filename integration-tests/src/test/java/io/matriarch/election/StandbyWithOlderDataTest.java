@@ -11,6 +11,8 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The only standby in strict mode gets older data, and the leader loses power before that standby
@@ -50,11 +52,7 @@ class StandbyWithOlderDataTest {
     @Test
     void aStandbyThatWasRevertedToAnOldSnapshotIsNotPromoted() throws Throwable {
         start(strict());
-        Path term = standby.dataDirectory().resolve("matriarch.term");
-        cluster.await(
-                "a saved term that lists the standby",
-                () -> Files.readString(term).contains("\"standbys\":[\"node2\"]"));
-        standby.snapshot(file("snapshot"));
+        takeSnapshot();
         primary.commitRows("acknowledged");
         cluster.dcs().awaitRenewal(primary);
 
@@ -64,6 +62,47 @@ class StandbyWithOlderDataTest {
         standby.start();
 
         assertClusterWaitsForTheFormerLeader();
+    }
+
+    /** The archive takes the standby past the floor, but lacks the last commits. */
+    @ParameterizedTest(name = "the DCS is down at its start: {0}")
+    @ValueSource(booleans = {false, true})
+    void aSnapshotThatReplaysTheWalArchiveIsNotPromoted(boolean withoutDcs) throws Throwable {
+        start(Plans.withWalArchive(Plans.strict(Plans.synchronous())).withMembers(2));
+        takeSnapshot();
+        primary.commitRows("archived");
+        cluster.dcs().awaitRenewal(primary);
+        // Without its daemon, the primary publishes no later floor.
+        primary.killDaemon();
+        String segment = primary.value("select pg_walfile_name(pg_switch_wal())");
+        primary.commitRows("acknowledged");
+        cluster.await("the archived segment", () -> Files.exists(cluster.archived(segment)));
+        primary.kill();
+        standby.stop();
+        Shell.copy(file("snapshot"), standby.dataDirectory());
+
+        if (withoutDcs) {
+            cluster.dcs().killServers();
+            standby.start();
+            cluster.await("a read-only server", () -> standby.rows("archived") == 0);
+            cluster.during(
+                    Duration.ofSeconds(2), () -> assertThat(standby.rows("archived")).isZero());
+            cluster.lab().startStore();
+        } else {
+            standby.start();
+        }
+
+        cluster.await("the archived rows", () -> standby.rows("archived") == TestCluster.ROWS);
+        assertClusterWaitsForTheFormerLeader();
+        assertThat(standby.logLines("this member has confirmed WAL up to")).hasSize(1);
+    }
+
+    private void takeSnapshot() throws Exception {
+        Path term = standby.dataDirectory().resolve("matriarch.term");
+        cluster.await(
+                "a saved term that lists the standby",
+                () -> Files.readString(term).contains("\"standbys\":[\"node2\"]"));
+        standby.snapshot(file("snapshot"));
     }
 
     private static LabPlan strict() {

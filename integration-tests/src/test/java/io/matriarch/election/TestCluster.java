@@ -109,6 +109,11 @@ public final class TestCluster implements AfterEachCallback {
         return lab;
     }
 
+    /** A file in the archive of {@link Plans#withWalArchive}. */
+    Path archived(String name) {
+        return lab.directory().resolve("archived-" + name);
+    }
+
     DcsAdmin dcs() {
         return new DcsAdmin(this);
     }
@@ -180,13 +185,15 @@ public final class TestCluster implements AfterEachCallback {
     /**
      * The term follows the /sync key by a moment, and a failover needs both. Patroni has no term.
      */
-    private static boolean isListedInItsTerm(Node node) throws Exception {
-        JsonNode term =
+    static boolean isListedInItsTerm(Node node) throws Exception {
+        JsonNode own =
                 new ObjectMapper()
                         .readTree(node.request("GET", "/patroni", "").body())
-                        .at("/matriarch/election/term");
-        return term.isMissingNode()
-                || term.at("/sync/standbys").toString().contains('"' + node.name() + '"');
+                        .path("matriarch");
+        return own.isMissingNode()
+                || own.at("/election/term/sync/standbys")
+                        .toString()
+                        .contains('"' + node.name() + '"');
     }
 
     /** Waits until the standbys have flushed all WAL that the primary has now. */

@@ -6,6 +6,7 @@ import io.matriarch.engine.config.value.ConfigException;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.HealthProbe;
 import io.matriarch.engine.model.HistoryLine;
+import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.ServerState;
 import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.model.StandbyNames;
@@ -47,6 +48,7 @@ import io.matriarch.postgres.os.Lanes;
 import io.matriarch.postgres.procedure.HeldServer;
 import io.matriarch.postgres.procedure.ProcedureCluster;
 import io.matriarch.postgres.replication.ArchiveMonitor;
+import io.matriarch.postgres.replication.ConfirmedWalCheck;
 import io.matriarch.postgres.server.Callbacks;
 import io.matriarch.postgres.server.DynamicCache;
 import io.matriarch.postgres.server.FailsafeNotes;
@@ -114,6 +116,7 @@ public final class LocalPostgres implements PostgresPort {
     private final Diagnostics diagnostics;
     private final Applier applier;
     private final ArchiveMonitor archive;
+    private final ConfirmedWalCheck confirmedWal;
     private final SlotCopies slotCopies;
     private final Callbacks callbacks;
     private final LeaseNote note;
@@ -170,6 +173,9 @@ public final class LocalPostgres implements PostgresPort {
         this.callbacks = new Callbacks(instance, lanes.callbacks());
         OutsideServer outside = new OutsideServer(instance, files);
         DiscardedWal discarded = new DiscardedWal(instance);
+        this.confirmedWal =
+                new ConfirmedWalCheck(
+                        instance, lanes.readers(), () -> tell("the member has a new ID"));
         this.actions =
                 new Actions(
                         instance,
@@ -181,6 +187,7 @@ public final class LocalPostgres implements PostgresPort {
                         reloader,
                         outside,
                         discarded,
+                        confirmedWal,
                         this::statusForAction,
                         lanes.readers());
         this.heartbeat = heartbeat();
@@ -577,6 +584,11 @@ public final class LocalPostgres implements PostgresPort {
     @Override
     public Optional<String> connUrl() {
         return instance.lastSeen().map(server -> instance.config().connUrl()); // reads no disk
+    }
+
+    @Override
+    public void resumeArchiveRecovery(Lsn confirmed) {
+        confirmedWal.resume(confirmed);
     }
 
     @Override

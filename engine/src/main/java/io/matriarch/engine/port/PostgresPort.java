@@ -3,6 +3,7 @@ package io.matriarch.engine.port;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.HealthProbe;
 import io.matriarch.engine.model.HistoryLine;
+import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.ServerState;
 import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.model.StandbyNames;
@@ -108,10 +109,17 @@ public interface PostgresPort {
 
     /**
      * Identifies this member's data. It stays the same across restarts and rewinds, and changes as
-     * soon as an action that {@link PostgresAction#clonesData clones} has been started. Two members
-     * that have the same name have different IDs. Reads no disk.
+     * soon as an action that {@link PostgresAction#clonesData clones} has been started. It also
+     * changes, with an event, if the data turns out to lack confirmed WAL. Two members that have
+     * the same name have different IDs. Reads no disk.
      */
     String memberId();
+
+    /**
+     * Makes up for the check of a {@link PostgresAction.StartStandby} that did not know the
+     * confirmed position, and then lets the standby read the WAL archive. Otherwise does nothing.
+     */
+    default void resumeArchiveRecovery(Lsn confirmed) {}
 
     /** The term that an earlier daemon saved last. */
     Optional<Term> inheritedTerm();

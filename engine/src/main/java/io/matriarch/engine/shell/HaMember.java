@@ -147,6 +147,7 @@ public final class HaMember implements MemberControl, DcsListener, PostgresPort.
         scheduler.execute(
                 () -> {
                     LOG.debug("checking the state of PostgreSQL again: {}", why);
+                    loop.adoptMemberId();
                     loop.inputs.locals.refresh();
                 });
     }

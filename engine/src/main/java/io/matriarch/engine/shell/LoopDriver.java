@@ -6,6 +6,7 @@ import io.matriarch.engine.decide.loop.Safety;
 import io.matriarch.engine.decide.loop.Step;
 import io.matriarch.engine.decide.rules.Effect;
 import io.matriarch.engine.decide.rules.Failsafe;
+import io.matriarch.engine.decide.rules.Floors;
 import io.matriarch.engine.decide.state.Memory;
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.model.ClusterView;
@@ -167,10 +168,9 @@ final class LoopDriver implements Loop {
     private void cycle(boolean urgent) {
         lease.beforeCycle();
         Situation s = situation().orElseThrow();
+        s.view().flatMap(any -> Floors.confirmed(s)).ifPresent(postgres::resumeArchiveRecovery);
         send(new Event.Cycle(s, postgres.slotsAwaitingRestart()));
-        if (!postgres.memberId().equals(memory.terms().memberId())) {
-            send(new Event.DataReplaced(postgres.memberId()));
-        }
+        adoptMemberId();
         if (urgent && inputs.locals.settled() && isUrgent()) {
             // The safety rules have acted on the lost lease.
             lease.keeper.forget();
@@ -192,6 +192,14 @@ final class LoopDriver implements Loop {
                 lease.isFencing() ? OptionalLong.empty() : memory.leader().unprovenSince());
         updateReport();
         lease.afterCycle();
+    }
+
+    /** No report may combine the old ID with WAL that the new data has received. */
+    void adoptMemberId() {
+        if (started && !postgres.memberId().equals(memory.terms().memberId())) {
+            send(new Event.DataReplaced(postgres.memberId()));
+            updateReport();
+        }
     }
 
     private boolean isUrgent() {

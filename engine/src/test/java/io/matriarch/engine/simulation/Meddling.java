@@ -3,6 +3,7 @@ package io.matriarch.engine.simulation;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.HealthProbe;
 import io.matriarch.engine.model.HistoryLine;
+import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.PeerStatus;
 import io.matriarch.engine.model.ServerState;
@@ -183,6 +184,11 @@ class Meddling implements PostgresPort {
     @Override
     public void history(int timeline, Consumer<List<HistoryLine>> to) {
         port.history(timeline, to);
+    }
+
+    @Override
+    public void resumeArchiveRecovery(Lsn confirmed) {
+        port.resumeArchiveRecovery(confirmed);
     }
 
     @Override

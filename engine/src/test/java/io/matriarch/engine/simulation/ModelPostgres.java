@@ -380,7 +380,7 @@ final class ModelPostgres implements PostgresPort {
                                 action.title()));
         world.trace(node.name(), "action: " + action.title());
         if (action.clonesData()) {
-            memberId = node.name() + "@" + world.nanos();
+            renewId();
         }
         ActionRun run = new ActionRun(world, node, lane, this, action, to);
         running = Optional.of(run);
@@ -497,6 +497,39 @@ final class ModelPostgres implements PostgresPort {
                             Optional.of(node.name())));
         }
         return lines;
+    }
+
+    /** Models {@code ConfirmedWalCheck} of the postgres module. */
+    void beforeStandbyStart(Optional<Lsn> confirmed) {
+        if (!server.isAlive() && server.hasData()) {
+            confirmed.ifPresent(this::checkWal);
+            server.archiveRecovery().ifPresent(recovery -> recovery.pause(confirmed.isEmpty()));
+        }
+    }
+
+    @Override
+    public void resumeArchiveRecovery(Lsn confirmed) {
+        server.archiveRecovery()
+                .filter(ArchiveRecovery::isPaused)
+                .ifPresent(
+                        recovery -> {
+                            checkWal(confirmed);
+                            recovery.pause(false);
+                        });
+    }
+
+    private void checkWal(Lsn confirmed) {
+        if (confirmed.bytes() > server.position()) {
+            world.trace(node.name(), "new member ID, because the WAL ends before " + confirmed);
+            renewId();
+            server.termFile()
+                    .ifPresent(file -> server.saveTerm(new Server.TermFile(memberId, file.term())));
+            lane.execute(() -> listener.changed("the member has a new ID"));
+        }
+    }
+
+    private void renewId() {
+        memberId = node.name() + "@" + world.nanos();
     }
 
     @Override

@@ -77,7 +77,7 @@ public final class RecoveryParameters {
                     .ifPresent(delay -> values.put("recovery_min_apply_delay", delay));
         } else {
             RestoreCommand.restricted(config)
-                    .map(RestoreCommand::withoutHistoryFiles)
+                    .map(RestoreCommand::forStandby)
                     .ifPresent(command -> values.put(RestoreCommand.SETTING, command));
         }
         return values;

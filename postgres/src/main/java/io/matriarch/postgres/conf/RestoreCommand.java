@@ -2,6 +2,7 @@ package io.matriarch.postgres.conf;
 
 import io.matriarch.engine.config.PostgresConfig;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The operator's {@code restore_command}, and the form in which a standby gets it. */
 public final class RestoreCommand {
@@ -12,6 +13,15 @@ public final class RestoreCommand {
      * status. The prefix never changes, because PostgreSQL 12 and 13 cannot reload the parameter.
      */
     private static final String NO_HISTORY_FILES = "case %f in *.history) exit 1;; esac; ";
+
+    /**
+     * While this file is in the data directory, a standby reads no WAL archive. Base backups and
+     * pg_rewind skip files with this prefix.
+     */
+    public static final String PAUSE_FILE = "pgsql_tmp.matriarch_no_archive";
+
+    private static final String STANDBY_PREFIX =
+            "test -e " + PAUSE_FILE + " && exit 1; " + NO_HISTORY_FILES;
 
     private RestoreCommand() {}
 
@@ -24,9 +34,11 @@ public final class RestoreCommand {
 
     /** The operator's part of a command that may come from a standby's configuration. */
     public static String withoutPrefix(String command) {
-        return command.startsWith(NO_HISTORY_FILES)
-                ? command.substring(NO_HISTORY_FILES.length())
-                : command;
+        return Stream.of(STANDBY_PREFIX, NO_HISTORY_FILES)
+                .filter(command::startsWith)
+                .findFirst()
+                .map(prefix -> command.substring(prefix.length()))
+                .orElse(command);
     }
 
     /**
@@ -40,5 +52,10 @@ public final class RestoreCommand {
     /** Recovery with this command finds only the timelines that {@code pg_wal} has. */
     public static String withoutHistoryFiles(String command) {
         return NO_HISTORY_FILES + command;
+    }
+
+    /** The same for a member's standby, which also obeys the {@link #PAUSE_FILE}. */
+    static String forStandby(String command) {
+        return STANDBY_PREFIX + command;
     }
 }

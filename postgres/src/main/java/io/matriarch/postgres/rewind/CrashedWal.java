@@ -3,10 +3,8 @@ package io.matriarch.postgres.rewind;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.postgres.lifecycle.ShutdownCheckpoint;
 import io.matriarch.postgres.os.Commands;
-import io.matriarch.postgres.server.HistoryFile;
 import io.matriarch.postgres.server.Instance;
 import io.matriarch.postgres.server.WalDirectory;
-import io.matriarch.postgres.server.WalReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -105,18 +103,8 @@ final class CrashedWal {
         if (start.isEmpty()) {
             return Optional.empty();
         }
-        int number = start.get().timeline();
-        Lsn checkpoint = start.get().checkpoint();
-        WalDirectory.Timeline timeline =
-                new WalDirectory.Timeline(
-                        number,
-                        HistoryFile.read(
-                                instance.dataPath(), number, instance.setup().memberName()));
-        try (WalReader reader = WalDirectory.read(instance.dataPath()).reader(timeline)) {
-            return reader.scan(checkpoint, position.minus(checkpoint))
-                    .map(WalReader.End::valid)
-                    .filter(position::after);
-        }
+        return WalDirectory.read(instance.dataPath())
+                .endBefore(position, start.get().timeline(), start.get().checkpoint());
     }
 
     /** Whether pg_wal has the segment of this timeline that contains the position. */

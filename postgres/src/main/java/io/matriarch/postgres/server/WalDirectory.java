@@ -211,6 +211,27 @@ public final class WalDirectory {
                 number, Files.exists(file) ? HistoryFile.parse(HistoryFile.text(file)) : List.of());
     }
 
+    /**
+     * The end of the valid WAL, if that is before the position. Later timelines count too.
+     *
+     * @param checkpoint where the scan begins, on the given timeline
+     */
+    public Optional<Lsn> endBefore(Lsn position, int timeline, Lsn checkpoint) throws IOException {
+        List<Timeline> candidates = descendants(timeline);
+        candidates.add(new Timeline(timeline, List.of()));
+        Lsn furthest = checkpoint;
+        for (Timeline candidate : candidates) {
+            if (position.after(furthest)) {
+                try (WalReader reader = reader(candidate)) {
+                    Optional<WalReader.End> end =
+                            reader.scan(checkpoint, position.minus(checkpoint));
+                    furthest = furthest.max(end.map(WalReader.End::valid).orElse(position));
+                }
+            }
+        }
+        return Optional.of(furthest).filter(position::after);
+    }
+
     /** A reader of the segments in this directory. */
     public WalReader reader(Timeline timeline) {
         return new WalReader(this, timeline, path(dataDirectory)::resolve);

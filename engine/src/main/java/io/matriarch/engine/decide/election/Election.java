@@ -292,6 +292,8 @@ public final class Election {
     private boolean isSetBack(Contender member) {
         return member.responds()
                 && member.wal().isPresent()
-                && ballot.recorded().isSetBack(member.name(), current.branch(), share(member));
+                && ballot.recorded()
+                        .confirmedBy(member.name(), current.branch())
+                        .after(share(member));
     }
 }

@@ -187,15 +187,14 @@ public record RecordedState(
     }
 
     /**
-     * Whether a member that {@code /sync} names has less of the branch than the leader has seen it
-     * flush. Its data was then set back, although it has the recorded ID.
+     * How much of the branch the leader has seen a member flush; zero unless {@code /sync} names
+     * it. A member with less WAL was set back, although it may have the recorded ID.
      */
-    boolean isSetBack(String member, Branch branch, Lsn share) {
+    public Lsn confirmedBy(String member, Branch branch) {
         boolean led = syncKey.leader().filter(member::equalsIgnoreCase).isPresent();
         return floorKey.filter(any -> syncKey.names(member))
                 .map(floor -> led ? floor.position().end() : floor.listed())
                 .flatMap(seen -> floorOn(branch).map(seen::min))
-                .filter(seen -> seen.after(share))
-                .isPresent();
+                .orElse(Lsn.ZERO);
     }
 }

@@ -1,5 +1,6 @@
 package io.matriarch.engine.decide.rules;
 
+import io.matriarch.engine.decide.election.RecordedState;
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.model.Branch;
 import io.matriarch.engine.model.Floor;
@@ -120,6 +121,23 @@ public final class Floors {
                         ? s.memory().terms().own().floor()
                         : s.recorded().floorOn(wal.branch());
         return floor.filter(needed -> needed.after(wal.end()));
+    }
+
+    /**
+     * The position that this member's WAL must reach for its ID to stay valid. Empty in synchronous
+     * mode until the daemon has read the DCS.
+     */
+    public static Optional<Lsn> confirmed(Situation s) {
+        if (!StandbyCluster.usesSynchronousMode(s)) {
+            return Optional.of(Lsn.ZERO);
+        }
+        RecordedState recorded = s.recorded();
+        return s.view()
+                .or(s::lastView)
+                .map(
+                        any ->
+                                recorded.confirmedBy(
+                                        s.me().name(), recorded.branch().orElse(Branch.FIRST)));
     }
 
     /** The position that a crashed primary's WAL must reach before a recovery may append to it. */

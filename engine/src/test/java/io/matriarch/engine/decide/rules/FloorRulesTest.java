@@ -15,6 +15,7 @@ import io.matriarch.engine.model.Floor;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.StandbyNames;
+import io.matriarch.engine.model.WalPosition;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.spi.Version;
 import java.time.Duration;
@@ -172,6 +173,28 @@ class FloorRulesTest {
 
         assertThat(crashed.decide().effects())
                 .containsExactly(new Effect.Start(new PostgresAction.CrashRecovery(new Lsn(5000))));
+    }
+
+    static Stream<Arguments> confirmed() {
+        WalPosition position = new WalPosition(Branch.FIRST, new Lsn(5000));
+        Floor floor =
+                new Floor(floor(3, 0).systemId(), 3, position, new Lsn(4000), Optional.empty());
+        return Stream.of(
+                arguments("the last leader", synchronous().floor(floor), 5000),
+                arguments(
+                        "a listed standby",
+                        synchronous().published("b", 0, "a").floor(floor),
+                        4000),
+                arguments("another standby", synchronous().published("b", 0, "c").floor(floor), 0),
+                arguments("no floor", synchronous(), 0),
+                arguments("asynchronous mode", member().published("a", 0, "b").floor(floor), 0));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("confirmed")
+    void aMemberNeedsTheWalThatTheLeaderHasSeenItFlush(
+            String who, Situations member, long position) {
+        assertThat(Floors.confirmed(member.now())).contains(new Lsn(position));
     }
 
     private static Optional<Floor.End> finalPosition(Situations leader, Optional<Lsn> position) {
