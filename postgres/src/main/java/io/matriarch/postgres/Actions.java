@@ -21,7 +21,6 @@ import io.matriarch.postgres.lifecycle.Guardian;
 import io.matriarch.postgres.lifecycle.Starter;
 import io.matriarch.postgres.lifecycle.Stopper;
 import io.matriarch.postgres.os.Cancellation;
-import io.matriarch.postgres.replication.ConfirmedWalCheck;
 import io.matriarch.postgres.replication.Follower;
 import io.matriarch.postgres.replication.Promoter;
 import io.matriarch.postgres.replication.SiteCatchUp;
@@ -66,7 +65,6 @@ final class Actions {
     private final Adoption adoption;
     private final OutsideServer outside;
     private final UnarchivedWal unarchived;
-    private final ConfirmedWalCheck confirmedWal;
     private int warnedOfMajor;
 
     Actions(
@@ -79,7 +77,6 @@ final class Actions {
             Reloader reloader,
             OutsideServer outside,
             DiscardedWal discarded,
-            ConfirmedWalCheck confirmedWal,
             Supplier<Optional<PostgresStatus>> status,
             Executor threads) {
         this.instance = instance;
@@ -100,7 +97,6 @@ final class Actions {
         this.rewinder = new Rewinder(instance, files, stopper, readyWal, diverged, settings);
         this.adoption = new Adoption(instance, files, starter, reloader, outside);
         this.outside = outside;
-        this.confirmedWal = confirmedWal;
         this.recoverer = new CrashRecoverer(instance, starter, readyWal);
         this.unarchived = new UnarchivedWal(instance, settings, threads);
         unarchived.archiveInBackground();
@@ -247,13 +243,6 @@ final class Actions {
     }
 
     private ActionResult startStandby(PostgresAction.StartStandby it, Cancellation cancellation) {
-        if (instance.postmaster().isEmpty()) {
-            try {
-                confirmedWal.beforeStart(it.confirmed());
-            } catch (IOException e) {
-                return starter.failed("could not write to the data directory: " + ErrorText.of(e));
-            }
-        }
         unarchived.save(cancellation);
         if (cancellation.cancelled()) {
             return new ActionResult.Cancelled();

@@ -11,6 +11,7 @@ import io.matriarch.engine.model.ServerState;
 import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.model.StandbyNames;
 import io.matriarch.engine.model.Term;
+import io.matriarch.engine.port.ActionProgress;
 import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.Agreement;
 import io.matriarch.engine.port.FormerMembers;
@@ -187,7 +188,6 @@ public final class LocalPostgres implements PostgresPort {
                         reloader,
                         outside,
                         discarded,
-                        confirmedWal,
                         this::statusForAction,
                         lanes.readers());
         this.heartbeat = heartbeat();
@@ -367,14 +367,14 @@ public final class LocalPostgres implements PostgresPort {
             if (action instanceof PostgresAction.Bootstrap) {
                 formerMembers.removeOverride();
             }
+            Consumer<ActionProgress> progress =
+                    step -> scheduler.execute(() -> listener.progress(step));
             result =
                     procedures.isHeld()
                             ? procedures.refuse(cancellation)
-                            : actions.run(
-                                    action,
-                                    progress ->
-                                            scheduler.execute(() -> listener.progress(progress)),
-                                    cancellation);
+                            : confirmedWal
+                                    .before(action)
+                                    .orElseGet(() -> actions.run(action, progress, cancellation));
         } catch (RuntimeException | Error e) { // top of the lane: the caller must hear of it
             log.error("{} failed unexpectedly", action.title(), e);
             result =
@@ -587,8 +587,8 @@ public final class LocalPostgres implements PostgresPort {
     }
 
     @Override
-    public void resumeArchiveRecovery(Lsn confirmed) {
-        confirmedWal.resume(confirmed);
+    public void expectWal(Optional<Lsn> position) {
+        confirmedWal.expect(position);
     }
 
     @Override

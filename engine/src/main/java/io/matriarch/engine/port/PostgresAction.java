@@ -21,6 +21,14 @@ public sealed interface PostgresAction {
                 || this instanceof Reinitialize;
     }
 
+    /** Whether the action can start a standby, or connect it to a source of WAL. */
+    default boolean addsWalSource() {
+        return this instanceof StartStandby
+                || this instanceof Restart
+                || this instanceof Follow
+                || this instanceof FetchWal;
+    }
+
     /** initdb (or the custom method), first start, roles. Fails without a trace left running. */
     record Bootstrap() implements PostgresAction {
         @Override
@@ -80,21 +88,9 @@ public sealed interface PostgresAction {
         }
     }
 
-    /**
-     * Starts as a standby, with or without an upstream.
-     *
-     * @param confirmed if the WAL ends before this position, the member gets a new ID before the
-     *     start. If it is empty, the server reads no WAL archive until {@link
-     *     PostgresPort#resumeArchiveRecovery}.
-     */
-    record StartStandby(
-            Optional<Upstream> upstream, Duration timeout, Optional<Lsn> confirmed, String title)
-            implements PostgresAction {
-        /** A start with whatever WAL there is. */
-        public StartStandby(Optional<Upstream> upstream, Duration timeout, String title) {
-            this(upstream, timeout, Optional.of(Lsn.ZERO), title);
-        }
-    }
+    /** Starts as standby of the upstream, or of nobody. */
+    record StartStandby(Optional<Upstream> upstream, Duration timeout, String title)
+            implements PostgresAction {}
 
     /**
      * Stops the server. On expiry of the budget FAST becomes IMMEDIATE and then KILL. With FAST the

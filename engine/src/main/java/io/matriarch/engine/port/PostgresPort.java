@@ -116,10 +116,13 @@ public interface PostgresPort {
     String memberId();
 
     /**
-     * Makes up for the check of a {@link PostgresAction.StartStandby} that did not know the
-     * confirmed position, and then lets the standby read the WAL archive. Otherwise does nothing.
+     * Sets the position that this member has confirmed to the leader. If a stopped standby has less
+     * WAL, the member gets a new ID before that standby starts. Reads no disk.
+     *
+     * @param position while it is unknown, a standby starts with archive recovery paused, and the
+     *     check follows later
      */
-    default void resumeArchiveRecovery(Lsn confirmed) {}
+    default void expectWal(Optional<Lsn> position) {}
 
     /** The term that an earlier daemon saved last. */
     Optional<Term> inheritedTerm();

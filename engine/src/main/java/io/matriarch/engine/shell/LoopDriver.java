@@ -168,7 +168,7 @@ final class LoopDriver implements Loop {
     private void cycle(boolean urgent) {
         lease.beforeCycle();
         Situation s = situation().orElseThrow();
-        s.view().flatMap(any -> Floors.confirmed(s)).ifPresent(postgres::resumeArchiveRecovery);
+        postgres.expectWal(Floors.confirmed(s));
         send(new Event.Cycle(s, postgres.slotsAwaitingRestart()));
         adoptMemberId();
         if (urgent && inputs.locals.settled() && isUrgent()) {

@@ -67,7 +67,6 @@ final class ActionRun {
         } else if (action instanceof PostgresAction.StartPrimary start) {
             startAs(false, Optional.empty(), start.timeout());
         } else if (action instanceof PostgresAction.StartStandby start) {
-            port.beforeStandbyStart(start.confirmed());
             startAs(true, start.upstream(), start.timeout());
         } else if (action instanceof PostgresAction.Stop stop) {
             stop(stop);

@@ -14,8 +14,6 @@ final class ArchiveRecovery {
 
     private boolean readsHistoryFiles = true;
 
-    private boolean paused;
-
     ArchiveRecovery(WalArchive archive) {
         this.archive = archive;
     }
@@ -29,15 +27,6 @@ final class ArchiveRecovery {
         readsHistoryFiles = on;
     }
 
-    /** Creates or removes the file that makes the {@code restore_command} fail. */
-    void pause(boolean on) {
-        paused = on;
-    }
-
-    boolean isPaused() {
-        return paused;
-    }
-
     void restoreHistory(Timeline timeline) {
         restored = Optional.of(timeline);
     }
@@ -45,7 +34,6 @@ final class ArchiveRecovery {
     /** The data directory is replaced. */
     void forgetHistory() {
         restored = Optional.empty();
-        paused = false;
     }
 
     /** The newest history file in {@code pg_wal}. */
@@ -78,6 +66,6 @@ final class ArchiveRecovery {
         boolean follows = latest.continues(local.timeline(), local.position(), Long.MAX_VALUE);
         Timeline target = follows ? latest : local.timeline();
         long end = archive.endOnTheWayTo(target);
-        return end > local.position() && !paused ? new WalEnd(target.writtenOn(end), end) : local;
+        return end > local.position() ? new WalEnd(target.writtenOn(end), end) : local;
     }
 }

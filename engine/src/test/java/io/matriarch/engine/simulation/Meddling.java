@@ -187,8 +187,8 @@ class Meddling implements PostgresPort {
     }
 
     @Override
-    public void resumeArchiveRecovery(Lsn confirmed) {
-        port.resumeArchiveRecovery(confirmed);
+    public void expectWal(Optional<Lsn> position) {
+        port.expectWal(position);
     }
 
     @Override

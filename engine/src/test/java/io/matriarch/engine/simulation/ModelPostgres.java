@@ -44,6 +44,7 @@ final class ModelPostgres implements PostgresPort {
     private boolean engaged;
     private boolean suspended;
     private String memberId;
+    private Optional<Lsn> confirmed = Optional.of(Lsn.ZERO);
     private Optional<Term> saved = Optional.empty();
     private long savedAt;
     private long notedAt;
@@ -381,6 +382,9 @@ final class ModelPostgres implements PostgresPort {
         world.trace(node.name(), "action: " + action.title());
         if (action.clonesData()) {
             renewId();
+        } else if (action.addsWalSource()
+                && (action instanceof PostgresAction.StartStandby || server.standbySignal())) {
+            checkWal(!server.isAlive());
         }
         ActionRun run = new ActionRun(world, node, lane, this, action, to);
         running = Optional.of(run);
@@ -499,33 +503,25 @@ final class ModelPostgres implements PostgresPort {
         return lines;
     }
 
-    /** Models {@code ConfirmedWalCheck} of the postgres module. */
-    void beforeStandbyStart(Optional<Lsn> confirmed) {
-        if (!server.isAlive() && server.hasData()) {
-            confirmed.ifPresent(this::checkWal);
-            server.archiveRecovery().ifPresent(recovery -> recovery.pause(confirmed.isEmpty()));
-        }
-    }
-
     @Override
-    public void resumeArchiveRecovery(Lsn confirmed) {
-        server.archiveRecovery()
-                .filter(ArchiveRecovery::isPaused)
-                .ifPresent(
-                        recovery -> {
-                            checkWal(confirmed);
-                            recovery.pause(false);
-                        });
+    public void expectWal(Optional<Lsn> position) {
+        confirmed = position;
+        checkWal(false);
     }
 
-    private void checkWal(Lsn confirmed) {
-        if (confirmed.bytes() > server.position()) {
-            world.trace(node.name(), "new member ID, because the WAL ends before " + confirmed);
+    /** Models {@code ConfirmedWalCheck} of the postgres module. */
+    private void checkWal(boolean starting) {
+        if (!server.hasData() || !starting && !server.isArchivePaused()) {
+            return;
+        }
+        if (confirmed.filter(it -> it.bytes() > server.position()).isPresent()) {
+            world.trace(node.name(), "new member ID: the WAL ends before " + confirmed.get());
             renewId();
             server.termFile()
                     .ifPresent(file -> server.saveTerm(new Server.TermFile(memberId, file.term())));
             lane.execute(() -> listener.changed("the member has a new ID"));
         }
+        server.pauseArchive(confirmed.isEmpty());
     }
 
     private void renewId() {

@@ -86,6 +86,7 @@ final class Server {
     private final Hang hang;
     private int addressChanges;
     private boolean setBack;
+    private boolean archivePaused;
     private boolean receivedWal;
     private boolean longRecovery;
     private boolean recoversPrimary;
@@ -638,6 +639,7 @@ final class Server {
         timeline = image.wal().timeline();
         newest = image.newest();
         archiveRecovery.ifPresent(ArchiveRecovery::forgetHistory);
+        archivePaused = false;
         position = image.wal().position();
         longRecovery = false;
         recoversPrimary = false;
@@ -1021,6 +1023,15 @@ final class Server {
         return archiveRecovery;
     }
 
+    /** Creates or removes the file that makes the {@code restore_command} fail. */
+    void pauseArchive(boolean on) {
+        archivePaused = on;
+    }
+
+    boolean isArchivePaused() {
+        return archivePaused;
+    }
+
     int newestHistory() {
         return newest;
     }
@@ -1055,7 +1066,7 @@ final class Server {
 
     /** Recovery reads the archive when it has replayed all local WAL and does not stream. */
     private void replayArchive(ArchiveRecovery recovery) {
-        if (connectedAt.isEmpty() && heldUp.isEmpty()) {
+        if (connectedAt.isEmpty() && heldUp.isEmpty() && !archivePaused) {
             WalEnd end = recovery.replay(WalEnd.of(this));
             if (end.timeline() != timeline) {
                 world.trace(

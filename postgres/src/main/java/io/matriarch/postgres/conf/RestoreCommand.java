@@ -10,14 +10,12 @@ public final class RestoreCommand {
 
     /**
      * The operator's text follows in the same shell, so it needs no quoting and keeps its exit
-     * status. The prefix never changes, because PostgreSQL 12 and 13 cannot reload the parameter.
+     * status. The prefix depends on no state, because PostgreSQL 12 and 13 cannot reload the
+     * parameter.
      */
     private static final String NO_HISTORY_FILES = "case %f in *.history) exit 1;; esac; ";
 
-    /**
-     * While this file is in the data directory, a standby reads no WAL archive. Base backups and
-     * pg_rewind skip files with this prefix.
-     */
+    /** While this file exists, a standby reads no WAL archive. Base backups skip such a name. */
     public static final String PAUSE_FILE = "pgsql_tmp.matriarch_no_archive";
 
     private static final String STANDBY_PREFIX =

@@ -1,6 +1,8 @@
 package io.matriarch.postgres.replication;
 
 import io.matriarch.engine.model.Lsn;
+import io.matriarch.engine.port.ActionResult;
+import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.postgres.conf.RestoreCommand;
 import io.matriarch.postgres.server.ControlFile;
 import io.matriarch.postgres.server.Instance;
@@ -30,8 +32,10 @@ public final class ConfirmedWalCheck {
     /** An earlier daemon may have left the pause file. */
     private final AtomicBoolean mayBePaused = new AtomicBoolean(true);
 
+    private volatile Optional<Lsn> confirmed = Optional.of(Lsn.ZERO);
+
     /**
-     * @param idChanged runs after the new ID has been saved
+     * @param idChanged runs when the member has taken a new ID
      */
     public ConfirmedWalCheck(Instance instance, Executor background, Runnable idChanged) {
         this.instance = instance;
@@ -39,78 +43,98 @@ public final class ConfirmedWalCheck {
         this.idChanged = idChanged;
     }
 
+    /** Sets the confirmed position, and runs a postponed check in the background. Reads no disk. */
+    public void expect(Optional<Lsn> position) {
+        confirmed = position;
+        if (position.isPresent() && mayBePaused.getAndSet(false)) {
+            background.execute(() -> check(false).ifPresent(log::warn));
+        }
+    }
+
+    /** Runs the check if the action needs it. Returns a failure if the action must not run. */
+    public Optional<ActionResult> before(PostgresAction action) {
+        return action.addsWalSource() && isForStandby(action)
+                ? check(instance.postmaster().isEmpty()).map(ActionResult.Failed::new)
+                : Optional.empty();
+    }
+
+    private boolean isForStandby(PostgresAction action) {
+        return action instanceof PostgresAction.StartStandby
+                || instance.directory().standbyConfigured();
+    }
+
     /**
-     * Call before a stopped server starts as a standby.
-     *
-     * @param confirmed if it is not known yet, archive recovery is paused until {@link #resume}
+     * @param starting otherwise only a postponed check runs
+     * @return the error, if any
      */
-    public synchronized void beforeStart(Optional<Lsn> confirmed) throws IOException {
-        if (confirmed.isPresent()) {
-            check(confirmed.get());
-        } else if (RestoreCommand.restricted(instance.config()).isPresent()) {
-            instance.files().write(pauseFile(), "");
-            mayBePaused.set(true);
-            log.info("this standby does not read the WAL archive until the DCS responds");
-        }
-    }
-
-    /** Runs the check in the background if archive recovery is paused. Reads no disk. */
-    public void resume(Lsn confirmed) {
-        if (mayBePaused.getAndSet(false)) {
-            background.execute(() -> checkIfPaused(confirmed));
-        }
-    }
-
-    private synchronized void checkIfPaused(Lsn confirmed) {
+    private synchronized Optional<String> check(boolean starting) {
+        Optional<Lsn> position = confirmed;
+        boolean paused = Files.exists(pauseFile());
         try {
-            if (Files.exists(pauseFile())) {
-                check(confirmed);
-                log.info("this standby reads the WAL archive again");
+            if (position.isPresent() && (starting || paused)) {
+                renewIdIfBefore(position.get());
+                Files.deleteIfExists(pauseFile());
+                paused = false;
+            } else if (starting) {
+                instance.files().write(pauseFile(), "");
+                paused = true;
+                if (RestoreCommand.restricted(instance.config()).isPresent()) {
+                    log.info("this standby does not read the WAL archive until the DCS responds");
+                }
             }
-        } catch (IOException e) {
-            mayBePaused.set(true);
-            log.warn("could not remove {}: {}; retrying", pauseFile(), ErrorText.of(e));
-        }
-    }
-
-    private void check(Lsn confirmed) throws IOException {
-        Optional<String> missing = confirmed.isZero() ? Optional.empty() : missingWal(confirmed);
-        if (missing.isPresent()) {
-            instance.termFile().renewId();
-            instance.termFile().write();
-            idChanged.run();
-            log.warn(
-                    "this member has confirmed WAL up to {}, but {}; its data may be from a backup or"
-                            + " a snapshot, so it counts in no synchronous set until a leader lists it again",
-                    confirmed,
-                    missing.get());
-        }
-        Files.deleteIfExists(pauseFile());
-    }
-
-    /** Why the WAL does not reach the position; empty if it does. */
-    private Optional<String> missingWal(Lsn position) {
-        Optional<ControlFile.Head> head = ControlFile.head(instance);
-        // PostgreSQL does not start without pg_control.
-        if (head.isEmpty() || !position.after(head.get().checkpoint())) {
             return Optional.empty();
+        } catch (IOException e) {
+            return Optional.of(
+                    "could not compare the local WAL with the position that this member has confirmed: "
+                            + ErrorText.of(e));
+        } finally {
+            mayBePaused.set(paused);
         }
-        Lsn checkpoint = head.get().checkpoint();
+    }
+
+    private void renewIdIfBefore(Lsn position) throws IOException {
+        Optional<Lsn> end = position.isZero() ? Optional.empty() : endBefore(position);
+        if (end.isEmpty()) {
+            return;
+        }
+        instance.termFile().renewId();
+        idChanged.run();
+        if (!instance.termFile().write()) {
+            throw new IOException("the new member ID was not saved");
+        }
+        log.warn(
+                "this member has confirmed WAL up to {}, but its WAL ends at {}; its data may be from a backup or"
+                        + " a snapshot, so it counts in no synchronous set until a leader lists it again",
+                position,
+                end.get());
+    }
+
+    /** The end of the local WAL, if that is before the position. */
+    private Optional<Lsn> endBefore(Lsn position) throws IOException {
+        ControlFile.Head head = head();
+        Lsn checkpoint = head.checkpoint();
+        // A restored backup may have no WAL at all.
+        boolean hasWal =
+                WalDirectory.fileNames(instance.dataPath()).stream()
+                        .anyMatch(WalDirectory::isSegment);
+        if (!hasWal || !position.after(checkpoint)) {
+            return Optional.of(checkpoint).filter(position::after);
+        }
+        Optional<Lsn> end;
         try {
-            Optional<Lsn> end =
+            end =
                     WalDirectory.read(instance.dataPath())
-                            .endBefore(position, head.get().timeline(), checkpoint);
-            // A restartpoint of a running standby may have removed segments during the scan.
-            boolean moved =
-                    ControlFile.head(instance)
-                            .filter(now -> now.checkpoint().after(checkpoint))
-                            .isPresent();
-            return end.isPresent() && moved
-                    ? missingWal(position)
-                    : end.map(lsn -> "its WAL ends at " + lsn);
-        } catch (IOException | IllegalArgumentException e) {
-            return Optional.of("its WAL could not be read: " + ErrorText.of(e));
+                            .endBefore(position, head.timeline(), checkpoint);
+        } catch (IllegalArgumentException e) {
+            throw new IOException("a timeline history file is damaged", e);
         }
+        // A restartpoint of a running standby may have removed segments during the scan.
+        return end.isPresent() && head().checkpoint().after(checkpoint) ? endBefore(position) : end;
+    }
+
+    private ControlFile.Head head() throws IOException {
+        return ControlFile.head(instance)
+                .orElseThrow(() -> new IOException("pg_control is not readable"));
     }
 
     private Path pauseFile() {

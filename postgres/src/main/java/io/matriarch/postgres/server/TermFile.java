@@ -120,10 +120,14 @@ public final class TermFile {
         write();
     }
 
-    /** Writes the file if it is missing or differs, unless writing is suspended. */
-    public synchronized void write() {
+    /**
+     * Writes the file if it is missing or differs, unless writing is suspended.
+     *
+     * @return whether the file is up to date
+     */
+    public synchronized boolean write() {
         if (suspended || !hasData()) {
-            return;
+            return false;
         }
         String text =
                 owner()
@@ -148,6 +152,7 @@ public final class TermFile {
                     file(),
                     ErrorText.of(e));
         }
+        return !failed;
     }
 
     private boolean hasData() {

@@ -28,7 +28,7 @@ class RestoreCommandTest {
                     """)
     void onlyHistoryFilesGetAnotherExitStatus(String file, String command, int status)
             throws Exception {
-        String line = WalCommand.fill(RestoreCommand.withoutHistoryFiles(command), "a", file);
+        String line = WalCommand.fill(RestoreCommand.forStandby(command), "a", file);
 
         assertThat(new ProcessBuilder("/bin/sh", "-c", line).start().waitFor()).isEqualTo(status);
     }
@@ -41,8 +41,7 @@ class RestoreCommandTest {
             node.recoveryConf = Map.of("restore_command", " ");
             assertThat(RestoreCommand.restricted(node.config())).isEmpty();
 
-            node.recoveryConf =
-                    Map.of("restore_command", RestoreCommand.withoutHistoryFiles("cp %f %p"));
+            node.recoveryConf = Map.of("restore_command", RestoreCommand.forStandby("cp %f %p"));
             assertThat(RestoreCommand.restricted(node.config())).contains("cp %f %p");
 
             node.site = OtherSite.of(Map.of("standby_cluster", Map.of("host", "127.0.0.1")));

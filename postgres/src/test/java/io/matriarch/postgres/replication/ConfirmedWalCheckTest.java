@@ -8,6 +8,7 @@ import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.StopMode;
 import io.matriarch.postgres.Node;
 import io.matriarch.postgres.Standbys;
+import io.matriarch.postgres.conf.RestoreCommand;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -19,6 +20,10 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("real")
 @Tag("version-dependent")
 class ConfirmedWalCheckTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final PostgresAction START =
+            new PostgresAction.StartStandby(Optional.empty(), TIMEOUT, "start");
+
     @TempDir Path base;
 
     @Test
@@ -32,7 +37,7 @@ class ConfirmedWalCheckTest {
             // The last checkpoint of b stays on the first timeline, in an earlier segment.
             a.sql("SELECT pg_switch_wal()");
             a.mustRun(stop(StopMode.FAST));
-            a.mustRun(start(Lsn.ZERO));
+            a.mustRun(START);
             a.mustRun(new PostgresAction.Promote(0));
             a.sql("CREATE TABLE t (n int)");
             Lsn confirmed = Lsn.parse(a.sql("SELECT pg_current_wal_flush_lsn()"));
@@ -40,24 +45,31 @@ class ConfirmedWalCheckTest {
             String id = b.postgres.memberId();
 
             b.mustRun(stop(StopMode.IMMEDIATE));
-            b.mustRun(start(confirmed));
+            b.postgres.expectWal(Optional.of(confirmed));
+            b.mustRun(START);
             assertThat(b.postgres.memberId()).isEqualTo(id);
 
             b.mustRun(stop(StopMode.IMMEDIATE));
             a.sql("INSERT INTO t VALUES (1)");
-            b.mustRun(start(Lsn.parse(a.sql("SELECT pg_current_wal_flush_lsn()"))));
+            Lsn later = Lsn.parse(a.sql("SELECT pg_current_wal_flush_lsn()"));
+            b.postgres.expectWal(Optional.of(later));
+            b.mustRun(new PostgresAction.Restart(TIMEOUT));
             String renewed = b.postgres.memberId();
             assertThat(renewed).isNotEqualTo(id);
             b.reopen();
-            assertThat(b.postgres.memberId())
-                    .as("after a restart of the daemon")
-                    .isEqualTo(renewed);
-        }
-    }
+            assertThat(b.postgres.memberId()).as("after a daemon restart").isEqualTo(renewed);
 
-    private static PostgresAction start(Lsn confirmed) {
-        return new PostgresAction.StartStandby(
-                Optional.empty(), Duration.ofSeconds(60), Optional.of(confirmed), "start");
+            // The next daemon makes up for a check that had to wait for the DCS.
+            b.mustRun(stop(StopMode.FAST));
+            b.postgres.expectWal(Optional.empty());
+            b.mustRun(START);
+            assertThat(b.data().resolve(RestoreCommand.PAUSE_FILE)).exists();
+            b.reopen();
+            b.postgres.expectWal(Optional.of(later));
+            b.mustRun(new PostgresAction.Follow(Optional.of(a.upstream())));
+            assertThat(b.postgres.memberId()).isNotEqualTo(renewed);
+            assertThat(b.data().resolve(RestoreCommand.PAUSE_FILE)).doesNotExist();
+        }
     }
 
     private static PostgresAction stop(StopMode mode) {

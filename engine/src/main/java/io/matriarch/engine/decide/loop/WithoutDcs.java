@@ -7,7 +7,6 @@ import static io.matriarch.engine.decide.rules.Rule.rule;
 import io.matriarch.engine.decide.rules.Check;
 import io.matriarch.engine.decide.rules.Effect;
 import io.matriarch.engine.decide.rules.Failsafe;
-import io.matriarch.engine.decide.rules.Floors;
 import io.matriarch.engine.decide.rules.Move;
 import io.matriarch.engine.decide.rules.Reasons;
 import io.matriarch.engine.decide.rules.Rule;
@@ -120,9 +119,6 @@ final class WithoutDcs {
         return say(s, "starting as readonly while DCS is not accessible")
                 .start(
                         new PostgresAction.StartStandby(
-                                upstream,
-                                s.startTimeout(),
-                                Floors.confirmed(s),
-                                "starting as readonly"));
+                                upstream, s.startTimeout(), "starting as readonly"));
     }
 }

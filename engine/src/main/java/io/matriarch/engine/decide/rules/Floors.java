@@ -124,20 +124,18 @@ public final class Floors {
     }
 
     /**
-     * The position that this member's WAL must reach for its ID to stay valid. Empty in synchronous
-     * mode until the daemon has read the DCS.
+     * The position that this member's WAL must reach for its ID to stay valid. It is unknown
+     * without the DCS. Before the first read, so is the mode: the saved settings may be from a
+     * snapshot.
      */
     public static Optional<Lsn> confirmed(Situation s) {
-        if (!StandbyCluster.usesSynchronousMode(s)) {
-            return Optional.of(Lsn.ZERO);
+        boolean synchronous = StandbyCluster.usesSynchronousMode(s);
+        if (s.view().isEmpty() && (synchronous || s.lastView().isEmpty())) {
+            return Optional.empty();
         }
         RecordedState recorded = s.recorded();
-        return s.view()
-                .or(s::lastView)
-                .map(
-                        any ->
-                                recorded.confirmedBy(
-                                        s.me().name(), recorded.branch().orElse(Branch.FIRST)));
+        Branch branch = recorded.branch().orElse(Branch.FIRST);
+        return Optional.of(synchronous ? recorded.confirmedBy(s.me().name(), branch) : Lsn.ZERO);
     }
 
     /** The position that a crashed primary's WAL must reach before a recovery may append to it. */

@@ -47,10 +47,7 @@ public final class Upstreams {
         return say(s, message)
                 .start(
                         new PostgresAction.StartStandby(
-                                upstream,
-                                s.startTimeout(),
-                                Floors.confirmed(s),
-                                "restarting after failure"));
+                                upstream, s.startTimeout(), "restarting after failure"));
     }
 
     /** The upstream after a base backup, where the replication slot is created too. */

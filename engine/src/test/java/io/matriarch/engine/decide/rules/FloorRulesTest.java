@@ -197,6 +197,12 @@ class FloorRulesTest {
         assertThat(Floors.confirmed(member.now())).contains(new Lsn(position));
     }
 
+    @Test
+    void theConfirmedPositionIsUnknownWithoutTheDcs() {
+        assertThat(Floors.confirmed(synchronous().floor(floor(3, 900)).storeDown().now()))
+                .isEmpty();
+    }
+
     private static Optional<Floor.End> finalPosition(Situations leader, Optional<Lsn> position) {
         Memory led = leader.now().memory().withLeader(it -> it.withLedEpoch(OptionalLong.of(7)));
         Situation stopped =
