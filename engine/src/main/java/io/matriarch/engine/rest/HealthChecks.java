@@ -164,8 +164,14 @@ public final class HealthChecks {
                 && reported.running()
                 && !lagging()
                 && !isOfUnknownAge()
-                && report.election().filter(ElectionReport::diverged).isEmpty()
+                && report.election().filter(this::mayHaveDiverged).isEmpty()
                 && (wanted.isEmpty() || wanted.equals(reported.replicationState()));
+    }
+
+    /** The HA loop finds a divergence only after it has seen where the WAL ends. */
+    private boolean mayHaveDiverged(ElectionReport election) {
+        boolean streaming = reported.replicationState().equals(Optional.of("streaming"));
+        return election.diverged() || election.wal().isEmpty() && !streaming;
     }
 
     /** A server that was started without the DCS does not replicate, and may be days behind. */

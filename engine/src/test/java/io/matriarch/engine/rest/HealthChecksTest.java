@@ -2,12 +2,15 @@ package io.matriarch.engine.rest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.engine.model.Branch;
 import io.matriarch.engine.model.ElectionReport;
 import io.matriarch.engine.model.Health;
 import io.matriarch.engine.model.HealthProbe;
+import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.Settings.SynchronousMode;
+import io.matriarch.engine.model.WalPosition;
 import io.matriarch.spi.EntryKind;
 import java.time.Duration;
 import java.util.List;
@@ -269,21 +272,37 @@ class HealthChecksTest {
     @CsvSource({"/replica, 503", "/read-only, 503", "/async, 503", "/health, 200"})
     void aDivergedReplicaGetsNoQueries(String path, int code) {
         Situation replica = Situation.replica();
-        replica.election =
-                Optional.of(
-                        new ElectionReport(
-                                "id",
-                                Optional.empty(),
-                                Optional.empty(),
-                                true,
-                                false,
-                                false,
-                                true,
-                                false,
-                                Optional.empty(),
-                                Optional.empty()));
+        replica.election = election(Optional.empty(), true);
 
         assertThat(replica.code(path)).isEqualTo(code);
+    }
+
+    /** A health check can see a started server before the HA loop does. */
+    @ParameterizedTest
+    @CsvSource({"false, false, 503", "false, true, 200", "true, false, 200"})
+    void aReplicaGetsQueriesOnceItStreamsOrItsTimelineWasChecked(
+            boolean streaming, boolean checked, int code) {
+        Situation replica = Situation.replica();
+        replica.streaming = streaming;
+        WalPosition wal = new WalPosition(Branch.FIRST, Lsn.ZERO);
+        replica.election = election(Optional.of(wal).filter(any -> checked), false);
+
+        assertThat(replica.code("/replica")).isEqualTo(code);
+    }
+
+    private static Optional<ElectionReport> election(Optional<WalPosition> wal, boolean diverged) {
+        return Optional.of(
+                new ElectionReport(
+                        "id",
+                        Optional.empty(),
+                        wal,
+                        true,
+                        false,
+                        false,
+                        diverged,
+                        false,
+                        Optional.empty(),
+                        Optional.empty()));
     }
 
     @ParameterizedTest
