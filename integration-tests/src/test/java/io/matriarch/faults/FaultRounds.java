@@ -48,6 +48,9 @@ final class FaultRounds {
         /** A fault strikes next, and may meet halfway what is done here. */
         default void act(Lab lab, int round) throws Exception {}
 
+        /** All guests have acted. The fault strikes when this returns. */
+        default void awaitReady(Lab lab) throws Exception {}
+
         /** All has healed, and nobody writes any more. */
         default void leave(Lab lab, RoundReport report) throws Exception {}
     }
@@ -172,6 +175,9 @@ final class FaultRounds {
         Duration lasts = fault.lasts(random, Duration.ofSeconds(plan.ttl()));
         for (Guest guest : guests) {
             guest.act(lab, number);
+        }
+        for (Guest guest : guests) {
+            guest.awaitReady(lab);
         }
         System.out.println(fault + " of " + victim.name() + " for " + lasts + " begins");
         Repairs before = Repairs.of(lab);

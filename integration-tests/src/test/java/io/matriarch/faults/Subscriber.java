@@ -92,6 +92,21 @@ final class Subscriber implements FaultRounds.Guest {
         }
     }
 
+    /** In asynchronous mode, a consumer is protected only if it is less than 4 MB ahead. */
+    @Override
+    public void awaitReady(Lab lab) throws Exception {
+        try (Connection leader = Writers.primary(lab)) {
+            String query =
+                    "select count(*) from pg_stat_replication where application_name like 'node%%'"
+                            .concat(" and flush_lsn >= '%s'")
+                            .formatted(Servers.ask(leader, "select pg_current_wal_lsn()"));
+            String standbys = Integer.toString(lab.members().size() - 1);
+            await("the WAL on all standbys")
+                    .atMost(PATIENCE)
+                    .until(() -> Servers.ask(leader, query).equals(standbys));
+        }
+    }
+
     private static long safe(Lab lab, LabMember member) throws Exception {
         return Repairs.count(lab, member, "Logical slot " + SLOT + " is safe");
     }
