@@ -214,11 +214,11 @@ public final class WalDirectory {
     /**
      * The end of the valid WAL, if that is before the position. Later timelines count too.
      *
-     * @param checkpoint where the scan begins, on the given timeline
+     * @param checkpoint where the scan begins, on the given timeline or on an ancestor
      */
     public Optional<Lsn> endBefore(Lsn position, int timeline, Lsn checkpoint) throws IOException {
         List<Timeline> candidates = descendants(timeline);
-        candidates.add(new Timeline(timeline, List.of()));
+        candidates.add(timeline(dataDirectory, timeline));
         Lsn furthest = checkpoint;
         for (Timeline candidate : candidates) {
             if (position.after(furthest)) {

@@ -9,6 +9,7 @@ import io.matriarch.engine.port.StopMode;
 import io.matriarch.postgres.Node;
 import io.matriarch.postgres.Standbys;
 import io.matriarch.postgres.conf.RestoreCommand;
+import io.matriarch.postgres.server.WalDirectory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -42,6 +43,10 @@ class ConfirmedWalCheckTest {
             a.sql("CREATE TABLE t (n int)");
             Lsn confirmed = Lsn.parse(a.sql("SELECT pg_current_wal_flush_lsn()"));
             Standbys.awaitReceived(a, b);
+            Lsn checkpoint = Lsn.parse(b.sql("SELECT checkpoint_lsn FROM pg_control_checkpoint()"));
+            assertThat(WalDirectory.read(b.data()).endBefore(confirmed, 2, checkpoint))
+                    .as("a scan of the second timeline that begins on the first")
+                    .isEmpty();
             String id = b.postgres.memberId();
 
             b.mustRun(stop(StopMode.IMMEDIATE));
