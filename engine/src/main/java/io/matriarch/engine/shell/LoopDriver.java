@@ -5,8 +5,8 @@ import io.matriarch.engine.decide.loop.HaLoop;
 import io.matriarch.engine.decide.loop.Safety;
 import io.matriarch.engine.decide.loop.Step;
 import io.matriarch.engine.decide.rules.Effect;
+import io.matriarch.engine.decide.rules.ElectionReports;
 import io.matriarch.engine.decide.rules.Failsafe;
-import io.matriarch.engine.decide.rules.Floors;
 import io.matriarch.engine.decide.state.Memory;
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.model.ClusterView;
@@ -168,7 +168,7 @@ final class LoopDriver implements Loop {
     private void cycle(boolean urgent) {
         lease.beforeCycle();
         Situation s = situation().orElseThrow();
-        postgres.expectWal(Floors.confirmed(s));
+        postgres.expectWal(ElectionReports.confirmedWal(s));
         send(new Event.Cycle(s, postgres.slotsAwaitingRestart()));
         adoptMemberId();
         if (urgent && inputs.locals.settled() && isUrgent()) {

@@ -41,6 +41,11 @@ public final class ElectionReports {
         return Floors.published(s);
     }
 
+    /** The position that this member's WAL must reach to keep its ID; empty while unknown. */
+    public static Optional<Lsn> confirmedWal(Situation s) {
+        return Floors.confirmed(s);
+    }
+
     /** The status to publish with a release of the lease, if any. */
     public static Optional<ClusterStatus> lastStatus(Situation s, Optional<Lsn> position) {
         return Handovers.lastStatus(s, position);

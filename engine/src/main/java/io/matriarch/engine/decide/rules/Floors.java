@@ -128,7 +128,7 @@ public final class Floors {
      * without the DCS. Before the first read, so is the mode: the saved settings may be from a
      * snapshot.
      */
-    public static Optional<Lsn> confirmed(Situation s) {
+    static Optional<Lsn> confirmed(Situation s) {
         boolean synchronous = StandbyCluster.usesSynchronousMode(s);
         if (s.view().isEmpty() && (synchronous || s.lastView().isEmpty())) {
             return Optional.empty();
