@@ -19,6 +19,10 @@ import java.util.Optional;
 
 /** Faults in when calls end, and in what they do afterwards. */
 enum CallFault implements Planted {
+    /**
+     * Far beyond the limit, because the rule excuses the time in which the machine stalls. {@link
+     * HistoryFault#CALLS_END_TOO_LATE} tests the limit itself, in simulated time.
+     */
     CALLS_END_TOO_LATE(
             breaking("D1")
                     .touch(
@@ -27,7 +31,7 @@ enum CallFault implements Planted {
                                     return sound.dcs().touch(me, deadline);
                                 } catch (DcsException e) {
                                     RealTime.passUntil(
-                                            deadline.at() + Duration.ofMillis(300).toNanos());
+                                            deadline.at() + Duration.ofSeconds(1).toNanos());
                                     throw e;
                                 }
                             })),
