@@ -3,8 +3,14 @@ package io.matriarch.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.election.Node;
+import io.matriarch.election.TestCluster;
+import io.matriarch.election.Workload;
 import io.matriarch.lab.LabPlan.Store;
-import java.util.List;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -14,7 +20,11 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("real")
 @Tag("long")
 class FrozenRaftDiskTest {
+    private static final Pattern RAFT_LEADER = Pattern.compile("(\\S+) +\\| yes +\\| leader ");
+
     @RegisterExtension static final HealthCluster CLUSTER = new HealthCluster();
+
+    private final TestCluster members = CLUSTER.members();
 
     @BeforeAll
     static void start() throws Exception {
@@ -22,13 +32,70 @@ class FrozenRaftDiskTest {
     }
 
     @Test
-    void failsOver() throws Throwable {
-        Node primary = CLUSTER.reset();
-        List<Node> writers = CLUSTER.members().nodes();
+    void failsOverFromARaftFollower() throws Throwable {
+        assertFailsOver(makePrimary(members.others(raftLeader()).get(0)));
+    }
 
+    @Test
+    void failsOverFromTheRaftLeader() throws Throwable {
+        assertFailsOver(makePrimary(raftLeader()));
+    }
+
+    @Test
+    void writesContinueIfTheRaftLeaderIsAStandby() throws Throwable {
+        Node standby = raftLeader();
+        Node primary = makePrimary(members.others(standby).get(0));
+        long postmaster = primary.postmaster();
+
+        try (Workload workload = Workload.start(members)) {
+            Hang.Thaw thaw = Hang.DATA_DISK_FROZEN.begin(CLUSTER, standby);
+            try {
+                Duration beyondTheLease = HealthCluster.TTL.plus(HealthCluster.LOOP_WAIT);
+                members.during(
+                        beyondTheLease,
+                        () -> assertThat(primary.status("/primary")).isEqualTo(200));
+                workload.awaitCommits(primary);
+            } finally {
+                thaw.run();
+            }
+        }
+
+        assertThat(members.awaitHealthy()).isSameAs(primary);
+        assertThat(primary.postmaster()).isEqualTo(postmaster);
+    }
+
+    private void assertFailsOver(Node primary) throws Throwable {
         Takeover takeover =
-                Takeover.run(CLUSTER, primary, Hang.DATA_DISK_FROZEN, writers, () -> {});
+                Takeover.run(CLUSTER, primary, Hang.DATA_DISK_FROZEN, members.nodes(), () -> {});
+        // A daemon starts only one such failover in 20 timeouts, and the next test may need one.
+        primary.stop();
+        primary.start();
 
         assertThat(takeover.time()).isLessThanOrEqualTo(Takeover.LIMIT);
+    }
+
+    private Node makePrimary(Node node) throws Exception {
+        Node primary = CLUSTER.reset();
+        if (primary != node) {
+            members.switchover(primary, node);
+        }
+        return CLUSTER.reset();
+    }
+
+    private Node raftLeader() throws Exception {
+        members.await("three healthy voters", () -> raftStatus().contains("voters: 3 of 3"));
+        Matcher leader = RAFT_LEADER.matcher(raftStatus());
+        assertThat(leader.find()).as("a Raft leader").isTrue();
+        for (Node node : members.nodes()) {
+            Path file = members.lab().directory().resolve(node.name() + ".yml");
+            if (Files.readString(file).contains("self_addr: " + leader.group(1))) {
+                return node;
+            }
+        }
+        throw new AssertionError("no member has the address " + leader.group(1));
+    }
+
+    private String raftStatus() throws Exception {
+        return members.lab().tool("", "raft", "status").output();
     }
 }

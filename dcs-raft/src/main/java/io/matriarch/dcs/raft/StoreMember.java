@@ -205,9 +205,13 @@ final class StoreMember implements AutoCloseable, RatisMachine.Events {
 
     /** Returns when the server must be stopped. */
     private void supervise() throws IOException, InterruptedException {
+        LeaderDiskCheck disk = new LeaderDiskCheck(settings.electionMax());
         while (!isOver()) {
             Optional<RaftServer.Division> member = division();
             member.ifPresent(monitor::poll);
+            if (member.isPresent()) {
+                disk.run(member.get());
+            }
             // Read first: the library also closes a member that was removed.
             boolean ended = member.filter(StoreMember::hasEnded).isPresent();
             // If the group was replaced meanwhile, the response was about the new group.

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -57,6 +58,29 @@ class HungPrimaryTest {
         old.server().endHang();
         stage.assertOnlyWriter(stage.leader());
         stage.awaitStandby(old, LIMIT);
+    }
+
+    /** Embedded Raft elects a new leader at this time, if its leader is on the same disk. */
+    @ParameterizedTest
+    @CsvSource({"0, 7", "0, 9", "2, 6", "2, 9", "4, 4", "4, 8", "5, 6", "6, 6"})
+    void aDcsOutageDuringTheKillOnlyDelaysTheFailover(int delay, int outage) {
+        Stage stage = stage("failover");
+        Node old = stage.leader();
+        StoreService dcs = stage.cluster().store();
+        old.server().beginHang(Hang.Kind.PROCESSES);
+        for (int tenths = 0; tenths < 10 * (delay + outage); tenths++) {
+            if (tenths == 10 * delay) {
+                dcs.set(StoreService.State.FROZEN);
+            }
+            if (!old.server().isAlive()) {
+                // No process was waiting for the disk, but the next start does.
+                old.server().beginHang(Hang.Kind.DISK);
+            }
+            stage.pass(0.1);
+        }
+        dcs.set(StoreService.State.HEALTHY);
+
+        stage.awaitOtherLeader(old, LIMIT);
     }
 
     @ParameterizedTest
