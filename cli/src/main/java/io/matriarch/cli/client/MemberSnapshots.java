@@ -102,13 +102,24 @@ public final class MemberSnapshots {
                         .flatMap(Optional::stream)
                         .min(
                                 Comparator.comparing((Told told) -> !told.isFresh())
-                                        .thenComparing(told -> told.document().age()));
+                                        .thenComparing(told -> told.document().age()))
+                        .or(this::retryFirstOverTls);
         best.ifPresent(
                 told -> {
                     addresses.remove(told.address());
                     addresses.add(0, told.address());
                 });
         return best;
+    }
+
+    /**
+     * The first request also loads the TLS code and the system's CAs, which can use up its time on
+     * a busy machine. There may be no DCS section to fall back on.
+     */
+    private Optional<Told> retryFirstOverTls() {
+        String first = addresses.get(0);
+        boolean retries = first.startsWith("https://") && failures.containsKey(first);
+        return retries ? ask(first) : Optional.empty();
     }
 
     /** The errors of the last requests, if every member has failed. */

@@ -1,0 +1,63 @@
+package io.matriarch.cli.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.engine.codec.Json;
+import io.matriarch.engine.model.Member;
+import io.matriarch.engine.rest.SnapshotDocument;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class MemberSnapshotsTest {
+    private static final String PATH = "/service/demo";
+
+    @ParameterizedTest
+    @CsvSource({
+        "https://node1:8008, 0, true, 1",
+        "https://node1:8008, 1, true, 2",
+        "https://node1:8008, 2, false, 2",
+        "http://node1:8008, 1, false, 1"
+    })
+    void repeatsOnlyAFailedTlsRequest(String address, int timeouts, boolean read, int requests) {
+        SlowMember member = new SlowMember(timeouts);
+
+        assertThat(new MemberSnapshots(member, PATH, List.of(address)).ask().isPresent())
+                .isEqualTo(read);
+        assertThat(member.requests).isEqualTo(requests);
+    }
+
+    /** Its first requests time out. */
+    private static final class SlowMember implements MemberApi {
+        private final int timeouts;
+        private int requests;
+
+        SlowMember(int timeouts) {
+            this.timeouts = timeouts;
+        }
+
+        @Override
+        public ApiAnswer get(String url, String path, Duration limit) throws ApiException {
+            if (++requests <= timeouts) {
+                throw new ApiException("no response", true, null);
+            }
+            SnapshotDocument document =
+                    new SnapshotDocument(
+                            PATH, true, Duration.ZERO, SnapshotDocument.snapshot(Map.of()));
+            return new ApiAnswer(200, Json.spaced(document.values()));
+        }
+
+        @Override
+        public ApiAnswer send(
+                Member member,
+                String method,
+                String path,
+                Optional<Map<String, Object>> body,
+                Duration limit) {
+            throw new AssertionError("unexpected request: " + path);
+        }
+    }
+}
