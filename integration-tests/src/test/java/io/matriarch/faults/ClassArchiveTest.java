@@ -76,6 +76,11 @@ class ClassArchiveTest {
             half.getChannel().truncate(whole / 2);
         }
         assertThat(said(version(home, ""))).as("with half an archive").hasSize(1);
+        await("a new archive")
+                .atMost(Duration.ofMinutes(5))
+                .until(() -> made(home), p -> p != null && p.toFile().length() > whole / 2);
+        // The background job holds this lock until it has cleaned up.
+        said(new ProcessBuilder("flock", home.resolve("lib").toString(), "true").start());
     }
 
     /** By links: the jars keep their dates and take no place. */
