@@ -43,6 +43,8 @@ public final class MemberSnapshots {
     /** Why the last request to an address failed. */
     private final Map<String, String> failures = new ConcurrentHashMap<>();
 
+    private boolean hasRetried;
+
     /**
      * @param path of the cluster's keys: a member of another cluster is not heeded
      * @param addresses of members' REST servers, with or without a scheme
@@ -113,12 +115,14 @@ public final class MemberSnapshots {
     }
 
     /**
-     * The first request also loads the TLS code and the system's CAs, which can use up its time on
-     * a busy machine. There may be no DCS section to fall back on.
+     * The first request also loads the TLS code and the system's CAs, which can exceed its timeout
+     * on a busy machine. There may be no DCS section to fall back on.
      */
     private Optional<Told> retryFirstOverTls() {
         String first = addresses.get(0);
-        boolean retries = first.startsWith("https://") && failures.containsKey(first);
+        boolean retries =
+                !hasRetried && first.startsWith("https://") && failures.containsKey(first);
+        hasRetried |= retries;
         return retries ? ask(first) : Optional.empty();
     }
 

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -28,6 +29,17 @@ class MemberSnapshotsTest {
         assertThat(new MemberSnapshots(member, PATH, List.of(address)).ask().isPresent())
                 .isEqualTo(read);
         assertThat(member.requests).isEqualTo(requests);
+    }
+
+    @Test
+    void repeatsARequestOnlyOnce() {
+        SlowMember member = new SlowMember(Integer.MAX_VALUE);
+        MemberSnapshots snapshots =
+                new MemberSnapshots(member, PATH, List.of("https://node1:8008"));
+
+        assertThat(snapshots.ask()).isEmpty();
+        assertThat(snapshots.ask()).isEmpty();
+        assertThat(member.requests).isEqualTo(3);
     }
 
     /** Its first requests time out. */
