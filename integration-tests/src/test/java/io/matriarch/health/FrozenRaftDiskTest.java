@@ -33,18 +33,18 @@ class FrozenRaftDiskTest {
 
     @Test
     void failsOverFromARaftFollower() throws Throwable {
-        assertFailsOver(makePrimary(members.others(raftLeader()).get(0)));
+        assertFailsOver(placePrimary(false));
     }
 
     @Test
     void failsOverFromTheRaftLeader() throws Throwable {
-        assertFailsOver(makePrimary(raftLeader()));
+        assertFailsOver(placePrimary(true));
     }
 
     @Test
     void writesContinueIfTheRaftLeaderIsAStandby() throws Throwable {
+        Node primary = placePrimary(false);
         Node standby = raftLeader();
-        Node primary = makePrimary(members.others(standby).get(0));
         long postmaster = primary.postmaster();
 
         try (Workload workload = Workload.start(members)) {
@@ -74,12 +74,15 @@ class FrozenRaftDiskTest {
         assertThat(takeover.time()).isLessThanOrEqualTo(Takeover.LIMIT);
     }
 
-    private Node makePrimary(Node node) throws Exception {
+    /** Checks again after a switchover, because Raft can elect another leader meanwhile. */
+    private Node placePrimary(boolean onRaftLeader) throws Exception {
         Node primary = CLUSTER.reset();
-        if (primary != node) {
-            members.switchover(primary, node);
+        Node leader = raftLeader();
+        if ((primary == leader) == onRaftLeader) {
+            return primary;
         }
-        return CLUSTER.reset();
+        members.switchover(primary, onRaftLeader ? leader : members.others(leader).get(0));
+        return placePrimary(onRaftLeader);
     }
 
     private Node raftLeader() throws Exception {

@@ -1,10 +1,12 @@
 package io.matriarch.dcs.raft;
 
+import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Optional;
 import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.RaftServer;
 import org.slf4j.Logger;
@@ -41,8 +43,8 @@ final class LeaderDiskCheck {
     /** Needs no write, because the term stays the same. After a failure, the next run retries. */
     private void stepDown(RaftServer.Division member) throws IOException {
         LOG.warn(
-                "the Raft leader on this host steps down, because a write to its Raft log has not"
-                        + " returned for {} ms; check the disk of raft.data_dir",
+                "a write to the Raft log has not returned for {} ms; requesting the election of"
+                        + " another Raft leader; check the disk of raft.data_dir",
                 limit.toMillis());
         TransferLeadershipRequest request =
                 new TransferLeadershipRequest(
@@ -54,13 +56,20 @@ final class LeaderDiskCheck {
                         limit.toMillis());
         member.getRaftServer()
                 .transferLeadershipAsync(request)
-                .whenComplete(
-                        (reply, failure) -> LOG.debug("the step-down ended: {}", reply, failure));
+                .whenComplete(LeaderDiskCheck::logFailure);
+    }
+
+    private static void logFailure(RaftClientReply reply, Throwable thrown) {
+        Throwable failure = thrown == null ? reply.getException() : thrown;
+        if (failure != null) {
+            LOG.warn("the Raft leader could not step down: {}", ErrorText.of(failure));
+        }
     }
 
     /**
-     * Whether the leader has flushed nothing for the limit, although the followers that have more
-     * form a majority. Without such a majority, another leader could commit no more than this one.
+     * Whether the leader has flushed nothing for the limit, although the followers with more
+     * entries form a majority. A member that is being added counts as a voter. Without such a
+     * majority, another leader could commit no more than this one.
      *
      * @param followers the last index that each follower has flushed
      * @param now monotonic, in nanoseconds

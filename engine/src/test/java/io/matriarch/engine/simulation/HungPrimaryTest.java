@@ -60,7 +60,7 @@ class HungPrimaryTest {
         stage.awaitStandby(old, LIMIT);
     }
 
-    /** Embedded Raft elects a new leader at this time, if its leader is on the same disk. */
+    /** Embedded Raft has such an outage if its leader uses the disk that hangs. */
     @ParameterizedTest
     @CsvSource({"0, 7", "0, 9", "2, 6", "2, 9", "4, 4", "4, 8", "5, 6", "6, 6"})
     void aDcsOutageDuringTheKillOnlyDelaysTheFailover(int delay, int outage) {
