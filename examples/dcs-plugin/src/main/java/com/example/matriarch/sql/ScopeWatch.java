@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.postgresql.PGConnection;
+import org.postgresql.PGNotification;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -100,14 +101,25 @@ final class ScopeWatch implements AutoCloseable {
         Seen last = look(connection);
         listener.changed(Set.of());
         while (closed.getCount() > 0) {
-            notified.getNotifications((int) Math.max(1, last.untilNextEnd().toMillis()));
+            Set<EntryKind> changed = awaitNotifications(notified, last.untilNextEnd());
             Seen now = look(connection);
-            Set<EntryKind> changed = changed(last, now);
+            changed.addAll(changed(last, now));
             last = now;
             if (!changed.isEmpty()) {
                 listener.changed(changed);
             }
         }
+    }
+
+    /** The versions alone would miss a key that was created and deleted between two reads. */
+    private static Set<EntryKind> awaitNotifications(PGConnection connection, Duration timeout)
+            throws SQLException {
+        Set<EntryKind> named = EnumSet.noneOf(EntryKind.class);
+        int millis = (int) Math.max(1, timeout.toMillis());
+        for (PGNotification each : connection.getNotifications(millis)) {
+            EntryKind.ofKey(each.getParameter()).ifPresent(named::add);
+        }
+        return named;
     }
 
     private static Set<EntryKind> changed(Seen before, Seen now) {
