@@ -30,9 +30,11 @@ class LaunchersTest {
     @TempDir private Path directory;
 
     @Test
-    void theDaemonReadsVariablesAndPrintsInUtf8() throws Exception {
+    void theDaemonReadsVariablesAndPathsAndPrintsInUtf8() throws Exception {
         Files.writeString(directory.resolve("node.yml"), MEMBER);
-        ToolRun run = shell("PATRONI_NAME=nœud1 matriarch run --validate-config --print node.yml");
+        ToolRun run =
+                shell(
+                        "mv node.yml nœud.yml; LC_ALL=C PATRONI_NAME=nœud1 matriarch run --validate-config --print nœud.yml; rm nœud.yml");
         assertThat(run.output()).contains("city: Zürich", "name: nœud1");
     }
 
@@ -44,9 +46,9 @@ class LaunchersTest {
     @Test
     void theDaemonExitsWhenItIsOutOfMemory() throws Exception {
         Files.writeString(directory.resolve("node.yml"), "a: [" + "{},".repeat(19_000) + "]");
-        ToolRun run =
-                shell(
-                        "MATRIARCH_JAVA_OPTS='-Xms6m -Xmx6m -Xmn1m' matriarch run --validate-config node.yml");
+        // Java 25 does not start if the objects of the CDS archive do not fit into the heap.
+        String tinyHeap = "MATRIARCH_ARCHIVE=no MATRIARCH_JAVA_OPTS='-Xms6m -Xmx6m -Xmn1m'";
+        ToolRun run = shell(tinyHeap + " matriarch run --validate-config node.yml");
         assertThat(run.output()).contains("Terminating due to java.lang.OutOfMemoryError");
         assertThat(run.code()).isEqualTo(3);
     }

@@ -253,4 +253,18 @@ class ParsersTest {
         Commands.clean(environment);
         assertThat(environment).as("without PG_MALLOC_ARENA_MAX").containsOnlyKeys("PATH");
     }
+
+    @Test
+    void childrenGetTheLocaleThatTheLauncherFound() {
+        assertThat(cleaned(Map.of("LC_ALL", "C.UTF-8", "MATRIARCH_ORIGINAL_LC_ALL", "POSIX")))
+                .isEqualTo(Map.of("LC_ALL", "POSIX"));
+        assertThat(cleaned(Map.of("LC_ALL", "C.UTF-8", "MATRIARCH_ORIGINAL_LC_ALL", ""))).isEmpty();
+        assertThat(cleaned(Map.of("LC_ALL", "C.UTF-8"))).isEqualTo(Map.of("LC_ALL", "C.UTF-8"));
+    }
+
+    private static Map<String, String> cleaned(Map<String, String> environment) {
+        Map<String, String> copy = new HashMap<>(environment);
+        Commands.clean(copy);
+        return copy;
+    }
 }

@@ -188,9 +188,14 @@ public final class Commands {
 
     /**
      * Children do not inherit the daemon's settings, which hold passwords, its notify socket, or
-     * the limit on malloc arenas that the launcher sets for the JVM.
+     * the locale and the limit on malloc arenas that the launcher sets for the JVM.
      */
     public static void clean(Map<String, String> environment) {
+        String locale = environment.get("MATRIARCH_ORIGINAL_LC_ALL");
+        if (locale != null) {
+            environment.put("LC_ALL", locale);
+            environment.remove("LC_ALL", "");
+        }
         environment
                 .keySet()
                 .removeIf(
