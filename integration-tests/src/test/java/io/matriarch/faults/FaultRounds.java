@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.lab.ClusterPicture;
 import io.matriarch.lab.Lab;
-import io.matriarch.lab.LabException;
 import io.matriarch.lab.LabMember;
 import io.matriarch.lab.LabPlan;
 import java.io.IOException;
@@ -19,7 +18,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
-import org.awaitility.core.ConditionTimeoutException;
 
 /**
  * Rounds of faults, as a rule drawn at random. {@code -Dfaults.seed=N} draws the same ones again,
@@ -129,11 +127,11 @@ final class FaultRounds {
         try (Lab lab = Product.lab(plan)) {
             try {
                 return run(lab, report, rounds, new Random(seed));
-            } catch (LabException | AssertionError | ConditionTimeoutException e) {
+            } catch (Exception | AssertionError e) {
                 keepLogs(lab);
                 throw e;
             }
-        } catch (LabException | AssertionError | ConditionTimeoutException e) {
+        } catch (Exception | AssertionError e) {
             report.say("FAILED: " + e.getMessage());
             throw e;
         } finally {
