@@ -3,6 +3,7 @@ package io.matriarch.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.lab.Lab;
+import io.matriarch.lab.LabException;
 import io.matriarch.lab.LabPlan;
 import io.matriarch.lab.MemberWriter;
 import io.matriarch.lab.Pgbench;
@@ -51,7 +52,11 @@ class ShortLeaseTest {
             if (RATE > 0) {
                 load.addAll(List.of("-R", Integer.toString(RATE)));
             }
-            System.out.println(Pgbench.run(lab, port, load));
+            try {
+                System.out.println(Pgbench.run(lab, port, load));
+            } catch (LabException e) {
+                throw new AssertionError(lab.logs(), e);
+            }
             assertThat(reign(lab)).as(lab.logs()).isEqualTo(before);
         }
     }
