@@ -4,22 +4,34 @@ import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.Optional;
+import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.RaftServer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes the Raft leader step down if its disk hangs. Ratis commits only what the leader itself has
+ * Replaces the Raft leader if its disk hangs. Ratis commits only what the leader itself has
  * flushed, but keeps sending heartbeats, so no follower starts an election. Used by one thread.
  */
 final class LeaderDiskCheck {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderDiskCheck.class);
 
-    private record Stall(long flushIndex, long since) {}
+    /** Neither action needs a write on the leader. */
+    enum Action {
+        NONE,
+        /** A follower starts the election at once, which keeps a short leader lease alive. */
+        TRANSFER,
+        /** The transfer has not worked. The followers wait for their election timeout. */
+        STEP_DOWN
+    }
+
+    private record Stall(long flushIndex, long since, boolean transferRequested) {}
 
     private final Duration limit;
     private Optional<Stall> stall = Optional.empty();
@@ -34,56 +46,73 @@ final class LeaderDiskCheck {
         if (followers == null) {
             // The member does not lead, and may not have opened its log yet.
             stall = Optional.empty();
-        } else if (mustStepDown(
-                member.getRaftLog().getFlushIndex(), followers, System.nanoTime())) {
-            stepDown(member);
+            return;
+        }
+        Action action = decide(member.getRaftLog().getFlushIndex(), followers, System.nanoTime());
+        if (action == Action.TRANSFER) {
+            LOG.warn(
+                    "a write to the Raft log has not returned for {} ms; requesting the election of"
+                            + " another Raft leader; check the disk of raft.data_dir",
+                    limit.toMillis());
+            request(member, lastResponder(member));
+        } else if (action == Action.STEP_DOWN) {
+            LOG.warn(
+                    "the transfer of the Raft leadership has not finished; requesting a step-down");
+            request(member, Optional.empty());
         }
     }
 
-    /** Needs no write, because the term stays the same. After a failure, the next run retries. */
-    private void stepDown(RaftServer.Division member) throws IOException {
-        LOG.warn(
-                "a write to the Raft log has not returned for {} ms; requesting the election of"
-                        + " another Raft leader; check the disk of raft.data_dir",
-                limit.toMillis());
+    /**
+     * Acts if the leader has flushed nothing for the limit, although the followers with more
+     * entries form a majority. Without that majority, another leader could commit no more than this
+     * one. A member that is being added counts as a voter.
+     *
+     * @param followers the last index that each follower has flushed
+     * @param now monotonic, in nanoseconds
+     */
+    Action decide(long flushIndex, long[] followers, long now) {
+        long ahead = Arrays.stream(followers).filter(index -> index > flushIndex).count();
+        if (ahead <= (followers.length + 1) / 2) {
+            stall = Optional.empty();
+            return Action.NONE;
+        }
+        Stall current =
+                stall.filter(it -> it.flushIndex() == flushIndex)
+                        .orElse(new Stall(flushIndex, now, false));
+        boolean due = now - current.since() >= limit.toNanos();
+        stall = Optional.of(new Stall(flushIndex, current.since(), due));
+        if (!due) {
+            return Action.NONE;
+        }
+        return current.transferRequested() ? Action.STEP_DOWN : Action.TRANSFER;
+    }
+
+    private static Optional<RaftPeerId> lastResponder(RaftServer.Division member) {
+        return member.getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList().stream()
+                .min(Comparator.comparingLong(ServerRpcProto::getLastRpcElapsedTimeMs))
+                .map(follower -> RaftPeerId.valueOf(follower.getId().getId()));
+    }
+
+    private void request(RaftServer.Division member, Optional<RaftPeerId> successor)
+            throws IOException {
         TransferLeadershipRequest request =
                 new TransferLeadershipRequest(
                         ClientId.randomId(),
                         member.getId(),
                         member.getGroup().getGroupId(),
                         0,
-                        null,
+                        successor.orElse(null),
                         limit.toMillis());
         member.getRaftServer()
                 .transferLeadershipAsync(request)
                 .whenComplete(LeaderDiskCheck::logFailure);
     }
 
+    /** A transfer that has worked can time out too: the member cannot record its new leader. */
     private static void logFailure(RaftClientReply reply, Throwable thrown) {
         Throwable failure = thrown == null ? reply.getException() : thrown;
         if (failure != null) {
-            LOG.warn("the Raft leader could not step down: {}", ErrorText.of(failure));
+            LOG.info("the change of the Raft leader was not confirmed: {}", ErrorText.of(failure));
         }
-    }
-
-    /**
-     * Whether the leader has flushed nothing for the limit, although the followers with more
-     * entries form a majority. A member that is being added counts as a voter. Without such a
-     * majority, another leader could commit no more than this one.
-     *
-     * @param followers the last index that each follower has flushed
-     * @param now monotonic, in nanoseconds
-     */
-    boolean mustStepDown(long flushIndex, long[] followers, long now) {
-        long ahead = Arrays.stream(followers).filter(index -> index > flushIndex).count();
-        if (ahead <= (followers.length + 1) / 2) {
-            stall = Optional.empty();
-            return false;
-        }
-        Stall current =
-                stall.filter(it -> it.flushIndex() == flushIndex)
-                        .orElse(new Stall(flushIndex, now));
-        stall = Optional.of(current);
-        return now - current.since() >= limit.toNanos();
     }
 }
