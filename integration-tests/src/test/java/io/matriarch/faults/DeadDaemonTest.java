@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -147,7 +148,6 @@ class DeadDaemonTest {
             lab.start();
             lab.awaitWhole(PATIENCE);
             Writers writers = Writers.on(lab);
-            run(lab, lab.picture().leader().orElseThrow(), "create table endless (at timestamptz)");
             try {
                 for (int i = 0; i < rounds; i++) {
                     for (Loss loss : Loss.values()) {
@@ -163,8 +163,21 @@ class DeadDaemonTest {
         }
     }
 
+    /** Retries, because a busy machine can cost the primary its lease of 3 s between rounds. */
+    private static String awaitPrimaryWithTable(Lab lab) {
+        return await().atMost(PATIENCE)
+                .ignoreExceptionsInstanceOf(SQLException.class)
+                .until(
+                        () -> {
+                            String leader = lab.awaitWhole(PATIENCE).leader().orElseThrow();
+                            run(lab, leader, "create table if not exists endless (at timestamptz)");
+                            return leader;
+                        },
+                        Objects::nonNull);
+    }
+
     private void round(Lab lab, Writers writers, Loss loss, Duration frozen) throws Exception {
-        String leader = lab.awaitWhole(PATIENCE).leader().orElseThrow();
+        String leader = awaitPrimaryWithTable(lab);
         LabMember victim = lab.member(leader);
         Thread endless = new Thread(() -> writeWithoutEnd(lab, victim), "endless");
         endless.setDaemon(true);
