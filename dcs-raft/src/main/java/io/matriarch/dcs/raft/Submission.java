@@ -14,24 +14,34 @@ import io.matriarch.spi.DcsException;
 import io.matriarch.spi.Deadline;
 import io.matriarch.spi.Ticker;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
  * Gets commands into the log and their replies back, within a deadline. A request keeps its number
- * when it is sent again, to the same member or another, so it is applied once at most. Thread-safe.
+ * when it is sent again, to the same member or another, so it is applied once at most.
+ *
+ * <p>A slow leader and a dead one look the same at first. So the client asks other members while it
+ * waits, and accepts the response to any copy of the request until the deadline. Thread-safe.
  */
 final class Submission {
     private static final Duration SHORTEST_SHARE = Duration.ofMillis(250);
     private static final Duration LONGEST_SHARE = Duration.ofMillis(1500);
+
+    /** Sooner, another copy and a new TLS handshake would only add to the load of a slow leader. */
+    private static final Duration RESEND_AFTER = Duration.ofMillis(1500);
 
     /** An election takes longer than this; nothing tells when it is over. */
     private static final Duration PAUSE = Duration.ofMillis(50);
@@ -44,6 +54,9 @@ final class Submission {
 
     /** What an applied command yielded, and when it was sent first on the clock of the caller. */
     record Result(Reply reply, long sentAt) {}
+
+    /** A copy of a request, and when it is sent again if the member has not responded. */
+    private record Pending(CompletableFuture<Answer> answer, Deadline resend) {}
 
     private final String process = UUID.randomUUID().toString();
     private final AtomicLong sequences = new AtomicLong();
@@ -126,6 +139,11 @@ final class Submission {
         /** Others may still send this command to one that froze, until they elect another. */
         private final Set<Address> silent = new HashSet<>();
 
+        private final Map<Address, Pending> pending = new HashMap<>();
+
+        /** The first reply from the state machine, through any member. */
+        private final CompletableFuture<Answer> reply = new CompletableFuture<>();
+
         private final long sentAt = ticker.nanos();
         private boolean redirected;
         private final Set<Address> mistrustful = new HashSet<>();
@@ -165,9 +183,12 @@ final class Submission {
             boolean shortest = silent.contains(member) || share.compareTo(SHORTEST_SHARE) < 0;
             share = shortest ? SHORTEST_SHARE : share;
             share = share.compareTo(left) > 0 ? left : share;
-            var answer = wire.send(member, Wire.Way.LOG, message, share);
             try {
-                return answer.get(share.toNanos(), TimeUnit.NANOSECONDS);
+                Answer answer =
+                        reply.applyToEither(request(member), Function.identity())
+                                .get(share.toNanos(), TimeUnit.NANOSECONDS);
+                pending.remove(member);
+                return answer;
             } catch (TimeoutException e) {
                 silent.add(member);
                 return new Answer.Failed(Failure.UNKNOWN, "no response from Raft member " + member);
@@ -179,6 +200,26 @@ final class Submission {
                 trouble = "interrupted";
                 throw unanswered();
             }
+        }
+
+        /** Sends the request, unless the member got it a moment ago. */
+        private CompletableFuture<Answer> request(Address member) {
+            Pending earlier = pending.get(member);
+            if (earlier != null) {
+                if (earlier.answer().isDone() || !earlier.resend().passed()) {
+                    return earlier.answer();
+                }
+                wire.reconnect(member);
+            }
+            var answer = wire.send(member, Wire.Way.LOG, message, deadline.remaining());
+            answer.thenAccept(
+                    response -> {
+                        if (response instanceof Answer.Content && reply.complete(response)) {
+                            preferred = member;
+                        }
+                    });
+            pending.put(member, new Pending(answer, Deadline.after(ticker, RESEND_AFTER)));
+            return answer;
         }
 
         private void note(Address member, Answer.Failed failed) {

@@ -234,6 +234,14 @@ final class Wire implements AutoCloseable {
         return channel;
     }
 
+    /** Makes the next request use a new connection, because the current one may be dead. */
+    synchronized void reconnect(Address member) {
+        ManagedChannel channel = channels.get(member);
+        if (channel != null) {
+            abandon(member, channel);
+        }
+    }
+
     /**
      * Other requests under way on it may still be answered. One that is still being made is given
      * its time: a busy machine would else begin each handshake anew and end none.

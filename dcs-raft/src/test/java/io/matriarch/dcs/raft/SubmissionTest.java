@@ -1,0 +1,65 @@
+package io.matriarch.dcs.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.conformance.Opening;
+import io.matriarch.conformance.proxy.FaultProxy;
+import io.matriarch.dcs.raft.machine.Command;
+import io.matriarch.dcs.raft.machine.Reply;
+import io.matriarch.spi.Ticker;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Requests to a Raft leader that is slow, or that is behind a dead connection. */
+class SubmissionTest {
+    private InProcessCluster cluster;
+    private FaultProxy proxy;
+    private Wire wire;
+    private Submission raft;
+
+    @BeforeEach
+    void connect(@TempDir Path directory) {
+        cluster = new InProcessCluster(directory, 1);
+        cluster.start(0);
+        Address member = cluster.address(0);
+        proxy = FaultProxy.before(new InetSocketAddress(member.host(), member.port()));
+        Address route = new Address(member.host(), proxy.address().getPort());
+        wire = new Wire(Optional.empty(), Map.of(member, route));
+        raft = new Submission(wire, List.of(member), Ticker.system());
+        assertThat(read()).isInstanceOf(Reply.View.class);
+    }
+
+    @AfterEach
+    void close() {
+        wire.close();
+        proxy.close();
+        cluster.close();
+    }
+
+    /** Every response takes longer than the client waits before it sends the request again. */
+    @Test
+    void aLateResponseIsAccepted() {
+        proxy.delayReplies(Duration.ofSeconds(2));
+
+        assertThat(read()).isInstanceOf(Reply.View.class);
+    }
+
+    @Test
+    void aRequestIsRepeatedOnANewConnectionIfTheOldOneIsDead() {
+        proxy.halfOpen();
+
+        assertThat(read()).isInstanceOf(Reply.View.class);
+    }
+
+    private Reply read() {
+        return raft.read(new Command.Read("/test"), "read", Opening.within(30)).reply();
+    }
+}
