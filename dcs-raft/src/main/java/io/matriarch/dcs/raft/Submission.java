@@ -28,6 +28,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 
 /**
  * Gets commands into the log and their replies back, within a deadline. A request keeps its number
@@ -39,9 +40,6 @@ import java.util.stream.Stream;
 final class Submission {
     private static final Duration SHORTEST_SHARE = Duration.ofMillis(250);
     private static final Duration LONGEST_SHARE = Duration.ofMillis(1500);
-
-    /** Sooner, another copy and a new TLS handshake would only add to the load of a slow leader. */
-    private static final Duration RESEND_AFTER = Duration.ofMillis(1500);
 
     /** An election takes longer than this; nothing tells when it is over. */
     private static final Duration PAUSE = Duration.ofMillis(50);
@@ -56,7 +54,8 @@ final class Submission {
     record Result(Reply reply, long sentAt) {}
 
     /** A copy of a request, and when it is sent again if the member has not responded. */
-    private record Pending(CompletableFuture<Answer> answer, Deadline resend) {}
+    private record Pending(
+            CompletableFuture<Answer> answer, Optional<ManagedChannel> channel, Deadline resend) {}
 
     private final String process = UUID.randomUUID().toString();
     private final AtomicLong sequences = new AtomicLong();
@@ -130,6 +129,12 @@ final class Submission {
         return last.clock() + Math.min(elapsed + budget + LATE.toNanos(), Machine.LONGEST_REQUEST);
     }
 
+    /** Limits the time to wait for one member. */
+    private static Duration share(Duration wanted) {
+        Duration atLeast = wanted.compareTo(SHORTEST_SHARE) < 0 ? SHORTEST_SHARE : wanted;
+        return atLeast.compareTo(LONGEST_SHARE) > 0 ? LONGEST_SHARE : atLeast;
+    }
+
     /** One command's way through the members. */
     private final class Trip extends Attempts<Result> {
         private final byte[] message;
@@ -143,6 +148,9 @@ final class Submission {
 
         /** The first reply from the state machine, through any member. */
         private final CompletableFuture<Answer> reply = new CompletableFuture<>();
+
+        /** How long a connection may be silent. More copies would only load a slow leader. */
+        private final Duration resendAfter = share(deadline.remaining().dividedBy(3));
 
         private final long sentAt = ticker.nanos();
         private boolean redirected;
@@ -176,17 +184,24 @@ final class Submission {
             return Optional.empty();
         }
 
+        /** A reply may have arrived during the last pause. */
+        @Override
+        protected boolean isUnderway() {
+            return reply.isDone();
+        }
+
         private Answer send(Address member) {
-            Duration left = deadline.remaining();
-            Duration share = left.dividedBy(members.size());
-            share = share.compareTo(LONGEST_SHARE) > 0 ? LONGEST_SHARE : share;
-            boolean shortest = silent.contains(member) || share.compareTo(SHORTEST_SHARE) < 0;
-            share = shortest ? SHORTEST_SHARE : share;
-            share = share.compareTo(left) > 0 ? left : share;
+            if (reply.isDone()) {
+                return reply.join();
+            }
+            Duration share =
+                    silent.contains(member)
+                            ? SHORTEST_SHARE
+                            : share(deadline.remaining().dividedBy(Math.max(3, members.size())));
             try {
                 Answer answer =
                         reply.applyToEither(request(member), Function.identity())
-                                .get(share.toNanos(), TimeUnit.NANOSECONDS);
+                                .get(deadline.atMost(share).remainingNanos(), TimeUnit.NANOSECONDS);
                 pending.remove(member);
                 return answer;
             } catch (TimeoutException e) {
@@ -202,15 +217,14 @@ final class Submission {
             }
         }
 
-        /** Sends the request, unless the member got it a moment ago. */
+        /** Sends the request, unless a recent copy is pending or has an unread response. */
         private CompletableFuture<Answer> request(Address member) {
             Pending earlier = pending.get(member);
-            if (earlier != null) {
-                if (earlier.answer().isDone() || !earlier.resend().passed()) {
-                    return earlier.answer();
-                }
-                wire.reconnect(member);
+            if (earlier != null && !abandon(member, earlier)) {
+                return earlier.answer();
             }
+            Optional<ManagedChannel> channel = wire.channel(member);
+            Deadline resend = Deadline.after(ticker, resendAfter);
             var answer = wire.send(member, Wire.Way.LOG, message, deadline.remaining());
             answer.thenAccept(
                     response -> {
@@ -218,8 +232,15 @@ final class Submission {
                             preferred = member;
                         }
                     });
-            pending.put(member, new Pending(answer, Deadline.after(ticker, RESEND_AFTER)));
+            pending.put(member, new Pending(answer, channel, resend));
             return answer;
+        }
+
+        /** Stops using the connection of an overdue copy, and returns whether it did. */
+        private boolean abandon(Address member, Pending copy) {
+            return !copy.answer().isDone()
+                    && copy.resend().passed()
+                    && copy.channel().filter(used -> wire.abandon(member, used)).isPresent();
         }
 
         private void note(Address member, Answer.Failed failed) {

@@ -234,19 +234,13 @@ final class Wire implements AutoCloseable {
         return channel;
     }
 
-    /** Makes the next request use a new connection, because the current one may be dead. */
-    synchronized void reconnect(Address member) {
-        ManagedChannel channel = channels.get(member);
-        if (channel != null) {
-            abandon(member, channel);
-        }
-    }
-
     /**
      * Other requests under way on it may still be answered. One that is still being made is given
      * its time: a busy machine would else begin each handshake anew and end none.
+     *
+     * @return false if the connection is kept for that reason
      */
-    synchronized void abandon(Address member, ManagedChannel channel) {
+    synchronized boolean abandon(Address member, ManagedChannel channel) {
         boolean young =
                 System.nanoTime() - dialled.getOrDefault(channel, 0L) < HANDSHAKE.toNanos()
                         && channel.getState(false) == ConnectivityState.CONNECTING;
@@ -257,6 +251,7 @@ final class Wire implements AutoCloseable {
                 LOOP.schedule(channel::shutdownNow, LINGER_SECONDS, TimeUnit.SECONDS);
             }
         }
+        return !young;
     }
 
     private final class Replies implements StreamObserver<RaftClientReplyProto> {

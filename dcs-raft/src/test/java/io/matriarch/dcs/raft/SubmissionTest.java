@@ -1,11 +1,12 @@
 package io.matriarch.dcs.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.matriarch.conformance.Opening;
 import io.matriarch.conformance.proxy.FaultProxy;
 import io.matriarch.dcs.raft.machine.Command;
 import io.matriarch.dcs.raft.machine.Reply;
+import io.matriarch.spi.Deadline;
 import io.matriarch.spi.Ticker;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -15,11 +16,15 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Requests to a Raft leader that is slow, or that is behind a dead connection. */
+@Tag("real")
 class SubmissionTest {
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+
     private InProcessCluster cluster;
     private FaultProxy proxy;
     private Wire wire;
@@ -34,7 +39,7 @@ class SubmissionTest {
         Address route = new Address(member.host(), proxy.address().getPort());
         wire = new Wire(Optional.empty(), Map.of(member, route));
         raft = new Submission(wire, List.of(member), Ticker.system());
-        assertThat(read()).isInstanceOf(Reply.View.class);
+        assertThat(read(PATIENCE)).isInstanceOf(Reply.View.class);
     }
 
     @AfterEach
@@ -49,17 +54,23 @@ class SubmissionTest {
     void aLateResponseIsAccepted() {
         proxy.delayReplies(Duration.ofSeconds(2));
 
-        assertThat(read()).isInstanceOf(Reply.View.class);
+        assertThat(read(PATIENCE)).isInstanceOf(Reply.View.class);
     }
 
+    /** A 10 s lease leaves a call about this time. A busy machine may need several tries. */
     @Test
-    void aRequestIsRepeatedOnANewConnectionIfTheOldOneIsDead() {
-        proxy.halfOpen();
-
-        assertThat(read()).isInstanceOf(Reply.View.class);
+    void aShortCallIsRepeatedOnANewConnectionIfTheOldOneIsDead() {
+        InProcessCluster.await(
+                "a short call has succeeded although its connection was dead",
+                () -> {
+                    read(PATIENCE);
+                    proxy.halfOpen();
+                    return catchThrowable(() -> read(Duration.ofMillis(1500))) == null;
+                });
     }
 
-    private Reply read() {
-        return raft.read(new Command.Read("/test"), "read", Opening.within(30)).reply();
+    private Reply read(Duration budget) {
+        Deadline deadline = Deadline.after(Ticker.system(), budget);
+        return raft.read(new Command.Read("/test"), "read", deadline).reply();
     }
 }
