@@ -25,6 +25,10 @@ public enum OldRelease {
         return this != FIRST;
     }
 
+    boolean hasTerms() {
+        return compareTo(THIRD) >= 0;
+    }
+
     /**
      * Its distribution, in the cache directory that the scripts in {@code dev/} also use. The first
      * call builds all releases, so that no build takes the CPU from the cluster of a parallel test.

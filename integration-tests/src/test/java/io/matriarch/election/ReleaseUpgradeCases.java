@@ -138,18 +138,25 @@ abstract class ReleaseUpgradeCases {
         return old.hasSynchronousMode() ? Plans.synchronous() : Plans.asynchronous();
     }
 
-    /** Waits for a standby that a switchover accepts. */
+    /** Waits for a standby that a switchover or a failover accepts. */
     private Node awaitCandidate(Node primary) {
         List<Node> standbys = cluster.others(primary);
+        boolean terms =
+                old.hasTerms()
+                        || cluster.nodes().stream().noneMatch(node -> runsFrom(node, oldHome()));
         return old.hasSynchronousMode()
-                ? cluster.awaitSynchronous(primary, standbys)
+                ? cluster.awaitSynchronous(primary, standbys, terms)
                 : standbys.get(0);
+    }
+
+    /** A copy, because the user of the members may not be able to read the cache. */
+    private Path oldHome() {
+        return cluster.lab().directory().resolve("old-release");
     }
 
     /** Starts all members with the old release, and returns its directory. */
     private Path startOldRelease() throws Exception {
-        // The user of the members may not be able to read the cache.
-        Path home = cluster.lab().directory().resolve("old-release");
+        Path home = oldHome();
         Shell.copy(cached, home);
         for (Node node : cluster.nodes()) {
             node.start(home);
@@ -178,7 +185,7 @@ abstract class ReleaseUpgradeCases {
             return; // An asynchronous failover may lose commits.
         }
         Node primary = cluster.awaitHealthy();
-        cluster.awaitSynchronous(primary, cluster.others(primary));
+        awaitCandidate(primary);
         primary.kill();
         Node promoted = cluster.awaitPrimary(cluster.others(primary));
         release.start(primary);

@@ -165,6 +165,13 @@ public final class TestCluster implements AfterEachCallback {
 
     /** Waits until PostgreSQL, the DCS and the term name one of these members as synchronous. */
     public Node awaitSynchronous(Node primary, List<Node> candidates) {
+        return awaitSynchronous(primary, candidates, true);
+    }
+
+    /**
+     * @param terms false if some members run a release without terms
+     */
+    Node awaitSynchronous(Node primary, List<Node> candidates, boolean terms) {
         return awaitNode(
                 "a synchronous standby among " + candidates.stream().map(Node::name).toList(),
                 () -> {
@@ -174,7 +181,7 @@ public final class TestCluster implements AfterEachCallback {
                     for (Node node : candidates) {
                         if (names.contains(node.name())
                                 && (node.status("/sync") == 200 || node.status("/quorum") == 200)
-                                && isListedInItsTerm(node)) {
+                                && (!terms || isListedInItsTerm(node))) {
                             return Optional.of(node);
                         }
                     }
