@@ -100,7 +100,7 @@ final class GroupMonitor {
     }
 
     /** Whether the member leads, or has had a message from a leader within an election timeout. */
-    boolean hasLeader(RaftServer.Division member) {
+    private boolean hasLeader(RaftServer.Division member) {
         DivisionInfo info = member.getInfo();
         return info.getLifeCycleState() == LifeCycle.State.RUNNING
                 && MemberSurvey.hasLeader(info.getRoleInfoProto(), settings.electionMax());

@@ -1,5 +1,6 @@
 package io.matriarch.dcs.raft;
 
+import io.matriarch.dcs.raft.machine.Clock;
 import io.matriarch.dcs.raft.machine.Command;
 import io.matriarch.dcs.raft.machine.Machine;
 import io.matriarch.spi.Deadline;
@@ -9,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.apache.ratis.grpc.GrpcTlsConfig;
 import org.apache.ratis.server.RaftServer;
 
@@ -19,6 +21,9 @@ import org.apache.ratis.server.RaftServer;
  */
 record Recovery(GroupIdentity group, Map<String, Map<String, String>> keys) {
     private static final Duration STARTUP = Duration.ofSeconds(30);
+
+    /** Longer than an election with the default timeouts, and half of the CLI's timeout. */
+    private static final Duration QUORUM_WAIT = Duration.ofSeconds(5);
 
     /**
      * The survivor may have missed the last writes. An outdated /sync, /failsafe or /history key
@@ -39,6 +44,25 @@ record Recovery(GroupIdentity group, Map<String, Map<String, String>> keys) {
 
     private static Map<String, Map<String, String>> keptKeys(Machine machine) {
         return machine.values(KEPT_KEYS);
+    }
+
+    /**
+     * Watches the member's commit index for up to {@link #QUORUM_WAIT}. A group with a quorum
+     * commits a tick of its clock four times per second.
+     *
+     * <p>A known leader proves nothing in Ratis. A leader without a quorum stays in office while
+     * clients send requests, and a follower takes a granted pre-vote for a message from its leader.
+     */
+    static boolean seesQuorum(RaftServer.Division member) throws InterruptedException {
+        Deadline deadline = Deadline.after(Ticker.system(), QUORUM_WAIT);
+        long before = member.getRaftLog().getLastCommittedIndex();
+        while (!deadline.passed()) {
+            TimeUnit.MILLISECONDS.sleep(Clock.PERIOD.toMillis());
+            if (member.getRaftLog().getLastCommittedIndex() > before) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Whether the member has committed entries that it has not applied yet, as after a start. */

@@ -2,6 +2,7 @@ package io.matriarch.dcs.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.matriarch.conformance.Opening;
 import io.matriarch.conformance.server.LoopbackPorts;
@@ -193,6 +194,33 @@ class RaftAdminTest {
             informed.add(address(0));
         }
         assertThat(voters()).containsExactlyInAnyOrderElementsOf(survivors);
+    }
+
+    /** Ratis lets a leader without a quorum step down only while it receives no requests. */
+    @Test
+    void aLeaderThatLostItsQuorumRecoversWhileAClientRetries() throws Exception {
+        write(EntryKind.CONFIG, "kept");
+        int leader = leader();
+        AtomicBoolean done = new AtomicBoolean();
+        CompletableFuture<Void> requests = CompletableFuture.runAsync(() -> readUntil(done));
+        try {
+            cluster.stop((leader + 1) % 3);
+            cluster.stop((leader + 2) % 3);
+            recover(admin, address(leader));
+        } finally {
+            done.set(true);
+        }
+        requests.join();
+        assertThat(voters()).containsExactly(address(leader));
+        assertThat(config()).contains("kept");
+    }
+
+    private void readUntil(AtomicBoolean done) {
+        while (!done.get()) {
+            // The reads fail while there is no quorum.
+            catchThrowable(() -> client.read(Opening.SCOPE, Opening.within(1)));
+            ServerProcesses.pause();
+        }
     }
 
     @Test
