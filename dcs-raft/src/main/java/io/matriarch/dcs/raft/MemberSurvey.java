@@ -175,6 +175,16 @@ final class MemberSurvey {
         return configured.stream().map(responses::get).filter(r -> !voters.contains(r)).toList();
     }
 
+    /** How many voters respond and have their Raft data. */
+    long votersWithData() {
+        return voters().stream().filter(voter -> voter.info().isPresent()).count();
+    }
+
+    /** Whether enough voters respond to elect a leader. */
+    boolean majorityResponds() {
+        return votersWithData() > voters().size() / 2;
+    }
+
     /** Whether a majority of the voters responds and has a leader. */
     boolean hasQuorum() {
         List<Response> voters = voters();

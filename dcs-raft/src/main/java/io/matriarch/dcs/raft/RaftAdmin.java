@@ -188,12 +188,11 @@ final class RaftAdmin implements AutoCloseable {
     List<Address> survivors() throws Refusal {
         MemberSurvey survey = survey();
         List<Response> voters = survey.voters();
-        long withData = voters.stream().filter(voter -> voter.info().isPresent()).count();
-        if (withData > voters.size() / 2) {
+        if (survey.majorityResponds()) {
             throw new Refusal(
                     "the majority is not lost: %d of %d Raft voters respond; use raft remove and"
                             + " raft add to replace a voter",
-                    withData, voters.size());
+                    survey.votersWithData(), voters.size());
         }
         List<Address> survivors =
                 voters.stream()

@@ -118,8 +118,8 @@ record RaftSettings(
                                 LOG.warn(
                                         "raft.{} has no effect in Matriarch: heartbeats are sent"
                                                 + " twice per min_timeout, connections are retried at"
-                                                + " once, and a leader without a majority steps down"
-                                                + " within max_timeout; remove it",
+                                                + " once, and a leader without a majority commits"
+                                                + " nothing; remove it",
                                         key));
     }
 

@@ -22,7 +22,7 @@ import org.apache.ratis.server.RaftServer;
 record Recovery(GroupIdentity group, Map<String, Map<String, String>> keys) {
     private static final Duration STARTUP = Duration.ofSeconds(30);
 
-    /** Longer than an election with the default timeouts, and half of the CLI's timeout. */
+    /** Half of the time that the CLI waits for the response. */
     private static final Duration QUORUM_WAIT = Duration.ofSeconds(5);
 
     /**
@@ -47,22 +47,31 @@ record Recovery(GroupIdentity group, Map<String, Map<String, String>> keys) {
     }
 
     /**
-     * Watches the member's commit index for up to {@link #QUORUM_WAIT}. A group with a quorum
-     * commits a tick of its clock four times per second.
+     * Whether a majority of the voters responds to the local member, or its commit index advances.
+     * A group with a quorum commits a clock tick four times per second.
      *
-     * <p>A known leader proves nothing in Ratis. A leader without a quorum stays in office while
-     * clients send requests, and a follower takes a granted pre-vote for a message from its leader.
+     * <p>A known leader proves nothing in Ratis. A leader without a quorum remains the leader while
+     * clients send requests, and a follower treats a granted pre-vote as a message from its leader.
+     *
+     * @param survivor empty if the member has no Raft data
      */
-    static boolean seesQuorum(RaftServer.Division member) throws InterruptedException {
+    static boolean findsQuorum(
+            Optional<RaftServer.Division> survivor, Wire wire, List<Address> members)
+            throws InterruptedException {
         Deadline deadline = Deadline.after(Ticker.system(), QUORUM_WAIT);
-        long before = member.getRaftLog().getLastCommittedIndex();
-        while (!deadline.passed()) {
-            TimeUnit.MILLISECONDS.sleep(Clock.PERIOD.toMillis());
-            if (member.getRaftLog().getLastCommittedIndex() > before) {
-                return true;
-            }
+        long before = commitIndex(survivor);
+        if (MemberSurvey.take(wire, members, deadline).majorityResponds()) {
+            return true;
         }
-        return false;
+        // The leader may still reach a member that cannot connect to the others.
+        while (survivor.isPresent() && commitIndex(survivor) == before && !deadline.passed()) {
+            TimeUnit.MILLISECONDS.sleep(Clock.PERIOD.toMillis());
+        }
+        return commitIndex(survivor) > before;
+    }
+
+    private static long commitIndex(Optional<RaftServer.Division> member) {
+        return member.map(division -> division.getRaftLog().getLastCommittedIndex()).orElse(-1L);
     }
 
     /** Whether the member has committed entries that it has not applied yet, as after a start. */

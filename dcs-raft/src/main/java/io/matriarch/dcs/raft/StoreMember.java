@@ -235,28 +235,33 @@ final class StoreMember implements AutoCloseable, RatisMachine.Events {
 
     /** Returns why the request is refused. */
     private Optional<String> requestRecovery(GroupIdentity next) {
-        try {
-            Optional<RaftServer.Division> member = division();
-            if (member.isPresent() && Recovery.seesQuorum(member.get())) {
-                return Optional.of("it is in contact with a Raft leader, so the quorum is not lost");
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return Optional.of("it is shutting down");
-        }
-        return scheduleRecovery(next);
-    }
-
-    private synchronized Optional<String> scheduleRecovery(GroupIdentity next) {
-        Optional<RaftServer.Division> member = division();
-        if (!next.isNewerThan(newest.get()) || !next.isNewerThan(group) || recovery.isPresent()) {
-            return Optional.of("another recovery is in progress or has just ended");
-        }
         if (MemberFolder.hasLeft(folder)) {
             return Optional.of(
                     "it is no longer a voter, and its group may still have a quorum; list the"
                             + " current voters in raft.partner_addrs, or empty \"%s\" if all are lost"
                                     .formatted(folder));
+        }
+        Optional<RaftServer.Division> member = division();
+        try {
+            if (Recovery.findsQuorum(member, wire, settings.members())) {
+                return Optional.of(
+                        "it is in contact with a Raft leader or with a majority of the voters, so"
+                                + " the quorum is not lost");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return Optional.of("it is shutting down");
+        }
+        return scheduleRecovery(member, next);
+    }
+
+    private synchronized Optional<String> scheduleRecovery(
+            Optional<RaftServer.Division> member, GroupIdentity next) {
+        if (!next.isNewerThan(newest.get()) || !next.isNewerThan(group) || recovery.isPresent()) {
+            return Optional.of("another recovery is in progress or has just ended");
+        }
+        if (!member.equals(division())) {
+            return Optional.of("its Raft server has just started or stopped; try again");
         }
         if (member.filter(Recovery::isReplaying).isPresent()) {
             return Optional.of("it is still reading its Raft log; try again");

@@ -9,7 +9,6 @@ import io.matriarch.conformance.server.LoopbackPorts;
 import io.matriarch.conformance.server.ServerProcesses;
 import io.matriarch.dcs.raft.MemberSurvey.Response;
 import io.matriarch.spi.Dcs;
-import io.matriarch.spi.Deadline;
 import io.matriarch.spi.Entry;
 import io.matriarch.spi.EntryKind;
 import io.matriarch.spi.Guard;
@@ -114,12 +113,17 @@ class RaftAdminTest {
         assertThatThrownBy(() -> admin.remove(unused)).hasMessageContaining("not a Raft voter");
         try (Wire wire = new Wire(Optional.empty(), Map.of())) {
             String group = GroupIdentity.ORIGINAL.successor(Instant.now()).toString();
-            Address leader = address(leader());
-            assertThat(
-                            wire.admin()
-                                    .control(leader, ControlService.RECOVER, group, Opened.PATIENCE)
-                                    .join())
-                    .contains("the quorum is not lost");
+            for (Address voter : voters()) {
+                assertThat(
+                                wire.admin()
+                                        .control(
+                                                voter,
+                                                ControlService.RECOVER,
+                                                group,
+                                                Opened.PATIENCE)
+                                        .join())
+                        .contains("the quorum is not lost");
+            }
         }
         cluster.stop(2);
         awaitQuorum();
@@ -237,6 +241,18 @@ class RaftAdminTest {
     }
 
     @Test
+    void aMemberThatWaitsToBeAddedCannotReplaceTheGroup() {
+        int waiting = cluster.startAnother();
+        cluster.awaitLog(waiting, WAITING);
+        Section incomplete = RaftCluster.section(List.of(address(waiting)), Map.of());
+        try (RaftAdmin misled = new RaftAdmin(RaftSettings.of(incomplete))) {
+            assertThatThrownBy(() -> misled.recover(address(waiting), Instant.now()))
+                    .hasMessageContaining("the quorum is not lost");
+        }
+        assertThat(voters()).containsExactlyInAnyOrder(address(0), address(1), address(2));
+    }
+
+    @Test
     void membersThatLostTheirDataAreSurvivorsToo() throws Exception {
         write(EntryKind.CONFIG, "kept");
         awaitReplication();
@@ -329,19 +345,13 @@ class RaftAdminTest {
         return dcs.read(Opening.SCOPE, Opening.within(30)).entry(EntryKind.CONFIG).map(Entry::text);
     }
 
-    /** A survivor refuses until it has noticed that the quorum is lost. */
+    /** The last commit before the loss of the quorum can reach a survivor late, but only once. */
     private static void recover(RaftAdmin through, Address survivor) throws Exception {
-        Deadline limit = Opening.within(20);
-        while (true) {
-            try {
-                through.recover(survivor, Instant.now());
-                return;
-            } catch (RaftAdmin.Refusal e) {
-                if (limit.passed() || !e.getMessage().contains("in contact with a Raft leader")) {
-                    throw e;
-                }
-                ServerProcesses.pause();
-            }
+        try {
+            through.recover(survivor, Instant.now());
+        } catch (RaftAdmin.Refusal e) {
+            assertThat(e).hasMessageContaining("the quorum is not lost");
+            through.recover(survivor, Instant.now());
         }
     }
 }
