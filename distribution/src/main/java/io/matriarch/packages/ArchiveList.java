@@ -55,8 +55,9 @@ final class ArchiveList {
     private static final Pattern NOT_URGENT =
             Pattern.compile(
                     "io/matriarch/(daemon/(check|generate|overview)"
-                            + "|engine/(config|decide/problems)"
-                            + "|postgres/(bootstrap|clone|diagnostics|rewind|upgrade))/");
+                            + "|engine/(config|decide/problems|procedure|restore|upgrade)"
+                            + "|postgres/(bootstrap|clone|diagnostics|procedure|restore"
+                            + "|rewind|upgrade))/");
 
     /** Java 25 can resolve constants and link lambdas when it creates the archive. */
     private static final boolean RESOLVES_CONSTANTS = Runtime.version().feature() >= 25;
