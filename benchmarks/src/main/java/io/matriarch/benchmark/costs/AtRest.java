@@ -42,6 +42,12 @@ final class AtRest {
         pause(during);
         Look after = look();
         lab.checkDaemons();
+        Counts requests = withoutOurs(after.counts().since(before.counts()));
+        if (requests.total() == 0) {
+            throw new LabException(
+                    "the DCS counted no request; raise --seconds above loop_wait, or check whether"
+                            + " this DCS version has other metric names");
+        }
         String leader = awaitWhole();
         List<RestCost.Daemon> daemons = new ArrayList<>();
         for (LabMember member : lab.members()) {
@@ -57,7 +63,7 @@ final class AtRest {
                 lab.plan().product(),
                 start,
                 Duration.ofNanos(after.at() - before.at()),
-                withoutOurs(after.counts().since(before.counts())),
+                requests,
                 daemons,
                 lab.storeServers().stream().map(s -> used(s.pid(), before, after)).toList(),
                 ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage());

@@ -12,6 +12,10 @@ final class StoreCounters {
     private static final Pattern RECEIVED =
             Pattern.compile("^Received: (\\d+)$", Pattern.MULTILINE);
 
+    /** Before version 1.9, Consul has the method and the path in the name of the metric. */
+    private static final Pattern CONSUL_1_8 =
+            Pattern.compile("^consul_http_([A-Z]+)_(\\w+)_count", Pattern.MULTILINE);
+
     /** What members and their tool touch; the API server asks itself for many other things. */
     private static final Set<String> OBJECTS =
             Set.of("configmaps", "endpoints", "pods", "services", "secrets");
@@ -67,7 +71,12 @@ final class StoreCounters {
 
     private static Counts consul(String told) {
         TreeMap<String, Long> counts = new TreeMap<>();
-        for (Sample sample : Prometheus.samples(told, "consul_api_http_count")) {
+        String name = "consul_api_http_count";
+        String metrics =
+                told.contains(name)
+                        ? told
+                        : CONSUL_1_8.matcher(told).replaceAll(name + "{method=\"$1\",path=\"$2\"}");
+        for (Sample sample : Prometheus.samples(metrics, name)) {
             String path = sample.label("path");
             if (!path.startsWith("v1_agent_metrics")) { // our own
                 add(counts, sample.label("method") + " " + path, sample);

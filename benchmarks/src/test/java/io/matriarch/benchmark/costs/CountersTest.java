@@ -54,6 +54,18 @@ class CountersTest {
     }
 
     @Test
+    void readsTheMetricNamesOfConsul18() {
+        String text =
+                """
+                consul_http_GET_v1_kv___count 21
+                consul_http_GET_v1_agent_metrics_count 2
+                """;
+
+        assertThat(StoreCounters.of(Store.CONSUL, text).byKind())
+                .containsExactly(entry("GET v1_kv__", 21L));
+    }
+
+    @Test
     void takesOnlyTheMembersObjectsFromTheApiServer() {
         String text =
                 """
