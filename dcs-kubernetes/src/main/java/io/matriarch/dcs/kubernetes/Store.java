@@ -3,6 +3,7 @@ package io.matriarch.dcs.kubernetes;
 import io.matriarch.backend.Doubt;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.Deadline;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -12,6 +13,9 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** The few requests that everything is made of. Reads are linearizable: no cache answers them. */
 final class Store {
+    /** The API server's limit for the keys and values of one object's annotations. */
+    static final int MAX_ANNOTATION_BYTES = 256 << 10;
+
     private final Calls calls;
     private final KubernetesSettings.Objects kind;
     private final boolean patient;
@@ -102,6 +106,9 @@ final class Store {
             Map<String, Optional<String>> annotations,
             Optional<JsonNode> subsets,
             Deadline deadline) {
+        if (exceedsLimit(annotations)) {
+            return tooLarge(what);
+        }
         ObjectNode body = Json.object();
         ObjectNode metadata = body.putObject("metadata");
         metadata.put("resourceVersion", Long.toString(guard.version()));
@@ -120,6 +127,9 @@ final class Store {
             Map<String, Optional<String>> annotations,
             Optional<JsonNode> subsets,
             Deadline deadline) {
+        if (exceedsLimit(annotations)) {
+            return tooLarge(what);
+        }
         ObjectNode body = Json.object();
         body.put("apiVersion", "v1").put("kind", kind.kind());
         ObjectNode metadata = body.putObject("metadata");
@@ -135,6 +145,28 @@ final class Store {
             throw Doubt.told(reply.doubtful(), new DcsException.Misconfigured(message));
         }
         return written(what, reply);
+    }
+
+    /** Checked here because the upload of a hopeless write can use up the deadline of a renewal. */
+    private static boolean exceedsLimit(Map<String, Optional<String>> annotations) {
+        long bytes =
+                annotations.entrySet().stream()
+                        .flatMap(
+                                entry ->
+                                        entry
+                                                .getValue()
+                                                .map(text -> entry.getKey() + text)
+                                                .stream())
+                        .mapToLong(text -> text.getBytes(StandardCharsets.UTF_8).length)
+                        .sum();
+        return bytes > MAX_ANNOTATION_BYTES;
+    }
+
+    private static Unacceptable tooLarge(String what) {
+        return new Unacceptable(
+                "could not %s: the value exceeds the Kubernetes limit of %d KiB for annotations; make it smaller"
+                        .formatted(what, MAX_ANNOTATION_BYTES >> 10),
+                false);
     }
 
     private static void label(ObjectNode metadata, Names names) {

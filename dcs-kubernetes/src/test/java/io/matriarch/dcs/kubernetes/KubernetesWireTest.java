@@ -1,6 +1,7 @@
 package io.matriarch.dcs.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.matriarch.conformance.Opening;
 import io.matriarch.spi.Dcs;
@@ -385,6 +386,24 @@ class KubernetesWireTest {
             assertThat(a.renew(Snapshot.empty(0), LeaderUpdate.NONE, Opening.within(5)).isApplied())
                     .isTrue();
         }
+    }
+
+    @Test
+    void aRenewalSucceedsIfOtherAnnotationsLeaveNoRoomForTheStatus() {
+        String half = "x".repeat(Store.MAX_ANNOTATION_BYTES / 2);
+        plant("batman-leader", Map.of("foreign", half));
+        acquired(a);
+        LeaderUpdate update = new LeaderUpdate(Optional.of(Value.of(half)), Optional.empty());
+        assertThat(a.renew(read(a), update, Opening.within(15)).isApplied()).isTrue();
+        assertThat(text(b, EntryKind.STATUS)).isEmpty();
+    }
+
+    @Test
+    void theAnnotationLimitIsThatOfTheApiServer() {
+        String fitting = "x".repeat(Store.MAX_ANNOTATION_BYTES - 1);
+        plant("fits", Map.of("k", fitting));
+        assertThatThrownBy(() -> plant("too-large", Map.of("kk", fitting)))
+                .hasMessageContaining(Store.MAX_ANNOTATION_BYTES + " bytes");
     }
 
     @Test

@@ -57,6 +57,7 @@ class LostReplyTest {
     private Optional<String> storedLater = Optional.empty();
 
     private volatile boolean readsAreForeign;
+    private volatile int largestRequest;
     private HttpServer server;
     private Wire wire;
     private Calls calls;
@@ -100,7 +101,8 @@ class LostReplyTest {
 
     private synchronized void answer(HttpExchange exchange) throws IOException {
         try (exchange) {
-            exchange.getRequestBody().readAllBytes();
+            largestRequest =
+                    Math.max(largestRequest, exchange.getRequestBody().readAllBytes().length);
             boolean reads = exchange.getRequestMethod().equals("GET");
             int code = reads ? stored.map(any -> 200).orElse(404) : script.remove();
             if (code == FOREIGN || reads && readsAreForeign) {
@@ -148,6 +150,17 @@ class LostReplyTest {
         assertThatThrownBy(this::write).isInstanceOf(DcsException.NotApplied.class);
         writesEnd(NO_NAMESPACE);
         assertThatThrownBy(this::write).isInstanceOf(DcsException.Misconfigured.class);
+    }
+
+    /** On a slow link, the upload alone would use up the deadline of the renewal. */
+    @Test
+    void aStatusAboveTheAnnotationLimitIsNotSent() {
+        Value large = Value.of("\u00e9".repeat(Store.MAX_ANNOTATION_BYTES / 2));
+        LeaderUpdate update = new LeaderUpdate(Optional.of(large), Optional.empty());
+        stands("batman-leader", "{\"leader\": \"a\"}");
+        writesEnd(200);
+        assertThat(leader.renew(update, Opening.within(5)).isApplied()).isTrue();
+        assertThat(largestRequest).isLessThan(1000);
     }
 
     @Test
