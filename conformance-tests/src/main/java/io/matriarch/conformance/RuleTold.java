@@ -39,7 +39,7 @@ final class RuleTold implements TestExecutionExceptionHandler {
     static String words(String test) {
         return test.replaceFirst("^[^_]*_", "")
                 .replace('_', ' ')
-                .replaceAll("(?<=[a-z0-9])(?=[A-Z])", " ")
+                .replaceAll("(?<=[a-z0-9])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z])", " ")
                 .toLowerCase(Locale.ROOT);
     }
 }
