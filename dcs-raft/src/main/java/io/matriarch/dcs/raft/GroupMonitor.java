@@ -99,7 +99,6 @@ final class GroupMonitor {
         }
     }
 
-    /** Whether the member leads, or has had a message from a leader within an election timeout. */
     private boolean hasLeader(RaftServer.Division member) {
         DivisionInfo info = member.getInfo();
         return info.getLifeCycleState() == LifeCycle.State.RUNNING

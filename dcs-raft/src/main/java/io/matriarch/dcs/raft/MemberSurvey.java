@@ -117,7 +117,10 @@ final class MemberSurvey {
         return survey;
     }
 
-    /** Whether a member is the leader, or has had a message from one within this time. */
+    /**
+     * Whether a member is the leader, or has had a message from one within this time. Ratis also
+     * counts a pre-vote that the member granted as such a message.
+     */
     static boolean hasLeader(RoleInfoProto role, Duration within) {
         ServerRpcProto leader = role.getFollowerInfo().getLeaderInfo();
         return role.getRole() == RaftPeerRole.LEADER

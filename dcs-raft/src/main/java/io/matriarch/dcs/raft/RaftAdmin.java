@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  */
 final class RaftAdmin implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RaftAdmin.class);
-    private static final Duration REQUEST = Duration.ofSeconds(10);
+    static final Duration REQUEST = Duration.ofSeconds(10);
     private static final Duration COMPLETION = Duration.ofSeconds(60);
     private static final Duration PAUSE = Duration.ofMillis(250);
 

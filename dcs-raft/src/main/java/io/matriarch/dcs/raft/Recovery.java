@@ -22,8 +22,8 @@ import org.apache.ratis.server.RaftServer;
 record Recovery(GroupIdentity group, Map<String, Map<String, String>> keys) {
     private static final Duration STARTUP = Duration.ofSeconds(30);
 
-    /** Half of the time that the CLI waits for the response. */
-    private static final Duration QUORUM_WAIT = Duration.ofSeconds(5);
+    /** Leaves time for the response to reach the CLI. */
+    private static final Duration QUORUM_WAIT = RaftAdmin.REQUEST.dividedBy(2);
 
     /**
      * The survivor may have missed the last writes. An outdated /sync, /failsafe or /history key
@@ -60,11 +60,11 @@ record Recovery(GroupIdentity group, Map<String, Map<String, String>> keys) {
             throws InterruptedException {
         Deadline deadline = Deadline.after(Ticker.system(), QUORUM_WAIT);
         long before = commitIndex(survivor);
-        if (MemberSurvey.take(wire, members, deadline).majorityResponds()) {
-            return true;
-        }
         // The leader may still reach a member that cannot connect to the others.
-        while (survivor.isPresent() && commitIndex(survivor) == before && !deadline.passed()) {
+        while (commitIndex(survivor) == before && !deadline.passed()) {
+            if (MemberSurvey.take(wire, members, deadline).majorityResponds()) {
+                return true;
+            }
             TimeUnit.MILLISECONDS.sleep(Clock.PERIOD.toMillis());
         }
         return commitIndex(survivor) > before;

@@ -25,6 +25,7 @@ import org.slf4j.LoggerFactory;
  */
 final class StoreMember implements AutoCloseable, RatisMachine.Events {
     private static final Logger LOG = LoggerFactory.getLogger(StoreMember.class);
+    private static final String SHUTTING_DOWN = "it is shutting down";
     private static final Duration COME_BACK = Duration.ofSeconds(5);
     private static final Set<LifeCycle.State> ENDED =
             LifeCycle.States.CLOSING_OR_CLOSED_OR_EXCEPTION;
@@ -245,18 +246,20 @@ final class StoreMember implements AutoCloseable, RatisMachine.Events {
         try {
             if (Recovery.findsQuorum(member, wire, settings.members())) {
                 return Optional.of(
-                        "it is in contact with a Raft leader or with a majority of the voters, so"
-                                + " the quorum is not lost");
+                        "it receives Raft commits or reaches a majority of the voters, so the quorum is not lost; if raft status disagrees, try again");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return Optional.of("it is shutting down");
+            return Optional.of(SHUTTING_DOWN);
         }
         return scheduleRecovery(member, next);
     }
 
     private synchronized Optional<String> scheduleRecovery(
             Optional<RaftServer.Division> member, GroupIdentity next) {
+        if (closed) {
+            return Optional.of(SHUTTING_DOWN);
+        }
         if (!next.isNewerThan(newest.get()) || !next.isNewerThan(group) || recovery.isPresent()) {
             return Optional.of("another recovery is in progress or has just ended");
         }

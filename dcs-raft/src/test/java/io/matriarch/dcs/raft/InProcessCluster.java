@@ -70,11 +70,23 @@ final class InProcessCluster implements AutoCloseable {
 
     /** The member lists all other addresses as its partners. */
     void start(int member) {
+        start(member, Map.of());
+    }
+
+    /** The member's own requests reach nobody, but Raft replication still reaches the member. */
+    void startWithoutOutgoingRequests(int member) {
+        int closed = LoopbackPorts.free(1).get(0);
+        List<String> routes = addresses.stream().map(to -> to + "=127.0.0.1:" + closed).toList();
+        start(member, Map.of("routes", String.join(",", routes)));
+    }
+
+    private void start(int member, Map<String, String> more) {
         Address self = address(member);
         log.removeIf(line -> line.contains(self.toString()));
         List<Address> partners = addresses.stream().filter(other -> !other.equals(self)).toList();
-        Map<String, String> own =
-                Map.of("self_addr", self.toString(), "data_dir", data(member).toString());
+        Map<String, String> own = new HashMap<>(more);
+        own.put("self_addr", self.toString());
+        own.put("data_dir", data(member).toString());
         RaftSettings settings = RaftSettings.of(RaftCluster.section(partners, own));
         running.put(member, StoreMember.open(settings, Optional.empty(), new NewestGroup()));
     }

@@ -2,13 +2,14 @@ package io.matriarch.dcs.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.matriarch.conformance.Opening;
 import io.matriarch.conformance.server.LoopbackPorts;
 import io.matriarch.conformance.server.ServerProcesses;
 import io.matriarch.dcs.raft.MemberSurvey.Response;
 import io.matriarch.spi.Dcs;
+import io.matriarch.spi.DcsException;
 import io.matriarch.spi.Entry;
 import io.matriarch.spi.EntryKind;
 import io.matriarch.spi.Guard;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -111,20 +113,7 @@ class RaftAdminTest {
         Address unused = new Address("127.0.0.1", LoopbackPorts.free(1).get(0));
         assertThatThrownBy(() -> admin.add(unused)).hasMessageContaining("does not respond");
         assertThatThrownBy(() -> admin.remove(unused)).hasMessageContaining("not a Raft voter");
-        try (Wire wire = new Wire(Optional.empty(), Map.of())) {
-            String group = GroupIdentity.ORIGINAL.successor(Instant.now()).toString();
-            for (Address voter : voters()) {
-                assertThat(
-                                wire.admin()
-                                        .control(
-                                                voter,
-                                                ControlService.RECOVER,
-                                                group,
-                                                Opened.PATIENCE)
-                                        .join())
-                        .contains("the quorum is not lost");
-            }
-        }
+        voters().forEach(RaftAdminTest::assertRefusesRecovery);
         cluster.stop(2);
         awaitQuorum();
         assertThatThrownBy(() -> admin.remove(address(1)))
@@ -143,6 +132,42 @@ class RaftAdminTest {
         admin.add(address(2));
         cluster.stop(0);
         write(EntryKind.CONFIG, "with the vote of the returned member");
+    }
+
+    @Test
+    void aFollowerThatReachesNobodyButReceivesCommitsRefusesARecovery() {
+        int follower = (leader() + 1) % 3;
+        cluster.stop(follower);
+        cluster.startWithoutOutgoingRequests(follower);
+        cluster.awaitLog(follower, "embedded Raft started");
+        awaitReplication();
+        assertRefusesRecovery(address(follower));
+    }
+
+    @Test
+    void aVoterThatReturnsDuringTheQuorumCheckIsCounted() throws Exception {
+        List<Address> voters = voters();
+        cluster.stop(1);
+        cluster.stop(2);
+        try (Wire wire = new Wire(Optional.empty(), Map.of())) {
+            FutureTask<Boolean> check =
+                    new FutureTask<>(() -> Recovery.findsQuorum(Optional.empty(), wire, voters));
+            new Thread(check).start();
+            cluster.start(1);
+            assertThat(check.get()).isTrue();
+        }
+    }
+
+    /** Bypasses the CLI's own check. */
+    private static void assertRefusesRecovery(Address member) {
+        String group = GroupIdentity.ORIGINAL.successor(Instant.now()).toString();
+        try (Wire wire = new Wire(Optional.empty(), Map.of())) {
+            assertThat(
+                            wire.admin()
+                                    .control(member, ControlService.RECOVER, group, Opened.PATIENCE)
+                                    .join())
+                    .contains("the quorum is not lost");
+        }
     }
 
     @Test
@@ -222,7 +247,8 @@ class RaftAdminTest {
     private void readUntil(AtomicBoolean done) {
         while (!done.get()) {
             // The reads fail while there is no quorum.
-            catchThrowable(() -> client.read(Opening.SCOPE, Opening.within(1)));
+            catchThrowableOfType(
+                    DcsException.class, () -> client.read(Opening.SCOPE, Opening.within(1)));
             ServerProcesses.pause();
         }
     }
