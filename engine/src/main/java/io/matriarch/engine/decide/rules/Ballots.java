@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Translates a situation into the input of an election. */
 public final class Ballots {
@@ -33,7 +34,8 @@ public final class Ballots {
 
     /** The other members that this one knows and has an address for. */
     public static Set<Member> electorate(Situation s) {
-        Set<String> names = knownFromDcs(s);
+        Set<String> names = new TreeSet<>();
+        namesInDcs(s).forEach(names::addAll);
         // After a clean handover, members that left long ago must not delay the promotion.
         s.term()
                 .filter(term -> !s.hasReleased(term.leader()))
@@ -45,11 +47,15 @@ public final class Ballots {
                 .collect(Collectors.toCollection(LinkedHashSet::new));
     }
 
-    private static Set<String> knownFromDcs(Situation s) {
-        Set<String> names = new TreeSet<>(s.cluster().members().keySet());
-        s.oldView().ifPresent(old -> names.addAll(old.members().keySet()));
-        names.addAll(s.failsafeMembers().keySet());
-        return names;
+    private static Stream<Set<String>> namesInDcs(Situation s) {
+        return Stream.of(
+                s.cluster().members().keySet(),
+                s.oldView().map(old -> old.members().keySet()).orElse(Set.of()),
+                s.failsafeMembers().keySet());
+    }
+
+    private static boolean isKnownFromDcs(Situation s, String name) {
+        return namesInDcs(s).anyMatch(names -> names.contains(name));
     }
 
     /**
@@ -58,13 +64,12 @@ public final class Ballots {
      * wait has a limit. Its standbys belong to a cluster that is running without this DCS.
      */
     private static boolean isTrusted(Situation s, String name, PeerStatus status) {
-        Set<String> inDcs = knownFromDcs(s);
         Optional<String> id = status.election().map(ElectionReport::id);
-        return inDcs.contains(name)
+        return isKnownFromDcs(s, name)
                 || id.isPresent()
                         && id.equals(s.term().flatMap(term -> term.idOf(name)))
                         && s.peers().keySet().stream()
-                                .filter(other -> !inDcs.contains(other))
+                                .filter(other -> !isKnownFromDcs(s, other))
                                 .flatMap(other -> fresh(s, other).stream())
                                 .noneMatch(PeerStatus::runningAsPrimary);
     }
