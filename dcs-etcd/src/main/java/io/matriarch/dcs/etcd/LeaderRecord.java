@@ -16,6 +16,8 @@ import io.matriarch.spi.Value;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The leader record: taking it, proving it, giving it up.
@@ -39,6 +41,8 @@ import java.util.Optional;
  * <p>Used by one thread at a time, as the contract says of the lease.
  */
 final class LeaderRecord {
+    private static final Logger LOG = LoggerFactory.getLogger(LeaderRecord.class);
+
     /** The record as this process last wrote or recognised it. */
     private record Held(long revision, long lease, long epoch) {}
 
@@ -137,6 +141,9 @@ final class LeaderRecord {
             if (e.fault() == Fault.LEASE_GONE) {
                 session.forget(alive.id());
             } else if (withExtras) {
+                if (!update.equals(LeaderUpdate.NONE)) {
+                    LOG.warn("{}; retrying without /status and /failsafe", e.getMessage());
+                }
                 withExtras = false;
             } else {
                 throw e;
@@ -348,6 +355,7 @@ final class LeaderRecord {
                         throw e;
                     }
                     // A full store still deletes; the status is worth less than a free lease.
+                    LOG.warn("{}; retrying without /status", e.getMessage());
                     status = Optional.empty();
                 }
             }

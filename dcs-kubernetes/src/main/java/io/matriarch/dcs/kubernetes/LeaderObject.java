@@ -15,6 +15,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -33,6 +35,7 @@ import tools.jackson.databind.JsonNode;
  * <p>Used by one thread at a time, as the contract says of the lease.
  */
 final class LeaderObject {
+    private static final Logger LOG = LoggerFactory.getLogger(LeaderObject.class);
     private static final long BETWEEN_CONFLICTS = TimeUnit.MILLISECONDS.toNanos(20);
 
     /** The reign of this process. */
@@ -192,6 +195,7 @@ final class LeaderObject {
                 if (!withUpdate || update.equals(LeaderUpdate.NONE)) {
                     throw new DcsException.NotApplied(bad.message());
                 }
+                LOG.warn("{}; retrying without /status and /failsafe", bad.message());
                 withUpdate = false;
                 tries.clear();
                 return Optional.empty();
@@ -299,6 +303,7 @@ final class LeaderObject {
                         throw new DcsException.NotApplied(bad.message());
                     }
                     // The status is worth less than a free lease.
+                    LOG.warn("{}; retrying without /status", bad.message());
                     status = Optional.empty();
                     continue;
                 }

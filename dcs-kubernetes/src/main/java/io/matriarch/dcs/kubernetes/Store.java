@@ -164,7 +164,7 @@ final class Store {
 
     private static Unacceptable tooLarge(String what) {
         return new Unacceptable(
-                "could not %s: the value exceeds the Kubernetes limit of %d KiB for annotations; make it smaller"
+                "could not %s: the value exceeds the Kubernetes limit of %d KiB for annotations"
                         .formatted(what, MAX_ANNOTATION_BYTES >> 10),
                 false);
     }
