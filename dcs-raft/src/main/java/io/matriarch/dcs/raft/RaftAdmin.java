@@ -191,7 +191,8 @@ final class RaftAdmin implements AutoCloseable {
         if (survey.majorityResponds()) {
             throw new Refusal(
                     "the majority is not lost: %d of %d Raft voters respond; use raft remove and"
-                            + " raft add to replace a voter",
+                            + " raft add to replace a voter; if they cannot commit, stop the faulty"
+                            + " ones and repeat",
                     survey.votersWithData(), voters.size());
         }
         List<Address> survivors =

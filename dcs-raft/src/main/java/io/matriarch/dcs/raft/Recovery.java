@@ -22,9 +22,6 @@ import org.apache.ratis.server.RaftServer;
 record Recovery(GroupIdentity group, Map<String, Map<String, String>> keys) {
     private static final Duration STARTUP = Duration.ofSeconds(30);
 
-    /** Leaves time for the response to reach the CLI. */
-    private static final Duration QUORUM_WAIT = RaftAdmin.REQUEST.dividedBy(2);
-
     /**
      * The survivor may have missed the last writes. An outdated /sync, /failsafe or /history key
      * would mislead the leader election, so the members write those again.
@@ -56,9 +53,12 @@ record Recovery(GroupIdentity group, Map<String, Map<String, String>> keys) {
      * @param survivor empty if the member has no Raft data
      */
     static boolean findsQuorum(
-            Optional<RaftServer.Division> survivor, Wire wire, List<Address> members)
+            Optional<RaftServer.Division> survivor,
+            Wire wire,
+            List<Address> members,
+            Duration within)
             throws InterruptedException {
-        Deadline deadline = Deadline.after(Ticker.system(), QUORUM_WAIT);
+        Deadline deadline = Deadline.after(Ticker.system(), within);
         long before = commitIndex(survivor);
         // The leader may still reach a member that cannot connect to the others.
         while (commitIndex(survivor) == before && !deadline.passed()) {

@@ -32,6 +32,9 @@ final class StoreMember implements AutoCloseable, RatisMachine.Events {
     private static final Duration LOOK = Duration.ofSeconds(1);
     private static final Duration CLOSE = Duration.ofSeconds(4);
 
+    /** Leaves time for the response to a recovery request to reach the CLI. */
+    private static final Duration QUORUM_WAIT = RaftAdmin.REQUEST.dividedBy(2);
+
     private final RaftSettings settings;
     private final Address self;
     private final Path folder;
@@ -244,9 +247,10 @@ final class StoreMember implements AutoCloseable, RatisMachine.Events {
         }
         Optional<RaftServer.Division> member = division();
         try {
-            if (Recovery.findsQuorum(member, wire, settings.members())) {
+            if (Recovery.findsQuorum(member, wire, settings.members(), QUORUM_WAIT)) {
                 return Optional.of(
-                        "it receives Raft commits or reaches a majority of the voters, so the quorum is not lost; if raft status disagrees, try again");
+                        "it receives Raft commits or reaches a majority of the voters, so the"
+                                + " quorum is not lost; if raft status disagrees, try again");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

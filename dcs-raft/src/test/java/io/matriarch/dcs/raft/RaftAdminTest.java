@@ -151,7 +151,10 @@ class RaftAdminTest {
         cluster.stop(2);
         try (Wire wire = new Wire(Optional.empty(), Map.of())) {
             FutureTask<Boolean> check =
-                    new FutureTask<>(() -> Recovery.findsQuorum(Optional.empty(), wire, voters));
+                    new FutureTask<>(
+                            () ->
+                                    Recovery.findsQuorum(
+                                            Optional.empty(), wire, voters, Opened.PATIENCE));
             new Thread(check).start();
             cluster.start(1);
             assertThat(check.get()).isTrue();
