@@ -6,6 +6,7 @@ import io.matriarch.spi.EntryKind;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What members log is readable and true. {@code -Dsimulation.logSeeds=N} checks more seeds. */
@@ -71,6 +72,7 @@ class LogMessagesTest {
     }
 
     @Test
+    @Tag("slow")
     void noSeedLogsAJavaObjectOrAResultThatDidNotHappen() {
         List<String> wrong = new ArrayList<>();
         for (long seed = 1; seed <= Long.getLong("simulation.logSeeds", 10); seed++) {

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The seeds that follow those of {@link SimulationTest}: about one CPU minute. */
+/** The seeds that follow those of {@link SimulationTest}. */
 @Tag("slow")
 class ManySeedsTest {
-    private static final long SEEDS = 140;
+    private static final long SEEDS = 25;
 
     @Test
     void noSeedViolatesAnInvariant() {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
  * A seed that was printed with a violation is played again by another process, in which the sets
  * and maps of {@code Set.of} and {@code Map.of} may have another order.
  */
-@Tag("slow")
+@Tag("long")
 class ReplayTest {
     /**
      * Every second process has one of two orders, so one other process would often prove nothing.

@@ -13,6 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Replays every scenario file. A known failure must violate its check, and the rest must pass. */
+@Tag("slow")
 class ScenarioFilesTest {
     private static final int TRACE_LINES = 60;
 
@@ -33,7 +34,7 @@ class ScenarioFilesTest {
         assertOutcome(file, Cluster.Wrapping.NONE);
     }
 
-    @Tag("slow")
+    @Tag("long")
     @ParameterizedTest
     @MethodSource("files")
     void hasTheSameFaultsAndOutcomeWithOneMoreDcsReadPerCycle(Path file) throws IOException {

@@ -16,23 +16,17 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("slow")
 class ElectionModelTest {
     private static final int EXTRA = Integer.getInteger("election.extra", 0);
+    private static final String BOUNDS =
+            "{0}, strict {1}: {2} elections, {3} commits, {4} set changes, {5} restores, {6}";
 
-    @ParameterizedTest(
-            name =
-                    "{0}, strict {1}: {2} elections, {3} commits, {4} set changes, {5} restores, {6}")
+    @ParameterizedTest(name = BOUNDS)
     @CsvSource({
         "ON, false, 0, 1, 2, 1, NONE",
-        "QUORUM, false, 0, 2, 2, 1, NONE",
-        "ON, true, 1, 1, 0, 1, NONE",
         "QUORUM, false, 1, 1, 0, 1, NONE",
-        "QUORUM, true, 1, 0, 1, 0, NONE",
         "OFF, false, 1, 1, 0, 1, NONE",
         "ON, true, 0, 1, 1, 0, REINIT",
-        "QUORUM, false, 0, 2, 1, 0, REINIT",
-        "ON, true, 1, 0, 0, 0, REINIT",
         "QUORUM, true, 0, 2, 1, 0, SNAPSHOT",
-        "ON, false, 0, 3, 0, 0, SNAPSHOT",
-        "QUORUM, true, 1, 1, 0, 0, SWITCHOVER"
+        "ON, false, 0, 3, 0, 0, SNAPSHOT"
     })
     void everyReachableStateIsSafeAndLive(
             SynchronousMode mode,
@@ -57,6 +51,29 @@ class ElectionModelTest {
 
         System.out.println(states + " states within " + bounds);
         assertThat(states).isGreaterThan(500);
+    }
+
+    /** Each row has about 80,000 states. */
+    @ParameterizedTest(name = BOUNDS)
+    @CsvSource({
+        "QUORUM, false, 0, 2, 2, 1, NONE",
+        "ON, true, 1, 1, 0, 1, NONE",
+        "QUORUM, true, 1, 0, 1, 0, NONE",
+        "QUORUM, false, 0, 2, 1, 0, REINIT",
+        "ON, true, 1, 0, 0, 0, REINIT",
+        "QUORUM, true, 1, 1, 0, 0, SWITCHOVER"
+    })
+    @Tag("long")
+    void soIsEveryStateWithinWiderBounds(
+            SynchronousMode mode,
+            boolean strict,
+            int elections,
+            int commits,
+            int setChanges,
+            int restores,
+            Event event) {
+        everyReachableStateIsSafeAndLive(
+                mode, strict, elections, commits, setChanges, restores, event);
     }
 
     /** A change of the synchronous set, two elections and a restore: over a million states. */

@@ -13,6 +13,7 @@ import io.matriarch.engine.decide.state.ActionMemory.FailedPromotion;
 import io.matriarch.engine.decide.state.ActionMemory.Failing;
 import io.matriarch.engine.decide.state.Memory;
 import io.matriarch.engine.decide.state.Order;
+import io.matriarch.engine.decide.state.PoolerPause;
 import io.matriarch.engine.decide.state.RewindMemory;
 import io.matriarch.engine.decide.state.RewindMemory.Divergence;
 import io.matriarch.engine.model.MemberState;
@@ -101,7 +102,33 @@ class EveryRuleTest {
     static Stream<Arguments> orders() {
         Situations awaited =
                 member().ledBy("b").configured("synchronous_mode", true).published("b", 0, "a");
+        PoolerPause pausing =
+                new PoolerPause(
+                        PoolerPause.Purpose.SHUTDOWN,
+                        Optional.empty(),
+                        Situations.WALL,
+                        PoolerPause.Phase.PAUSING,
+                        "");
         return Stream.of(
+                row(
+                        302,
+                        "the daemon of a synchronous standby shuts down",
+                        member().ledBy("b")
+                                .configured("synchronous_mode", true)
+                                .published("b", 0, "a")
+                                .ordered(new Order.Shutdown()),
+                        Void.class),
+                row(
+                        818,
+                        "the poolers are being paused for a shutdown",
+                        holding()
+                                .primary()
+                                .withPoolers()
+                                .remembering(
+                                        Memory.START.withRequests(
+                                                it -> it.withPause(Optional.of(pausing))))
+                                .ordered(new Order.Shutdown()),
+                        Void.class),
                 row(500, "commits wait for this standby", awaited.ordered(RESTART), Void.class),
                 row(
                         503,
@@ -270,8 +297,6 @@ class EveryRuleTest {
                         running())
                 .flatMap(rows -> rows)
                 .forEach(row -> reached.add((Integer) row.get()[0]));
-        reached.add(818); // PlannedStopTest.aShutdownReplacesThePauseOfASwitchover
-        reached.add(302); // SynchronousRulesTest.aStandbyThatStopsIsReleasedFirst
 
         assertThat(Decider.ALL_RULES).extracting(Rule::number).isSubsetOf(reached);
     }
