@@ -58,6 +58,8 @@
     <testcontainers.version>2.0.2</testcontainers.version>
     <!-- Checkstyle 13 needs Java 21. -->
     <checkstyle.version>12.3.1</checkstyle.version>
+    <!-- With a commit, Spotless looks only at the files that differ from it. -->
+    <format.since>NONE</format.since>
     <!-- Tags of JUnit tests: quick = no tag; "slow" takes a minute; "real" needs servers; "slow-rule" and "long" belong to a suite of ./test long. -->
     <tests.groups/>
     <tests.excluded>slow,real,long</tests.excluded>
@@ -220,7 +222,7 @@
           <trimStackTrace>true</trimStackTrace>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <!-- Several test runs at a time are several JVMs: each stays small. They live for minutes, in which the optimizing
-               compiler takes half of two cores and gives little back. -->
+               compiler takes half of two cores and gives little back. dev/tests/queue.sh has the same settings for ./test. -->
           <argLine>-Xmx512m -XX:+UseSerialGC ${tests.jvm} "-Djava.io.tmpdir=${tests.scratch}"</argLine>
           <!-- Classes of the tree carry no version; reports of the kit tell this one. -->
           <systemPropertyVariables>
@@ -241,6 +243,7 @@
         <artifactId>spotless-maven-plugin</artifactId>
         <version>3.11.0</version>
         <configuration>
+          <ratchetFrom>${format.since}</ratchetFrom>
           <java>
             <googleJavaFormat>
               <version>1.28.0</version>
@@ -256,6 +259,29 @@
   </build>
 
   <profiles>
+    <!-- ./test starts JUnit's console launcher on these class paths, so that the module graph does not order the tests. -->
+    <profile>
+      <id>test-classpath</id>
+      <dependencies>
+        <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-console</artifactId><scope>test</scope></dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>test-classpath</id>
+                <phase>process-test-classes</phase>
+                <goals><goal>build-classpath</goal></goals>
+                <configuration><outputFile>${project.build.directory}/test.classpath</outputFile></configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- A module that offers a DCS backend also makes target/plugin: its jar and all that it needs, without what the
          loader's parent shows already. The distribution takes it from there. -->
     <profile>

@@ -1,5 +1,19 @@
-# Functions of ./test that start Maven, show its progress and stop it.
+# Functions of ./test that start jobs, show their progress and stop them.
 # shellcheck shell=bash disable=SC2154 # the variables are shared with ./test
+
+# Prints a line of progress, with the time since the start.
+say() {
+    printf '[%2d:%02d] %s\n' $((SECONDS / 60)) $((SECONDS % 60)) "$1"
+    printed=$SECONDS
+}
+
+# say_if_quiet JOB...: names what is running, if nothing was printed for a while.
+say_if_quiet() {
+    local names
+    [ $((SECONDS - ${printed:-0})) -ge "${MATRIARCH_TEST_QUIET_SECONDS:-45}" ] || return 0
+    printf -v names '%s, ' "$@"
+    say "still running: ${names%, }"
+}
 
 maven() { mvn -B -Dstyle.color=never "$@" </dev/null; }
 
@@ -40,13 +54,9 @@ run_job() {
 
 # Reads Maven's output. Prints a line when a test class fails or takes at least 10 seconds, and otherwise once a minute.
 show_progress() {
-    local line printed=$SECONDS
+    local line names
     local ended='Failures: ([0-9]+), Errors: ([0-9]+), .*Time elapsed: ([0-9,]+)[.0-9]* s.* -- in .*\.([^ .]+)'
     local -A running=()
-    say() {
-        printf '[%2d:%02d] %s\n' $((SECONDS / 60)) $((SECONDS % 60)) "$1"
-        printed=$SECONDS
-    }
     # An exit code above 128 means that no line came in time.
     while IFS= read -r -t 15 line || [ $? -gt 128 ]; do
         if [[ $line =~ \]\ Running\ .*\.([^ .]+)$ ]]; then
@@ -59,9 +69,7 @@ show_progress() {
                 say "${BASH_REMATCH[4]}, ${BASH_REMATCH[3]} s"
             fi
         fi
-        if [ $((SECONDS - printed)) -ge "${MATRIARCH_TEST_QUIET_SECONDS:-45}" ]; then
-            line=${!running[*]}
-            say "still running: ${line:-the build}"
-        fi
+        names=("${!running[@]}")
+        say_if_quiet "${names[@]:-the build}"
     done
 }

@@ -69,7 +69,7 @@ run_suite_tests() {
         *) options+=(-Dtests.excluded= -Dtests.forks=1) ;;
     esac
     read -r -a own <<<"$(suite_value "$1" options)"
-    options+=("${own[@]}" "${@:2}" "${staged[@]}" "${common[@]}")
+    options+=("${own[@]}" "${@:2}" -Dtests.stage.skip=false "-Dtests.home=$home" "${common[@]}")
     if [[ $module = *integration-tests* ]]; then
         # The clusters run from the package, on its own Java runtime.
         goal=verify
@@ -102,6 +102,7 @@ run_suite() {
     fi
     started=$(date +%s)
     [ ${#problems[@]} -gt 0 ] || run_job "suite $1" "${MATRIARCH_TEST_SUITE_MINUTES:-30}" run_suite_tests "$@"
+    show_slowest
     summarize
     # A pass proves little if tests were skipped because this machine lacks a server or a privilege.
     dev/tests/skips . no-clients >/dev/null || result=incomplete

@@ -8,10 +8,16 @@ show_maven_errors() {
         head -n 40 >&2 || tail -n 10 "$1" >&2
 }
 
+# Prints the paths of the reports below the directory $1, from Surefire and from the queues, separated by NUL.
+report_files() {
+    [ ! -d "$1" ] ||
+        find "$1" -name 'TEST-*.xml' \( -path '*/surefire-reports/*' -o -path '*/target/test-logs/*' \) -print0
+}
+
 # Prints each failed test with the first lines of its error.
 show_failures() {
     # shellcheck disable=SC2016 # this is an awk program
-    find . -path '*/target/surefire-reports/TEST-*.xml' -print0 | xargs -0 -r awk '
+    report_files . | xargs -0 -r awk '
         function attribute(line, name,    text) {
             if (!match(line, " " name "=\"[^\"]*\"")) return ""
             text = substr(line, RSTART + length(name) + 3, RLENGTH - length(name) - 4)
@@ -36,9 +42,9 @@ show_failures() {
         }'
 }
 
-# Prints the totals of all reports as "PASSED FAILED SKIPPED".
+# Prints the totals of the reports below the directory $1 as "PASSED FAILED SKIPPED".
 totals() {
-    find . -path '*/target/surefire-reports/TEST-*.xml' -print0 | xargs -0 -r cat | awk '
+    report_files "$1" | xargs -0 -r cat | awk '
         function number(line, name) {
             return match(line, " " name "=\"[0-9]+\"") ? substr(line, RSTART + length(name) + 3, RLENGTH - length(name) - 4) + 0 : 0
         }
@@ -49,9 +55,10 @@ totals() {
         END { printf "%d %d %d\n", tests - failed - skipped, failed, skipped }'
 }
 
+# Only Surefire's reports have the time of a class.
 show_slowest() {
     echo "slowest test classes:"
-    find . -path '*/target/surefire-reports/TEST-*.xml' -print0 | xargs -0 -r cat | awk '
+    report_files . | xargs -0 -r cat | awk '
         function attribute(name) {
             return match($0, " " name "=\"[^\"]*\"") ? substr($0, RSTART + length(name) + 3, RLENGTH - length(name) - 4) : ""
         }

@@ -9,24 +9,20 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs {@code ./test} with a stub of Maven that writes the report of one test of postgres. */
+/** Runs {@code ./test} with stubs of Maven and JUnit, which each report the same two tests. */
 @Tag("slow")
 class TestRunnerTest {
-    private static final String MAVEN =
+    private static final String REPORT =
             """
-            echo "$*" >>calls.txt
-            case $* in
-                *spotless*) exit 0 ;;
-            esac
-            reports=postgres/target/surefire-reports
-            echo '[INFO] Running a.OneTest'
             sleep "${DURATION:-0}"
-            [ -z "${CRASH-}" ] || exit 1
+            [ -z "${CRASH-}" ] || exit "$CRASH"
             failures=0 skipped=0
             case ${OUTCOME-} in '<failure'*) failures=1 ;; '<skipped'*) skipped=1 ;; esac
-            mkdir -p $reports
-            cat >$reports/TEST-a.OneTest${MATRIARCH_TEST_PGBIN-}.xml <<END
+            mkdir -p "$1"
+            cat >"$1/TEST-a.OneTest${MATRIARCH_TEST_PGBIN-}.xml" <<END
             <testsuite name="a.OneTest" time="1" tests="2" errors="0" skipped="$skipped" failures="$failures">
               <testcase name="first" classname="a.OneTest"/>
               <testcase name="second" classname="a.OneTest">
@@ -34,8 +30,24 @@ class TestRunnerTest {
               </testcase>
             </testsuite>
             END
+            """;
+    private static final String MAVEN =
+            """
+            case $* in
+                *spotless*) exit 0 ;;
+                *-Ptest-classpath*) mkdir -p postgres/target; : >postgres/target/test.classpath; exit "${BUILD_CODE:-0}" ;;
+            esac
+            echo "$*" >>calls.txt
+            echo '[INFO] Running a.OneTest'
+            report postgres/target/surefire-reports || exit
             echo '[INFO] Tests run: 2, Failures: 0, Errors: 0, Skipped: 0, Time elapsed: 12.5 s -- in a.OneTest'
             """;
+    private static final String JUNIT =
+            """
+            echo "${*}" | sed 's/.*test-classes --//; s/ --reports-dir.*//' >>../calls.txt
+            report "${!#}"
+            """;
+    private static final String QUEUES = "dev/tests/queues.ini";
     private static final String SUITES =
             """
             [first]
@@ -64,7 +76,13 @@ class TestRunnerTest {
         tree.write("dev/tests/long-suites.ini", SUITES);
         tree.write(".gitignore", "target/\ncalls.txt\n");
         tree.script("bin/mvn", MAVEN);
-        tree.script("dev/example", "exit \"${EXAMPLE_CODE:-0}\"");
+        tree.script("bin/java", JUNIT);
+        tree.script("bin/report", REPORT);
+        tree.script("dev/example", "exit 1");
+        tree.script("dev/stage", "");
+        tree.write("pom.xml", "  <module>postgres</module>\n  <module>without-tests</module>\n");
+        tree.write("postgres/src/test/OneTest.java", "");
+        tree.write(QUEUES, "[cpu]\n[servers]\n");
         tree.script("dev/postgresql", "echo pg$1");
         tree.script("dev/lint", "exit \"${LINT_CODE:-0}\"");
         tree.script("dev/provision", "[[ -z ${MISSING-} || $* != --check*servers* ]]");
@@ -74,24 +92,70 @@ class TestRunnerTest {
 
     @Test
     void showsProgress() throws Exception {
-        Result result = tree.run("MATRIARCH_TEST_QUIET_SECONDS=0 ./test");
+        tree.setVariable("MATRIARCH_TEST_QUIET_SECONDS", "0");
+        Result result = tree.run("./test");
 
         assertThat(result.code()).as(result.output()).isZero();
         assertThat(result.output())
-                .contains("still running: OneTest", "OneTest, 12 s")
-                .endsWith("2 passed, 0 failed, 0 skipped\n");
+                .containsSubsequence(
+                        "== build",
+                        "== tests without servers",
+                        "postgres: 2 passed",
+                        "== tests on real servers",
+                        "postgres: 2 passed",
+                        "NOT RUN: the conformance suite in containers")
+                .endsWith("4 passed, 0 failed, 0 skipped\n");
+        assertThat(tree.run("./test long first").output())
+                .contains("still running: OneTest", "OneTest, 12 s");
     }
 
     @Test
-    void aFailedTestOrBuildFailsTheRun() throws Exception {
-        Result result = tree.run(FAILURE + "./test");
+    void aModuleAlsoRunsTheClassesThatTheQueueDoesNotName() throws Exception {
+        tree.write(QUEUES, "[cpu]\n[servers]\npostgres ATest BTest\npostgres CTest\n");
+
+        assertThat(tree.run("./test").lastLine()).isEqualTo("8 passed, 0 failed, 0 skipped");
+        String tags = " & !long & !slow-rule & !docker";
+        String others = "include-classname [^$]*Test --exclude-classname ";
+        assertThat(tree.run("cat calls.txt").output().lines())
+                .containsExactlyInAnyOrder(
+                        others + "(.*\\.)?() --include-tag !real" + tags,
+                        "include-classname (.*\\.)?(ATest|BTest) --include-tag real" + tags,
+                        "include-classname (.*\\.)?(CTest) --include-tag real" + tags,
+                        others + "(.*\\.)?(ATest|BTest|CTest) --include-tag real" + tags);
+    }
+
+    @Test
+    void aFailedTestFailsTheRun() throws Exception {
+        Result result = tree.run(FAILURE + "./test quick");
+
         assertThat(result.code()).isOne();
         assertThat(result.output())
-                .contains("FAILED a.OneTest.second\n    red")
+                .contains("postgres: 1 of 2 tests FAILED", "FAILED a.OneTest.second\n    red")
                 .endsWith("1 passed, 1 failed, 0 skipped\n");
+    }
 
-        assertThat(tree.run("CRASH=yes ./test").output())
-                .contains("FAILED: the Maven build did not complete", "FAILED: no test ran");
+    @Test
+    void noTestRunsAfterAFailedBuild() throws Exception {
+        Result result = tree.run("BUILD_CODE=1 ./test");
+
+        assertThat(result.code()).isOne();
+        assertThat(result.output())
+                .contains("FAILED: the build did not complete", "FAILED: no test ran");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 137})
+    void aJvmThatExitsWithoutAReportFailsTheRun(int code) throws Exception {
+        assertThat(tree.run("CRASH=" + code + " ./test quick").output())
+                .contains("FAILED: postgres did not complete");
+    }
+
+    @Test
+    void aJobIsStoppedAtItsTimeLimit() throws Exception {
+        Result result = tree.run("DURATION=600 MATRIARCH_TEST_JOB_SECONDS=1 ./test quick");
+
+        assertThat(result.code()).isOne();
+        assertThat(result.output()).contains("FAILED: postgres exceeded its limit");
     }
 
     @Test
@@ -119,9 +183,11 @@ class TestRunnerTest {
 
     @Test
     void failedJobsCountAsFailures() throws Exception {
-        assertThat(tree.run("LINT_CODE=1 EXAMPLE_CODE=1 ./test").output())
-                .contains("FAILED: format or linters", "FAILED: the Maven build")
-                .endsWith("2 passed, 2 failed, 0 skipped\n");
+        tree.write(QUEUES, "[cpu]\n[servers]\ndev/example\n");
+
+        assertThat(tree.run("LINT_CODE=1 ./test").output())
+                .contains("FAILED: format or linters", "FAILED: dev/example did not complete")
+                .endsWith("4 passed, 2 failed, 0 skipped\n");
     }
 
     @Test

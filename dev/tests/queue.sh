@@ -1,0 +1,113 @@
+# Functions of ./test that run the queues of dev/tests/queues.ini. The working directory is the root of the source tree.
+# shellcheck shell=bash disable=SC2154 # the variables are shared with ./test
+
+# All seeds are fixed, so that a new failure points to a change in the code. The long suites use new seeds.
+fixed_seeds=(-Dconformance.histories=4 -Dconformance.seed=1 -Dfaults.seed=1)
+
+test_modules() {
+    local module
+    sed -n 's|^ *<module>\(.*\)</module>$|\1|p' pom.xml | while read -r module; do
+        [ ! -d "$module/src/test" ] || echo "$module"
+    done
+}
+
+listed_jobs() { sed -n "/^\[$1\]\$/,/^\[/{/^[a-z]/p}" dev/tests/queues.ini; }
+
+# queue_jobs QUEUE: prints the listed jobs, and then each module that has no line of its own, so that no test is left out.
+queue_jobs() { { listed_jobs "$1" && test_modules; } | awk '!seen[$0]++'; }
+
+# Turns names of classes into a regular expression for their full names.
+class_pattern() {
+    local IFS='|'
+    echo "(.*\\.)?($*)"
+}
+
+# run_junit QUEUE TAGS REPORTS MODULE [CLASS...]: runs these classes, or else those that no other job of the queue names.
+# The JVM has the settings that pom.xml gives to Surefire.
+run_junit() {
+    local module=$4 version others options=() selection
+    version=$(sed -n 's|^  <version>\(.*\)</version>$|\1|p' pom.xml)
+    if [ $# -gt 4 ]; then
+        selection=(--include-classname "$(class_pattern "${@:5}")")
+    else
+        read -r -a others <<<"$(listed_jobs "$1" | sed -n "s|^$module ||p" | paste -s -d ' ')"
+        selection=(--include-classname '[^$]*Test' --exclude-classname "$(class_pattern "${others[@]}")")
+    fi
+    [ "$module" != integration-tests ] || options+=("-Dmatriarch.home=$home")
+    cd "$module" || return
+    exec "${JAVA_HOME:+$JAVA_HOME/bin/}java" -ea -Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 "-Djava.io.tmpdir=$scratch" \
+        "-Dconformance.commit=$commit" "-Dconformance.plugin.version=$version" "-Dconformance.kit.version=$version" \
+        "${fixed_seeds[@]}" "${options[@]}" \
+        -cp "$PWD/target/test-classes:$PWD/target/classes:$(<target/test.classpath)" \
+        org.junit.platform.console.ConsoleLauncher execute --disable-banner --disable-ansi-colors --details=summary \
+        --config junit.jupiter.execution.timeout.testable.method.default=10m \
+        --config junit.jupiter.extensions.autodetection.enabled=true \
+        --scan-classpath "$PWD/target/test-classes" "${selection[@]}" --include-tag "$2" --reports-dir "$3"
+}
+
+run_example() {
+    dev/example -DexcludedGroups=slow-rule "${fixed_seeds[@]}" "${common[@]}"
+}
+
+# The directory for the output and the reports of a job: job_directory QUEUE JOB
+job_directory() {
+    local module class
+    read -r module class _ <<<"$2"
+    echo "$logs/$1/${module//\//-}${class:+-$class}"
+}
+
+# start_queued_job QUEUE TAGS JOB: sets $job, as start_job does.
+start_queued_job() {
+    local directory words
+    directory=$(job_directory "$1" "$3")
+    read -r -a words <<<"$3"
+    mkdir -p "$directory"
+    if [ "$3" = dev/example ]; then
+        start_job "$directory/output.log" run_example
+    else
+        start_job "$directory/output.log" run_junit "$1" "$2" "$directory" "${words[@]}"
+    fi
+}
+
+# report_job QUEUE JOB EXIT_CODE SECONDS: prints the result. A job that ends without reporting its tests is a problem.
+report_job() {
+    local directory reports passed failed skipped
+    directory=$(job_directory "$1" "$2")
+    reports=$directory
+    [ "$2" != dev/example ] || reports=target/example
+    read -r passed failed skipped < <(totals "$reports")
+    if [ "$failed" -gt 0 ]; then
+        say "$2: $failed of $((passed + failed)) tests FAILED, $4 s"
+    elif [ "$3" -ne 0 ] || [ -z "$(report_files "$reports" | tr -d '\0')" ]; then
+        say "$2: FAILED with exit code $3 after $4 s"
+        problems+=("$2 did not complete; see $directory/output.log")
+    elif [ $((passed + skipped)) -gt 0 ]; then
+        say "$2: $passed passed, $4 s"
+    fi
+}
+
+# run_queue QUEUE SLOTS TAGS: runs the tests that match the JUnit tag expression, in this many JVMs at a time.
+run_queue() {
+    local waiting pid code limit=${MATRIARCH_TEST_JOB_SECONDS:-1200}
+    local -A running=() started=()
+    mapfile -t waiting < <(queue_jobs "$1")
+    while [ $((${#waiting[@]} + ${#running[@]})) -gt 0 ]; do
+        while [ ${#waiting[@]} -gt 0 ] && [ ${#running[@]} -lt "$2" ]; do
+            start_queued_job "$1" "$3" "${waiting[0]}"
+            running[$job]=${waiting[0]} started[$job]=$SECONDS waiting=("${waiting[@]:1}")
+        done
+        sleep 0.2
+        for pid in "${!running[@]}"; do
+            if kill -0 "$pid" 2>/dev/null; then
+                [ $((SECONDS - ${started[$pid]})) -ge "$limit" ] || continue
+                problems+=("${running[$pid]} exceeded its limit of $limit s and was stopped")
+                stop_jobs "$pid"
+            fi
+            code=0
+            wait "$pid" || code=$?
+            report_job "$1" "${running[$pid]}" $code $((SECONDS - ${started[$pid]}))
+            unset 'running[$pid]'
+        done
+        [ ${#running[@]} -eq 0 ] || say_if_quiet "${running[@]}"
+    done
+}
