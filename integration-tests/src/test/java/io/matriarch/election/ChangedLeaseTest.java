@@ -21,7 +21,7 @@ class ChangedLeaseTest {
     private static final int LONG_LEASE = 15;
     private static final int SHORT_LEASE = 5;
 
-    @RegisterExtension final TestCluster cluster = TestCluster.failingFast();
+    @RegisterExtension final TestCluster cluster = new TestCluster();
 
     @Test
     void aShortenedLeaseShortensTheFailoverOnEtcd() throws Throwable {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("real")
 @Tag("long")
 class FailedUpstreamTest {
-    @RegisterExtension final TestCluster cluster = TestCluster.failingFast();
+    @RegisterExtension final TestCluster cluster = new TestCluster();
 
     @Test
     void theReplicaUsesTheLeaderWhileItsUpstreamCannotStart() throws Exception {

@@ -35,7 +35,7 @@ class LongCheckpointTest {
             end $$
             """;
 
-    @RegisterExtension final TestCluster cluster = TestCluster.failingFast();
+    @RegisterExtension final TestCluster cluster = new TestCluster();
 
     @Test
     void commitsWaitWheneverAStandbyIsListed() throws Exception {

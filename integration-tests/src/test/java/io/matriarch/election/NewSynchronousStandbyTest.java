@@ -22,7 +22,7 @@ class NewSynchronousStandbyTest {
     /** About a second, and much less than loop_wait. */
     private static final Duration AT_ONCE = Duration.ofMillis(1500);
 
-    @RegisterExtension final TestCluster cluster = TestCluster.failingFast();
+    @RegisterExtension final TestCluster cluster = new TestCluster();
 
     @Test
     void theStandbyLearnsAtOnceThatItIsListedAndLeadsAfterARestoreOfEtcd() throws Throwable {

@@ -29,6 +29,11 @@ public final class Node {
     private static final HttpClient HTTP =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
+    /** Short, because tests also poll daemons that they have frozen. */
+    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(10);
+
+    private static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(2);
+
     private final Lab lab;
     private final LabMember member;
 
@@ -239,7 +244,7 @@ public final class Node {
             throws IOException, InterruptedException {
         return HTTP.send(
                 HttpRequest.newBuilder(url(path))
-                        .timeout(Duration.ofSeconds(10))
+                        .timeout(method.equals("GET") ? STATUS_TIMEOUT : COMMAND_TIMEOUT)
                         .method(method, HttpRequest.BodyPublishers.ofString(body))
                         .build(),
                 HttpResponse.BodyHandlers.ofString());

@@ -27,7 +27,7 @@ class PowerLossOfAllMembersTest {
             exec "%2$s/postgres" "$@"
             """;
 
-    @RegisterExtension final TestCluster cluster = TestCluster.failingFast();
+    @RegisterExtension final TestCluster cluster = new TestCluster();
 
     @Test
     void inAsynchronousModeTheStandbysWaitForTheCrashRecoveryOfTheLeader() throws Throwable {

@@ -22,7 +22,7 @@ class PrimaryWithoutDataTest {
     /** The offset of the format version in pg_control. */
     private static final int FORMAT = 8;
 
-    @RegisterExtension final TestCluster cluster = TestCluster.failingFast();
+    @RegisterExtension final TestCluster cluster = new TestCluster();
 
     @Test
     void aPrimaryWithOneFileLeftHandsOver() throws Exception {

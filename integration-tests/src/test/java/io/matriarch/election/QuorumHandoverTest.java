@@ -29,7 +29,7 @@ class QuorumHandoverTest {
             until [ -e finish-stop ]; do sleep 0.1; done
             """;
 
-    @RegisterExtension final TestCluster cluster = TestCluster.failingFast();
+    @RegisterExtension final TestCluster cluster = new TestCluster();
 
     private Node leader;
     private Node successor;

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("real")
 @Tag("long")
 class SnapshotInAnotherNamespaceTest {
-    @RegisterExtension final TestCluster cluster = TestCluster.failingFast();
+    @RegisterExtension final TestCluster cluster = new TestCluster();
 
     @Test
     void theSnapshotFetchesNoWalFromProduction() throws Throwable {

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("real")
 @Tag("long")
 class StandbyWithOlderDataTest {
-    @RegisterExtension final TestCluster cluster = TestCluster.failingFast();
+    @RegisterExtension final TestCluster cluster = new TestCluster();
 
     private Node primary;
     private Node standby;

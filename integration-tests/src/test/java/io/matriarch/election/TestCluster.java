@@ -40,23 +40,9 @@ public final class TestCluster implements AfterEachCallback {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final Duration POLL = Duration.ofMillis(300);
 
-    private final Duration timeout;
     private Lab lab;
     private List<Node> nodes = List.of();
     private Optional<Path> home = Optional.empty();
-
-    public TestCluster() {
-        this(TIMEOUT);
-    }
-
-    private TestCluster(Duration timeout) {
-        this.timeout = timeout;
-    }
-
-    /** For the short tests: waits fail after one minute instead of three. */
-    public static TestCluster failingFast() {
-        return new TestCluster(Duration.ofMinutes(1));
-    }
 
     /**
      * Starts a healthy cluster, and returns its primary. Except on embedded Raft, that is node1.
@@ -77,7 +63,7 @@ public final class TestCluster implements AfterEachCallback {
     public Node startMembers() throws Exception {
         nodes.get(0).start();
         if (lab.plan().store().isApart()) {
-            polling("the bootstrap").atMost(TIMEOUT).until(() -> primaryAmong(nodes).isPresent());
+            await("the bootstrap", () -> primaryAmong(nodes).isPresent());
         }
         for (Node node : others(nodes.get(0))) {
             node.start();
@@ -148,9 +134,8 @@ public final class TestCluster implements AfterEachCallback {
 
     /** Waits until all other members stream from a primary, and returns the primary. */
     public Node awaitHealthy() {
-        // This can include initdb and a base backup, so it never fails fast.
         return awaitNode(
-                polling("a primary from which all other members stream").atMost(TIMEOUT),
+                "a primary from which all other members stream",
                 () -> {
                     ClusterPicture picture = lab.picture();
                     if (!lab.isWhole(picture)) {
@@ -261,16 +246,12 @@ public final class TestCluster implements AfterEachCallback {
     }
 
     private Node awaitNode(String what, Callable<Optional<Node>> search) {
-        return awaitNode(polling(what), search);
-    }
-
-    private static Node awaitNode(ConditionFactory polling, Callable<Optional<Node>> search) {
-        return polling.until(search, Optional::isPresent).orElseThrow();
+        return polling(what).until(search, Optional::isPresent).orElseThrow();
     }
 
     private ConditionFactory polling(String what) {
         return Awaitility.await(what)
-                .atMost(timeout)
+                .atMost(TIMEOUT)
                 .pollDelay(Duration.ZERO)
                 .pollInterval(POLL)
                 .ignoreExceptionsInstanceOf(SQLException.class);

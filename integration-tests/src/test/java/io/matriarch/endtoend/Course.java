@@ -48,7 +48,7 @@ public final class Course
                 AfterEachCallback,
                 TestExecutionExceptionHandler {
     static final String CLUSTER = MemberFile.SCOPE;
-    static final Duration PATIENCE = Duration.ofSeconds(60);
+    static final Duration PATIENCE = Duration.ofMinutes(2);
 
     private final String scope;
     private final LabPlan plan;

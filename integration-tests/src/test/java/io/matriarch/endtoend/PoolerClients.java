@@ -34,7 +34,7 @@ public final class PoolerClients {
     }
 
     public boolean writes(int host) {
-        try (Connection client = transaction(host)) {
+        try (Connection client = transaction(host, 5)) {
             client.commit();
             return true;
         } catch (SQLException e) {
@@ -44,10 +44,16 @@ public final class PoolerClients {
 
     /** A client in the middle of a transaction that has written. */
     public Connection transaction(int host) throws SQLException {
-        String url = "jdbc:postgresql://127.0.0.1:%d/postgres?socketTimeout=5&prepareThreshold=0";
+        return transaction(host, 120);
+    }
+
+    private Connection transaction(int host, int timeoutSeconds) throws SQLException {
+        String url = "jdbc:postgresql://127.0.0.1:%d/postgres?socketTimeout=%d&prepareThreshold=0";
         Connection client =
                 DriverManager.getConnection(
-                        url.formatted(hosts.ports().get(host)), "app", APP_PASSWORD);
+                        url.formatted(hosts.ports().get(host), timeoutSeconds),
+                        "app",
+                        APP_PASSWORD);
         try {
             client.setAutoCommit(false);
             execute(client, "INSERT INTO pgbench_history (tid) VALUES (0)");

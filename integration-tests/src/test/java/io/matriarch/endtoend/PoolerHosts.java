@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * PgBouncers, set up by the commands of docs/poolers.md. Only paths, addresses and {@code
@@ -57,8 +58,8 @@ public final class PoolerHosts {
         return lab.directory().resolve("pooler" + host).resolve(name);
     }
 
-    /** Steps 1 to 4. */
-    public void setUp() throws Exception {
+    /** Steps 1 to 4. The settings are added to the section {@code poolers}. */
+    public void setUp(String... poolerSettings) throws Exception {
         List<Manual.Block> steps = Manual.chapter(PAGE, "Set up");
         for (int host = 0; host < ports.size(); host++) {
             Account.choose().own(Files.createDirectory(file(host, "")));
@@ -72,9 +73,13 @@ public final class PoolerHosts {
                 ports.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(", "));
         String section =
                 Manual.chapter(PAGE, "")
-                        .get(0)
-                        .text()
-                        .replace("192.168.1.21:6432, 192.168.1.22:6432", addresses);
+                                .get(0)
+                                .text()
+                                .replace("192.168.1.21:6432, 192.168.1.22:6432", addresses)
+                                .stripTrailing()
+                        + Stream.of(poolerSettings)
+                                .map(setting -> "\n  " + setting)
+                                .collect(Collectors.joining("", "", "\n"));
         for (LabMember member : lab.members()) {
             Path file = lab.directory().resolve(member.name() + ".yml");
             Files.writeString(file, "\n" + Manual.local(section), StandardOpenOption.APPEND);

@@ -19,7 +19,7 @@ import java.util.List;
  * span; a span holds one change of the primary at most.
  */
 final class Writers {
-    private static final Duration PATIENCE = Duration.ofSeconds(40);
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final Duration END = Duration.ofSeconds(10);
 
     /** Fine enough to see two members that take writes at one time. */

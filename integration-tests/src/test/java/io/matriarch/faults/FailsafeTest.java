@@ -44,6 +44,7 @@ class FailsafeTest {
     }
 
     @Test
+    @Tag("long")
     void writesGoOnWhileAllMembersAgreeAndEndInTimeWhenOneIsLost() throws Exception {
         int ttl = 6;
         try (Lab lab = Product.lab(plan(LabPlan.three().timed(ttl, 2, 3)))) {

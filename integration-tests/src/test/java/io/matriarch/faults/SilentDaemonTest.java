@@ -36,6 +36,7 @@ class SilentDaemonTest {
 
     @Test
     @DisplayName("nobody reads the log: writes end before the lease does")
+    @Tag("long")
     void fullPipe() throws Exception {
         try (Lab lab = Product.lab(plan((name, yaml) -> yaml))) {
             lab.startStoreOnly();

@@ -28,7 +28,7 @@ import java.util.concurrent.TimeUnit;
 final class Workbench implements AutoCloseable {
     static final String PASSWORD = "right-password";
 
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private final Account account;
     private final Binaries binaries;

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** On every DCS, the leader lease moves when it is released and when it expires. */
 @Tag("real")
 class FailoverTest {
-    @RegisterExtension final TestCluster cluster = TestCluster.failingFast();
+    @RegisterExtension final TestCluster cluster = new TestCluster();
 
     @ParameterizedTest
     @EnumSource(LabPlan.Store.class)

@@ -32,8 +32,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("real")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class OperationsTest {
-    @RegisterExtension
-    static final HealthCluster SHARED = new HealthCluster(TestCluster.failingFast());
+    @RegisterExtension static final HealthCluster SHARED = new HealthCluster();
 
     private final TestCluster cluster = SHARED.members();
     private Node primary;

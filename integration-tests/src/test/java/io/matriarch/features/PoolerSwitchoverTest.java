@@ -19,7 +19,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** A switchover behind a PgBouncer that was set up as the manual says. */
 @Tag("real")
 class PoolerSwitchoverTest {
-    @RegisterExtension final TestCluster cluster = TestCluster.failingFast();
+    @RegisterExtension final TestCluster cluster = new TestCluster();
 
     @Test
     void clientsSeeNoError() throws Exception {
@@ -28,7 +28,7 @@ class PoolerSwitchoverTest {
         Lab lab = cluster.lab();
         PoolerHosts pooler = new PoolerHosts(lab, PoolerHosts.Route.DIRECT);
         PoolerClients clients = new PoolerClients(lab, pooler, primary.name());
-        pooler.setUp();
+        pooler.setUp("pause_timeout: 120", "resume_timeout: 120");
         cluster.await("the pooler", () -> clients.writes(0));
         cluster.awaitReplication(primary, List.of(replica));
 

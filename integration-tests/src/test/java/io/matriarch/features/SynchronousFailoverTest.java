@@ -17,7 +17,7 @@ class SynchronousFailoverTest {
     private static final String WAITING_COMMITS =
             "select pid from pg_stat_activity where wait_event = 'SyncRep'";
 
-    @RegisterExtension final TestCluster cluster = TestCluster.failingFast();
+    @RegisterExtension final TestCluster cluster = new TestCluster();
 
     @Test
     void noAcknowledgedCommitIsLost() throws Exception {

@@ -13,8 +13,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** A major upgrade of a primary, a standby and a spare, while a client commits. */
 @Tag("real")
 class UpgradeTest {
-    private final TestCluster cluster = TestCluster.failingFast();
-    @RegisterExtension final UpgradeLab lab = new UpgradeLab(cluster);
+    @RegisterExtension final UpgradeLab lab = new UpgradeLab();
+    private final TestCluster cluster = lab.cluster;
 
     @Test
     void upgrades15To17WithoutDataLossOrBaseBackup() throws Exception {

@@ -35,17 +35,9 @@ public final class HealthCluster implements AfterEachCallback, AfterAllCallback 
     private static final int DISK_MEGABYTES = 500;
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    private final TestCluster cluster;
+    private final TestCluster cluster = new TestCluster();
     private final Map<String, FrozenDisk> dataDisks = new HashMap<>();
     private final Map<String, FrozenDisk> walDisks = new HashMap<>();
-
-    HealthCluster() {
-        this(new TestCluster());
-    }
-
-    public HealthCluster(TestCluster cluster) {
-        this.cluster = cluster;
-    }
 
     static LabPlan plan(Store store, String mode) {
         return Plans.withDynamic(

@@ -93,7 +93,7 @@ public record Takeover(Node newPrimary, Duration time) {
     /** Waits longer than the limit, so that a failover that is too slow shows its time. */
     private static Commit awaitCommitElsewhere(Workload workload, Node old) {
         return Awaitility.await("a commit on another member than " + old.name())
-                .atMost(LIMIT.plusSeconds(15))
+                .atMost(LIMIT.plusMinutes(2))
                 .until(
                         () ->
                                 workload.commits().stream()

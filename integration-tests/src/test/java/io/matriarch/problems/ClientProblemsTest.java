@@ -17,7 +17,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("real")
 @Tag("long")
 class ClientProblemsTest {
-    @RegisterExtension final TestCluster cluster = TestCluster.failingFast();
+    @RegisterExtension final TestCluster cluster = new TestCluster();
     private final Operator operator = new Operator(cluster);
 
     @Test

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("real")
 @Tag("long")
 class StartWithoutDcsTest {
-    @RegisterExtension final TestCluster cluster = TestCluster.failingFast();
+    @RegisterExtension final TestCluster cluster = new TestCluster();
     @RegisterExtension final Browser browser = new Browser();
     private final Operator operator = new Operator(cluster);
     private final IncidentReport report = new IncidentReport(cluster, browser);

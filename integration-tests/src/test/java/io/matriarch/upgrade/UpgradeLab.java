@@ -60,7 +60,7 @@ public final class UpgradeLab implements AfterEachCallback {
                 || (select string_agg(s::text, '' order by i) from spaced s) || lo_get(4711)::text)
             """;
 
-    public final TestCluster cluster;
+    public final TestCluster cluster = new TestCluster();
     private final List<Thread> writers = new ArrayList<>();
     private final Set<Long> acknowledged = ConcurrentHashMap.newKeySet();
     private final AtomicLong ids = new AtomicLong();
@@ -68,14 +68,6 @@ public final class UpgradeLab implements AfterEachCallback {
     private int commands;
     private int members = 3;
     private ThrowingRunnable beforeStart = () -> {};
-
-    public UpgradeLab() {
-        this(new TestCluster());
-    }
-
-    public UpgradeLab(TestCluster cluster) {
-        this.cluster = cluster;
-    }
 
     /** Skips the test if the version is missing. Without this check, the test would download it. */
     public static void assumeInstalled(int major) throws IOException, InterruptedException {
