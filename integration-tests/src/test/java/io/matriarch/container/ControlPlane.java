@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.matriarch.conformance.server.ProcessFreezer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -103,12 +104,12 @@ final class ControlPlane implements AutoCloseable {
     }
 
     /** Suspends the API server until {@link #resume}. Requests hang meanwhile. */
-    void suspend() throws IOException, InterruptedException {
-        Command.run("kill", "-STOP", Long.toString(apiServer.pid())).checked();
+    void suspend() {
+        ProcessFreezer.freeze(apiServer.pid());
     }
 
     void resume() throws IOException, InterruptedException {
-        Command.run("kill", "-CONT", Long.toString(apiServer.pid())).checked();
+        ProcessFreezer.thaw(apiServer.pid());
         awaitReady();
     }
 

@@ -6,15 +6,14 @@ import static org.assertj.core.api.Assertions.within;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.matriarch.conformance.server.ProcessFreezer;
 import io.matriarch.lab.LabPlan;
-import io.matriarch.lab.Signals;
 import java.sql.Connection;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -121,18 +120,10 @@ class OutageInJournalTest {
         return last;
     }
 
-    private void freeze(long... parents) throws Exception {
+    private void freeze(long... parents) {
         for (long pid : parents) {
-            ProcessHandle parent = ProcessHandle.of(pid).orElseThrow();
-            Signals.freeze(pid);
-            frozen.add(parent);
-            // A stopped parent neither starts nor reaps children, so the list is stable.
-            List<ProcessHandle> children = parent.children().toList();
-            frozen.addAll(children);
-            // One command, so that the commits end at a known time on a busy machine.
-            Stream<String> pids = children.stream().map(child -> Long.toString(child.pid()));
-            Stream<String> kill = Stream.of("sh", "-c", "kill -STOP \"$@\"", "sh");
-            Shell.run(Stream.concat(kill, pids).toArray(String[]::new));
+            frozen.add(ProcessHandle.of(pid).orElseThrow());
+            frozen.addAll(ProcessFreezer.freezeWithChildren(pid));
         }
     }
 

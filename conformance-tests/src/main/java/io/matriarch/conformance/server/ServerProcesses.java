@@ -3,7 +3,6 @@ package io.matriarch.conformance.server;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,7 +24,6 @@ import java.util.stream.Stream;
  */
 public final class ServerProcesses implements AutoCloseable {
     private static final int END_OF_LOG = 2_000;
-    private static final Duration FREEZE_TIMEOUT = Duration.ofSeconds(30);
 
     /** How a server is started. */
     public interface Launch {
@@ -139,39 +137,14 @@ public final class ServerProcesses implements AutoCloseable {
         }
     }
 
-    /**
-     * Stops a server with SIGSTOP; its connections stay open. On Linux, this waits until all of its
-     * threads have stopped, because on a busy machine they can still serve requests for a while.
-     */
+    /** Freezes a server with {@link ProcessFreezer#freeze}; its connections stay open. */
     public void freeze(int server) {
-        signal("-STOP", server);
-        File threads = new File("/proc/" + processes.get(server).pid() + "/task");
-        await(server, "frozen", FREEZE_TIMEOUT, () -> haveStopped(threads));
-    }
-
-    private static boolean haveStopped(File threads) {
-        File[] listed = threads.listFiles();
-        return listed == null || Stream.of(listed).allMatch(ServerProcesses::hasStopped);
-    }
-
-    private static boolean hasStopped(File thread) {
-        try {
-            Path file = thread.toPath().resolve("stat");
-            String stat = Files.readString(file, StandardCharsets.ISO_8859_1);
-            // The state follows the name: stopped, stopped by a tracer, zombie or dead.
-            return "TtZX".indexOf(stat.charAt(stat.lastIndexOf(')') + 2)) >= 0;
-        } catch (IOException e) {
-            return false; // the thread has just ended, and the next listing omits it
-        }
+        ProcessFreezer.freeze(processes.get(server).pid());
     }
 
     /** Lets a frozen server go on. */
     public void thaw(int server) {
-        signal("-CONT", server);
-    }
-
-    private void signal(String signal, int server) {
-        Programs.run(List.of("kill", signal, Long.toString(processes.get(server).pid())));
+        ProcessFreezer.thaw(processes.get(server).pid());
     }
 
     private Path logFile(int server) {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -69,18 +68,6 @@ class ServerProcessesTest {
             }
         } finally {
             run.destroyForcibly();
-        }
-    }
-
-    /** On a busy machine, a process with a low priority handles SIGSTOP late. */
-    @Test
-    void aServerHasStoppedWhenFreezeReturns() throws IOException {
-        List<String> command = List.of("nice", "-n", "19", "sleep", "600");
-        try (ServerProcesses servers = new ServerProcesses("frozen", (server, home) -> command)) {
-            servers.start(0);
-            servers.freeze(0);
-            assertThat(Files.readString(Path.of("/proc/" + servers.process(0).pid() + "/status")))
-                    .contains("T (stopped)");
         }
     }
 

@@ -3,7 +3,7 @@ package io.matriarch.dcs.etcd;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.matriarch.conformance.server.LoopbackPorts;
-import io.matriarch.conformance.server.Programs;
+import io.matriarch.conformance.server.ProcessFreezer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -107,15 +107,11 @@ final class DnsServer implements AutoCloseable {
     }
 
     void freeze() {
-        signal("-STOP");
+        ProcessFreezer.freeze(process.orElseThrow().pid());
     }
 
     void thaw() {
-        signal("-CONT");
-    }
-
-    private void signal(String signal) {
-        Programs.run(List.of("kill", signal, Long.toString(process.orElseThrow().pid())));
+        ProcessFreezer.thaw(process.orElseThrow().pid());
     }
 
     @Override

@@ -3,6 +3,7 @@ package com.example.matriarch.sql;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.matriarch.conformance.server.LoopbackPorts;
+import io.matriarch.conformance.server.ProcessFreezer;
 import io.matriarch.spi.Section;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -116,22 +117,16 @@ final class ScratchServer {
         asServer("pg_ctl", all.toArray(String[]::new));
     }
 
-    /** To the postmaster first, so that it starts no further process, and then to its children. */
-    void signal(String name) {
+    long postmaster() {
         try {
-            long pid = Long.parseLong(Files.readAllLines(data.resolve("postmaster.pid")).get(0));
-            run(List.of("kill", name, Long.toString(pid)));
-            // A child that ended meanwhile needs no signal.
-            ProcessHandle.of(pid).stream()
-                    .flatMap(ProcessHandle::children)
-                    .forEach(child -> exitCode(List.of("kill", name, "" + child.pid())));
+            return Long.parseLong(Files.readAllLines(data.resolve("postmaster.pid")).get(0));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
     private void remove() {
-        signal("-CONT");
+        ProcessFreezer.thawWithChildren(postmaster());
         stop();
         exitCode(List.of("rm", "-rf", data.getParent().toString()));
     }

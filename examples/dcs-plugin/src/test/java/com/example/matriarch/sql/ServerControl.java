@@ -2,6 +2,7 @@ package com.example.matriarch.sql;
 
 import io.matriarch.conformance.Link;
 import io.matriarch.conformance.StoreControl;
+import io.matriarch.conformance.server.ProcessFreezer;
 import io.matriarch.spi.Scope;
 import io.matriarch.spi.Section;
 import java.util.EnumSet;
@@ -35,12 +36,12 @@ final class ServerControl implements StoreControl {
 
     @Override
     public void freeze() {
-        server.signal("-STOP");
+        ProcessFreezer.freezeWithChildren(server.postmaster());
     }
 
     @Override
     public void thaw() {
-        server.signal("-CONT");
+        ProcessFreezer.thawWithChildren(server.postmaster());
     }
 
     @Override
