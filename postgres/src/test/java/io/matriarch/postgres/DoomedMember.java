@@ -6,7 +6,9 @@ import io.matriarch.engine.port.Upstream;
 import io.matriarch.postgres.bootstrap.RestoreTest;
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -18,6 +20,16 @@ public final class DoomedMember {
     public static Process bootstraps(Path base, String name, String postBootstrap)
             throws IOException {
         return start(List.of(base.toString(), name, "", postBootstrap));
+    }
+
+    /** Its initdb fills the data directory, and then does not exit. */
+    public static Process hangsInInitdb(Path base, String name) throws IOException {
+        Path initdb = base.resolve("hanging-initdb");
+        Files.writeString(
+                initdb,
+                "#!/bin/sh\n'%s' \"$@\" && exec sleep 120\n".formatted(CachedInitdb.program()));
+        Files.setPosixFilePermissions(initdb, PosixFilePermissions.fromString("rwxr-xr-x"));
+        return start(initdb.toString(), List.of(base.toString(), name, "", ""));
     }
 
     /** Up to the restore point {@code before}. */
@@ -34,8 +46,14 @@ public final class DoomedMember {
     }
 
     private static Process start(List<String> arguments) throws IOException {
+        return start(CachedInitdb.program(), arguments);
+    }
+
+    private static Process start(String initdb, List<String> arguments) throws IOException {
         List<String> words = new ArrayList<>();
         words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        words.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
+        words.add("-D" + CachedInitdb.PROPERTY + "=" + initdb);
         words.addAll(List.of("-cp", System.getProperty("java.class.path")));
         words.add(DoomedMember.class.getName());
         words.addAll(arguments);

@@ -30,6 +30,7 @@ import io.matriarch.postgres.server.PostmasterFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
@@ -56,6 +57,7 @@ import java.util.stream.IntStream;
 /** One real member in a scratch directory, driven as the engine would. */
 public final class Node implements AutoCloseable {
     private static final Path PACKAGED = Path.of("/usr/lib/postgresql");
+    private static final Duration STATUS_QUERY_TIMEOUT = Duration.ofSeconds(2);
 
     public static final Path GUARDIAN =
             Path.of("target", "guardian", GuardianProcess.PROGRAM).toAbsolutePath();
@@ -125,7 +127,7 @@ public final class Node implements AutoCloseable {
     public Duration startTimeout = Duration.ofSeconds(60);
     public Map<String, String> recoveryConf = Map.of();
 
-    /** Programs that take the place of PostgreSQL's, by name. */
+    /** Programs that replace PostgreSQL's, by name. The default initdb is {@link CachedInitdb}. */
     public Map<String, String> programs = Map.of();
 
     public List<String> copyOptions = List.of("--checkpoint=fast", "--no-sync");
@@ -175,7 +177,7 @@ public final class Node implements AutoCloseable {
                 name,
                 "demo",
                 document -> effective.apply(document),
-                () -> Optional.of(bootstrap()),
+                () -> Optional.of(bootstrapConfig()),
                 prefix,
                 Optional.of(home.resolve("server.log")),
                 Optional.of(GUARDIAN),
@@ -215,7 +217,7 @@ public final class Node implements AutoCloseable {
         return home.resolve("data");
     }
 
-    private BootstrapConfig bootstrap() {
+    private BootstrapConfig bootstrapConfig() {
         return new BootstrapConfig(
                 Map.of(),
                 method.isEmpty() ? "initdb" : "pitr",
@@ -227,6 +229,8 @@ public final class Node implements AutoCloseable {
 
     public PostgresConfig config() {
         HostPort address = new HostPort(List.of("127.0.0.1"), listen);
+        Map<String, String> binNames = new HashMap<>(programs);
+        binNames.putIfAbsent("initdb", CachedInitdb.program());
         return new PostgresConfig(
                 address,
                 new HostPort(List.of(connectHost), listen),
@@ -235,7 +239,7 @@ public final class Node implements AutoCloseable {
                 data().toString(),
                 "postgresql",
                 binaries().toString(),
-                programs,
+                binNames,
                 database,
                 home.resolve("pgpass").toString(),
                 new Credentials(Map.of("username", "postgres", "password", "it's \\secret")),
@@ -270,7 +274,7 @@ public final class Node implements AutoCloseable {
     }
 
     public ActionResult run(PostgresAction action) {
-        return begin(action).orTimeout(60, TimeUnit.SECONDS).join();
+        return begin(action).orTimeout(2, TimeUnit.MINUTES).join();
     }
 
     public String serverLog() {
@@ -311,10 +315,32 @@ public final class Node implements AutoCloseable {
                 .isInstanceOf(ActionResult.Succeeded.class);
     }
 
+    /** Bootstraps a primary whose logins are cheap; see {@link FastScram}. */
+    public void bootstrap() {
+        mustRun(new PostgresAction.Bootstrap());
+        PostgresConfig config = effective.apply(Map.of());
+        try {
+            sql(
+                    FastScram.alterRole(config.superuser())
+                            + FastScram.alterRole(config.replication()));
+        } catch (SQLException | GeneralSecurityException e) {
+            throw new IllegalStateException("could not set the passwords of " + name, e);
+        }
+    }
+
+    /** Observes again if the status query may have timed out because the machine stalled. */
     public LocalState observe() {
+        long start = System.nanoTime();
+        LocalState state = observeOnce();
+        boolean slow = System.nanoTime() - start >= STATUS_QUERY_TIMEOUT.toNanos();
+        return slow && state.status().isEmpty() ? observeOnce() : state;
+    }
+
+    /** For a server that is not expected to respond. */
+    public LocalState observeOnce() {
         CompletableFuture<LocalState> state = new CompletableFuture<>();
         postgres.observe(state::complete);
-        return state.orTimeout(15, TimeUnit.SECONDS).join();
+        return state.orTimeout(60, TimeUnit.SECONDS).join();
     }
 
     public String url() {
@@ -391,7 +417,7 @@ public final class Node implements AutoCloseable {
                 io.matriarch.engine.port.StopMode.KILL,
                 Duration.ofSeconds(5),
                 () -> done.complete(null));
-        done.orTimeout(20, TimeUnit.SECONDS).join();
+        done.orTimeout(60, TimeUnit.SECONDS).join();
         postgres.close();
         lane.executor.shutdownNow();
     }

@@ -20,8 +20,12 @@ public final class Standbys {
 
     private Standbys() {}
 
+    /** Polls quickly at first. A query may fail until a standby has replayed its table. */
     public static ConditionFactory eventually() {
-        return await().atMost(LIMIT).pollDelay(Duration.ZERO).ignoreException(SQLException.class);
+        return await().atMost(LIMIT)
+                .pollDelay(Duration.ZERO)
+                .pollInterval((count, last) -> Duration.ofMillis(Math.min(20L * count, 100)))
+                .ignoreExceptionsInstanceOf(SQLException.class);
     }
 
     /** Clones the primary, and streams from it without a replication slot. */

@@ -26,6 +26,7 @@ import org.slf4j.LoggerFactory;
  * rounds the shortest time counts.
  */
 @Tag("real")
+@Tag("long")
 class TimingsTest {
     private static final Logger log = LoggerFactory.getLogger(TimingsTest.class);
     private static final Duration LIMIT = Duration.ofSeconds(30);

@@ -11,7 +11,7 @@ import java.util.List;
 
 /** How often threads of this process wake up, as the kernel counts it. */
 public final class Wakes {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
+    private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final Duration WHILE = Duration.ofMillis(1500);
 
     private Wakes() {}

@@ -1,7 +1,7 @@
 package io.matriarch.postgres.bootstrap;
 
+import static io.matriarch.postgres.Standbys.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.matriarch.engine.model.PendingChange;
 import io.matriarch.engine.model.Role;
@@ -9,6 +9,7 @@ import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.StopMode;
+import io.matriarch.postgres.CachedInitdb;
 import io.matriarch.postgres.Node;
 import io.matriarch.postgres.conf.ForeignConfig;
 import io.matriarch.postgres.os.ServerProcess;
@@ -36,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("real")
 @Tag("version-dependent")
 class AdoptionTest {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
+    private static final Duration LIMIT = Duration.ofSeconds(60);
 
     /** By this the engine starts whatever is there for the first time. */
     private static final PostgresAction START =
@@ -56,8 +57,7 @@ class AdoptionTest {
         Path etc = base.resolve("etc");
         String script =
                 """
-                PATH=%4$s:$PATH
-                initdb -D %2$s -U postgres --auth-local=peer --auth-host=scram-sha-256 --no-sync
+                %4$s -U postgres --auth-local=peer --auth-host=scram-sha-256 --no-sync %2$s
                 mkdir -p %1$s/conf.d && cd %2$s && mv postgresql.conf pg_hba.conf pg_ident.conf %1$s
                 cat >>%1$s/postgresql.conf <<END
                 data_directory = '%2$s'
@@ -73,7 +73,7 @@ class AdoptionTest {
                 echo auto >%1$s/start.conf
                 echo 'postgres "-D" "%2$s" "-c" "config_file=%1$s/postgresql.conf"' >postmaster.opts
                 """
-                        .formatted(etc, node.data(), node.home, Node.binaries(), node.port);
+                        .formatted(etc, node.data(), node.home, CachedInitdb.program(), node.port);
         Files.createDirectory(etc);
         Files.setOwner(etc, Files.getOwner(node.home));
         run(node, "/bin/sh", "-ec", script);
@@ -147,7 +147,7 @@ class AdoptionTest {
                     Addresses.bySocket(node.config(), "postgres").orElseThrow();
             try (Connection client = Sql.monitor(socket);
                     Statement session = client.createStatement()) {
-                await().atMost(LIMIT).until(() -> node.run(START).succeeded());
+                eventually().until(() -> node.run(START).succeeded());
                 try (ResultSet alive = session.executeQuery("SELECT 1")) {
                     assertThat(alive.next()).as("the session of a client").isTrue();
                 }

@@ -1,7 +1,7 @@
 package io.matriarch.postgres.bootstrap;
 
+import static io.matriarch.postgres.Standbys.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.model.Role;
@@ -88,10 +88,10 @@ public class RestoreTest {
             a.mustRun(new PostgresAction.Bootstrap());
 
             isRestored(a);
-            await().atMost(LIMIT).until(() -> Files.exists(a.home.resolve("00000002.history")));
+            eventually().until(() -> Files.exists(a.home.resolve("00000002.history")));
             b.useSlots = false;
             b.mustRun(new PostgresAction.Clone(a.member(Role.PRIMARY), true, a.upstream()));
-            await().atMost(LIMIT).until(() -> b.sql(ROWS).equals("1,2"));
+            eventually().until(() -> b.sql(ROWS).equals("1,2"));
         }
     }
 
@@ -134,8 +134,10 @@ public class RestoreTest {
     void aRestoreThatFailsSaysWhyAndLeavesRoomForTheNext(String target, String command, String why)
             throws Exception {
         try (Node a = new Node(base, "a")) {
-            a.startTimeout = Duration.ofSeconds(1);
-            reopen(a);
+            if (command.startsWith("sleep")) {
+                a.startTimeout = Duration.ofMillis(200);
+                reopen(a);
+            }
             String used = command.replace("ARCHIVE", backup.archive().toString());
             a.method = method(copying(backup.bare(), a), upTo(target, used));
             ActionResult result = a.run(new PostgresAction.Bootstrap());
@@ -188,7 +190,7 @@ public class RestoreTest {
             a.method = Map.of("command", command, "stanza", "main");
             CompletableFuture<ActionResult> result = new CompletableFuture<>();
             PostgresPort.Running restore = a.begin(new PostgresAction.Bootstrap(), result);
-            await().atMost(LIMIT).until(() -> Files.exists(words) && Files.size(words) > 0);
+            eventually().until(() -> Files.exists(words) && Files.size(words) > 0);
             assertThat(words).hasContent("--scope=demo --datadir=" + a.data() + " --stanza=main\n");
             assertThat(a.observe().state()).isEqualTo(MemberState.CUSTOM_BOOTSTRAP);
 
@@ -233,15 +235,14 @@ public class RestoreTest {
         try (Node a = new Node(base, "a")) {
             a.method = method(copying(backup.bare(), a), command);
             Process doomed = DoomedMember.restores(base, "a", copying(backup.bare(), a), command);
-            ServerProcess recovering = await().atMost(LIMIT).until(() -> server(a), s -> s != null);
+            ServerProcess recovering = eventually().until(() -> server(a), s -> s != null);
             doomed.destroyForcibly().waitFor();
             assertThat(recovering.alive()).as("the server outlives the daemon").isTrue();
 
             Files.createFile(held.resolve("go"));
             reopen(a);
-            await().atMost(LIMIT).until(() -> !recovering.alive());
-            await().atMost(LIMIT)
-                    .until(() -> a.observe().dataDirectory() == LocalState.DataDirectory.EMPTY);
+            eventually().until(() -> !recovering.alive());
+            eventually().until(() -> a.observe().dataDirectory() == LocalState.DataDirectory.EMPTY);
             a.mustRun(new PostgresAction.Bootstrap());
             isRestored(a);
         }
@@ -263,10 +264,10 @@ public class RestoreTest {
         try (Node a = new Node(base, "a")) {
             a.method = method(copying(backup.bare(), a), "sleep 1000");
             CompletableFuture<ActionResult> restore = a.begin(new PostgresAction.Bootstrap());
-            ServerProcess recovering = await().atMost(LIMIT).until(() -> server(a), s -> s != null);
+            ServerProcess recovering = eventually().until(() -> server(a), s -> s != null);
             a.postgres.fence(StopMode.IMMEDIATE, Duration.ofSeconds(5), () -> {});
 
-            await().atMost(LIMIT).until(() -> !recovering.alive());
+            eventually().until(() -> !recovering.alive());
             assertThat(restore.get(LIMIT.toSeconds(), TimeUnit.SECONDS).succeeded()).isFalse();
         }
     }

@@ -1,7 +1,7 @@
 package io.matriarch.postgres.clone;
 
+import static io.matriarch.postgres.Standbys.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.matriarch.conformance.server.LoopbackPorts;
 import io.matriarch.engine.model.CopyProgress;
@@ -11,6 +11,7 @@ import io.matriarch.engine.model.Role;
 import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.PostgresAction;
+import io.matriarch.engine.port.PostgresPort;
 import io.matriarch.engine.port.Upstream;
 import io.matriarch.postgres.Node;
 import io.matriarch.postgres.os.ServerProcess;
@@ -18,7 +19,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +35,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("real")
 @Tag("version-dependent")
 class ReplicaMethodsTest {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
 
     @TempDir static Path source;
     private static Node a;
@@ -45,7 +44,7 @@ class ReplicaMethodsTest {
     @BeforeAll
     static void lead() throws IOException {
         a = new Node(source, "a");
-        a.mustRun(new PostgresAction.Bootstrap());
+        a.bootstrap();
     }
 
     @AfterAll
@@ -77,6 +76,7 @@ class ReplicaMethodsTest {
             assertThat(Files.readString(base.resolve("b/words")))
                     .startsWith("--threads=4 --flag=True --scope=demo --role=replica --datadir=")
                     .doesNotContain("matriarch$");
+            assertThat(b.observe().copy()).isEmpty();
             assertThat(b.observe().dataDirectory()).isEqualTo(LocalState.DataDirectory.PRESENT);
         }
     }
@@ -99,20 +99,20 @@ class ReplicaMethodsTest {
                             "--tablespace-mapping=" + ofA + "=" + ofB);
             b.reopen();
             CompletableFuture<ActionResult> copying = b.begin(copy());
-            await().atMost(LIMIT).until(() -> Files.exists(b.data().resolve("base")));
+            eventually().until(() -> Files.exists(b.data().resolve("base")));
             a.sql(
                     "SELECT pg_terminate_backend(pid) FROM pg_stat_replication"
                             + " WHERE state = 'backup'");
             assertThat(copying.get(60, TimeUnit.SECONDS))
                     .isInstanceOf(ActionResult.Succeeded.class);
-            await().atMost(LIMIT).until(() -> b.sql("SELECT count(*) FROM t").equals("9"));
+            eventually().until(() -> b.sql("SELECT count(*) FROM t").equals("9"));
             assertThat(b.data().resolve("pg_wal").toRealPath())
                     .isEqualTo(b.home.resolve("wal").toRealPath());
 
             b.copyOptions = b.copyOptions.stream().filter(o -> !o.startsWith("--max")).toList();
             b.reopen();
             b.mustRun(again());
-            await().atMost(LIMIT).until(() -> b.sql("SELECT count(*) FROM t").equals("9"));
+            eventually().until(() -> b.sql("SELECT count(*) FROM t").equals("9"));
         } finally {
             // The members of the other tests have nowhere to put it.
             a.sql("DROP TABLE t");
@@ -239,7 +239,7 @@ class ReplicaMethodsTest {
                     "restore", Map.of("command", script("restore", restore), "no_leader", 1));
             b.reopen();
             b.mustRun(new PostgresAction.CloneFromBackup());
-            await().atMost(LIMIT).until(() -> b.sql("SELECT count(*) FROM told").equals("9"));
+            eventually().until(() -> b.sql("SELECT count(*) FROM told").equals("9"));
             assertThat(b.sql("SELECT pg_is_in_recovery()")).isEqualTo("t");
             assertThat(b.observe().upstream()).isEmpty();
             assertThat(Files.readString(b.home.resolve("words")).strip())
@@ -252,11 +252,12 @@ class ReplicaMethodsTest {
     void aCopyShowsHowFarItIs() throws Exception {
         try (Node b = new Node(base, "b")) {
             b.useSlots = false;
-            b.copyOptions = List.of("--checkpoint=fast", "--no-sync", "--max-rate=4M");
+            b.copyOptions = List.of("--checkpoint=fast", "--no-sync", "--max-rate=256k");
             b.reopen();
             assertThat(b.observe().copy()).isEmpty();
-            CompletableFuture<ActionResult> copying = b.begin(copy());
-            await().atMost(LIMIT)
+            CompletableFuture<ActionResult> result = new CompletableFuture<>();
+            PostgresPort.Running copying = b.begin(copy(), result);
+            eventually()
                     .until(
                             () ->
                                     b.observe()
@@ -266,8 +267,8 @@ class ReplicaMethodsTest {
             assertThat(b.observe().state()).isEqualTo(MemberState.CREATING_REPLICA);
             CopyProgress copy = b.observe().copy().orElseThrow();
             assertThat(copy.total().orElseThrow()).isBetween(copy.bytes(), 5 * 17 * 1048576L);
-            assertThat(copying.get(60, TimeUnit.SECONDS))
-                    .isInstanceOf(ActionResult.Succeeded.class);
+            copying.cancel();
+            assertThat(result.get(60, TimeUnit.SECONDS)).isInstanceOf(ActionResult.Cancelled.class);
             assertThat(b.observe().copy()).isEmpty();
         }
     }

@@ -1,7 +1,7 @@
 package io.matriarch.postgres.clone;
 
+import static io.matriarch.postgres.Standbys.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.port.ActionResult;
@@ -16,7 +16,6 @@ import io.matriarch.postgres.server.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -27,10 +26,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** The daemon is killed while it fills its data directory, and started again. */
 @Tag("real")
 public class UnfinishedCopyTest {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
 
-    /** So slow that it lasts for ten seconds, also where they go by unseen. */
-    private static final String SLOW = "--max-rate=2M";
+    /** So slow that it lasts for twenty seconds, also where they go by unseen. */
+    private static final String SLOW = "--max-rate=1M";
 
     @TempDir Path base;
 
@@ -53,7 +51,7 @@ public class UnfinishedCopyTest {
                 b.reopen();
                 b.mustRun(new PostgresAction.Clone(a.member(Role.PRIMARY), true, a.upstream()));
                 assertThat(copiers).noneMatch(ServerProcess::alive);
-                await().atMost(LIMIT).until(() -> b.sql("SELECT count(*) FROM t").equals("9"));
+                eventually().until(() -> b.sql("SELECT count(*) FROM t").equals("9"));
                 assertThat(b.data().resolve("pg_wal").toRealPath()).isEqualTo(wal("b"));
                 assertThat(marks(b)).isEmpty();
                 assertThat(b.observe().dataDirectory()).isEqualTo(LocalState.DataDirectory.PRESENT);
@@ -68,7 +66,7 @@ public class UnfinishedCopyTest {
             killedWhileCopying("b", a, options, "base");
             try (Node b = new Node(base, "b")) {
                 copiers(b.data()).forEach(ServerProcess::kill);
-                await().atMost(LIMIT).until(() -> copiers(b.data()).isEmpty());
+                eventually().until(() -> copiers(b.data()).isEmpty());
                 // An operator restores a copy of his own to the same place.
                 Files.move(b.data(), b.home.resolve("aside"));
                 Files.createDirectory(b.data());
@@ -98,8 +96,8 @@ public class UnfinishedCopyTest {
 
     @Test
     void aBootstrapThatDiedInInitdbIsBegunAgain() throws Exception {
-        Process doomed = DoomedMember.bootstraps(own(base), "a", "");
-        await().atMost(LIMIT).pollInterval(Duration.ofMillis(2)).until(() -> hasToken("a"));
+        Process doomed = DoomedMember.hangsInInitdb(own(base), "a");
+        eventually().until(() -> hasToken("a"));
         killed(doomed);
         begunAgain();
     }
@@ -108,7 +106,7 @@ public class UnfinishedCopyTest {
     void aBootstrapThatDiedBeforeItsRolesWereMadeIsBegunAgain() throws Exception {
         Process doomed = DoomedMember.bootstraps(own(base), "a", "sleep 60");
         Path output = base.resolve("a/server.log");
-        await().atMost(LIMIT)
+        eventually()
                 .until(
                         () ->
                                 Files.exists(output)
@@ -161,9 +159,7 @@ public class UnfinishedCopyTest {
             throws Exception {
         Process doomed = DoomedMember.copies(base, name, source, options);
         Path reached = base.resolve(name).resolve("data").resolve(until);
-        await().atMost(LIMIT)
-                .pollInterval(Duration.ofMillis(5))
-                .until(() -> Files.exists(reached) && hasToken(name));
+        eventually().until(() -> Files.exists(reached) && hasToken(name));
         killed(doomed);
     }
 

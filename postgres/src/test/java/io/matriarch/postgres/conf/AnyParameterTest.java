@@ -9,6 +9,7 @@ import io.matriarch.engine.config.dynamic.DynamicConfig;
 import io.matriarch.engine.config.dynamic.PostgresSettings;
 import io.matriarch.engine.config.load.ConfigLoader;
 import io.matriarch.engine.port.PostgresAction;
+import io.matriarch.postgres.CachedInitdb;
 import io.matriarch.postgres.Node;
 import io.matriarch.postgres.sql.Sql;
 import java.nio.file.Files;
@@ -31,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("real")
 @Tag("version-dependent")
 class AnyParameterTest {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
+    private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final int CASES = 40;
 
     /** What quoting is about, in the file, on a command line and in SQL. */
@@ -77,7 +78,7 @@ class AnyParameterTest {
             a.effective = document -> PostgresSettings.effective(local, document);
             a.postgres.close();
             a.open();
-            a.mustRun(new PostgresAction.Bootstrap());
+            a.bootstrap();
             a.observe();
             Map<String, Object> all = new TreeMap<>();
             Map<String, String> taken = new TreeMap<>();
@@ -142,6 +143,7 @@ class AnyParameterTest {
                   listen: 127.0.0.1:%d
                   data_dir: %s
                   bin_dir: %s
+                  bin_name: {initdb: %s}
                   pgpass: %s
                   authentication:
                     superuser: {username: postgres, password: 'it''s \\secret'}
@@ -152,6 +154,7 @@ class AnyParameterTest {
                                 node.port,
                                 node.data(),
                                 Node.binaries(),
+                                CachedInitdb.program(),
                                 node.home.resolve("pgpass"),
                                 node.home));
         return ConfigLoader.load(Optional.of(file), Map.of(), false).config();

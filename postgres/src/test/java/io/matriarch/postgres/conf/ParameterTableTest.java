@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.engine.config.guc.PostgresParameters;
 import io.matriarch.engine.model.Role;
-import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.postgres.Node;
 import io.matriarch.postgres.sql.Sql;
 import java.nio.file.Path;
@@ -20,7 +19,7 @@ class ParameterTableTest {
     @Test
     void noParameterOfTheServerIsLeftOut(@TempDir Path base) throws Exception {
         try (Node node = new Node(base, "a")) {
-            node.mustRun(new PostgresAction.Bootstrap());
+            node.bootstrap();
             try (Connection server = node.connect()) {
                 Sql.column(server, "SELECT name FROM pg_settings")
                         .forEach(name -> node.parameters.putIfAbsent(name, "1"));

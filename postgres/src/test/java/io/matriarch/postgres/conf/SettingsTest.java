@@ -1,8 +1,9 @@
 package io.matriarch.postgres.conf;
 
+import static io.matriarch.postgres.Standbys.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
+import io.matriarch.conformance.server.ProcessFreezer;
 import io.matriarch.engine.model.ClusterStatus;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Lsn;
@@ -38,18 +39,18 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("real")
 @Tag("version-dependent")
 class SettingsTest {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
+    private static final Duration LIMIT = Duration.ofSeconds(60);
 
     @TempDir Path base;
 
     @Test
     void parametersAreReloadedAndSomeWaitForARestart() throws Exception {
         try (Node a = new Node(base, "a")) {
-            a.mustRun(new PostgresAction.Bootstrap());
+            a.bootstrap();
             a.parameters.put("max_connections", "50");
             a.parameters.put("work_mem", "5MB");
             a.postgres.apply(settings(Map.of("x", 1)), Optional.empty());
-            await().atMost(LIMIT)
+            eventually()
                     .untilAsserted(
                             () ->
                                     assertThat(a.observe().pendingRestart())
@@ -70,12 +71,12 @@ class SettingsTest {
     @Test
     void aReloadReachesTheServerAlsoIfNoFileHasChanged() throws Exception {
         try (Node a = new Node(base, "a")) {
-            a.mustRun(new PostgresAction.Bootstrap());
+            a.bootstrap();
             a.postgres.apply(settings(Map.of()), Optional.empty());
             a.observe();
             String before = a.sql("SELECT pg_conf_load_time()");
             a.postgres.reload();
-            await().atMost(LIMIT)
+            eventually()
                     .until(
                             () -> {
                                 a.postgres.apply(settings(Map.of()), Optional.empty());
@@ -88,7 +89,7 @@ class SettingsTest {
     @Test
     void whatPostgresWouldNotStartWithIsNamedAndLeftOut() throws Exception {
         try (Node a = new Node(base, "a")) {
-            a.mustRun(new PostgresAction.Bootstrap());
+            a.bootstrap();
             a.parameters.put("work_mem", "8gb");
             a.parameters.put("shared_buffers", "1");
             a.parameters.put("maintenance_work_mem", "32MB");
@@ -103,7 +104,7 @@ class SettingsTest {
     @Test
     void commitsWaitForWhomTheyAreTold() throws Exception {
         try (Node a = new Node(base, "a")) {
-            a.mustRun(new PostgresAction.Bootstrap());
+            a.bootstrap();
             List<String> two = List.of("postgres-2", "postgres-0");
             for (Map.Entry<StandbyNames, String> names :
                     List.of(
@@ -119,7 +120,7 @@ class SettingsTest {
                                     "__patroni_strict_sync_replica_placeholder__"),
                             Map.entry(StandbyNames.OFF, ""))) {
                 a.postgres.awaitStandbys(names.getKey());
-                await().atMost(LIMIT)
+                eventually()
                         .until(
                                 () -> a.sql("SHOW synchronous_standby_names"),
                                 names.getValue()::equals);
@@ -128,8 +129,7 @@ class SettingsTest {
             }
             a.postgres.awaitStandbys(StandbyNames.all(two));
             String both = StandbyNames.all(two).text();
-            await().atMost(LIMIT)
-                    .until(() -> a.sql("SHOW synchronous_standby_names"), both::equals);
+            eventually().until(() -> a.sql("SHOW synchronous_standby_names"), both::equals);
             reopen(a);
             a.mustRun(new PostgresAction.Restart(LIMIT));
             assertThat(a.sql("SHOW synchronous_standby_names"))
@@ -141,13 +141,13 @@ class SettingsTest {
     @Test
     void slotsOfMembersComeAndGoAndAdvance() throws Exception {
         try (Node a = new Node(base, "a")) {
-            a.mustRun(new PostgresAction.Bootstrap());
+            a.bootstrap();
             a.sql("SELECT pg_create_physical_replication_slot('gone', true)");
             a.sql("SELECT pg_create_physical_replication_slot('foreign_one', true)");
             Settings settings =
                     settings(Map.of("ignore_slots", List.of(Map.of("name", "foreign_one"))));
             a.postgres.apply(settings, Optional.of(view(a, Map.of())));
-            await().atMost(LIMIT)
+            eventually()
                     .until(
                             () ->
                                     a.sql(
@@ -165,20 +165,19 @@ class SettingsTest {
                 Node b = new Node(base, "b")) {
             b.useSlots = false;
             reopen(b);
-            a.mustRun(new PostgresAction.Bootstrap());
+            a.bootstrap();
             b.mustRun(new PostgresAction.Clone(a.member(Role.PRIMARY), true, a.upstream()));
             a.sql("SELECT pg_create_physical_replication_slot('b', true)");
             b.useSlots = true;
             Settings settings = settings(Map.of());
             b.postgres.apply(settings, Optional.of(view(a, Map.of())));
-            await().atMost(LIMIT).until(() -> slots(b).containsKey("node_2"));
+            eventually().until(() -> slots(b).containsKey("node_2"));
             Lsn before = slots(b).get("node_2");
             a.sql("CREATE TABLE t AS SELECT generate_series(1, 1000) x");
             Lsn target = a.observe().status().orElseThrow().position();
-            await().atMost(LIMIT)
-                    .until(() -> !target.after(b.observe().status().orElseThrow().replayed()));
+            eventually().until(() -> !target.after(b.observe().status().orElseThrow().replayed()));
             b.postgres.apply(settings, Optional.of(view(a, Map.of("node_2", target))));
-            await().atMost(LIMIT).until(() -> slots(b).get("node_2").equals(target));
+            eventually().until(() -> slots(b).get("node_2").equals(target));
             assertThat(target.after(before)).isTrue();
         }
     }
@@ -194,9 +193,9 @@ class SettingsTest {
             }
             b.prePromote = Optional.of("test -e " + b.home.resolve("allowed"));
             reopen(b);
-            a.mustRun(new PostgresAction.Bootstrap());
+            a.bootstrap();
             b.mustRun(new PostgresAction.Clone(a.member(Role.PRIMARY), true, a.upstream()));
-            await().atMost(LIMIT).until(() -> Files.exists(calls));
+            eventually().until(() -> Files.exists(calls));
             assertThat(b.run(new PostgresAction.Promote(0)))
                     .isInstanceOf(ActionResult.PrePromoteFailed.class);
             assertThat(b.progress).isEmpty();
@@ -228,7 +227,7 @@ class SettingsTest {
                     "on_start", "sh -c 'echo $$ >" + running + "; while :; do sleep 1; done'");
             a.callbacks.put("on_stop", "sh -c 'echo \"$@\" >" + calls + "' sh");
             reopen(a);
-            a.mustRun(new PostgresAction.Bootstrap());
+            a.bootstrap();
             lines(running, 1);
             long hanging = Long.parseLong(Files.readString(running).strip());
             a.mustRun(new PostgresAction.Stop(StopMode.FAST, false, Optional.empty(), "stopping"));
@@ -243,13 +242,13 @@ class SettingsTest {
                 Node b = new Node(base, "b")) {
             b.useSlots = false;
             reopen(b);
-            a.mustRun(new PostgresAction.Bootstrap());
+            a.bootstrap();
             b.mustRun(new PostgresAction.Clone(a.member(Role.PRIMARY), true, a.upstream()));
             b.mustRun(new PostgresAction.Promote(0));
             assertThat(b.observe().role()).isEqualTo(Role.PRIMARY);
             b.parameters.put("work_mem", "7MB");
             b.postgres.apply(settings(Map.of("x", 1)), Optional.empty());
-            await().atMost(LIMIT).until(() -> b.sql("SHOW work_mem").equals("7MB"));
+            eventually().until(() -> b.sql("SHOW work_mem").equals("7MB"));
             assertThat(b.observe().pendingRestart()).isEmpty();
             // PostgreSQL 12 keeps primary_conninfo until its next start, and logs that.
             if (b.major() > 12) {
@@ -279,19 +278,18 @@ class SettingsTest {
                 b.callbacks.put(event, "sh -c 'echo \"$@\" >> " + calls + "' sh");
             }
             reopen(b);
-            a.mustRun(new PostgresAction.Bootstrap());
+            a.bootstrap();
             b.mustRun(new PostgresAction.Clone(a.member(Role.PRIMARY), true, a.upstream()));
             // A frozen startup process never ends recovery, so the fence comes in time.
-            long startup = startup(b);
-            kill("STOP", startup);
+            ProcessFreezer.freeze(startup(b));
             CompletableFuture<ActionResult> promotion = b.begin(new PostgresAction.Promote(0));
-            await().atMost(LIMIT).until(() -> !b.progress.isEmpty());
+            eventually().until(() -> !b.progress.isEmpty());
             CompletableFuture<Void> fenced = new CompletableFuture<>();
             b.postgres.fence(StopMode.KILL, Duration.ofSeconds(3), () -> fenced.complete(null));
-            fenced.get(20, TimeUnit.SECONDS);
-            assertThat(promotion.get(20, TimeUnit.SECONDS))
+            fenced.get(60, TimeUnit.SECONDS);
+            assertThat(promotion.get(60, TimeUnit.SECONDS))
                     .isNotInstanceOf(ActionResult.Succeeded.class);
-            await().atMost(LIMIT).until(() -> Files.exists(calls));
+            eventually().until(() -> Files.exists(calls));
             assertThat(Files.readAllLines(calls)).hasSize(1);
             assertThat(Files.readString(calls)).startsWith("on_stop ");
         }
@@ -302,10 +300,6 @@ class SettingsTest {
                 .filter(pid -> ProcFs.title(pid).contains("startup"))
                 .findFirst()
                 .orElseThrow();
-    }
-
-    private static void kill(String signal, long pid) throws Exception {
-        new ProcessBuilder("/bin/kill", "-" + signal, Long.toString(pid)).start().waitFor();
     }
 
     @Test
@@ -327,7 +321,7 @@ class SettingsTest {
     @Test
     void anUnsupportedVersionIsRefused() throws Exception {
         try (Node a = new Node(base, "a")) {
-            a.mustRun(new PostgresAction.Bootstrap());
+            a.bootstrap();
             a.mustRun(new PostgresAction.Stop(StopMode.FAST, false, Optional.empty(), "stop"));
             Files.writeString(a.data().resolve("PG_VERSION"), "11\n");
             assertThat(a.run(new PostgresAction.StartPrimary(LIMIT)))
@@ -344,8 +338,7 @@ class SettingsTest {
     }
 
     private static void lines(Path file, int count) {
-        await().atMost(LIMIT)
-                .until(() -> Files.exists(file) && Files.readAllLines(file).size() == count);
+        eventually().until(() -> Files.exists(file) && Files.readAllLines(file).size() == count);
     }
 
     private static void reopen(Node node) {

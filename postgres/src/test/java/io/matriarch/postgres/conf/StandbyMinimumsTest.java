@@ -1,7 +1,7 @@
 package io.matriarch.postgres.conf;
 
+import static io.matriarch.postgres.Standbys.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.matriarch.engine.config.dynamic.DynamicConfig;
 import io.matriarch.engine.model.PendingChange;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("real")
 @Tag("version-dependent")
 class StandbyMinimumsTest {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
+    private static final Duration LIMIT = Duration.ofSeconds(60);
 
     private static final Settings QUICK =
             DynamicConfig.settings(Map.of("loop_wait", 1, "retry_timeout", 3)).settings();
@@ -35,13 +35,13 @@ class StandbyMinimumsTest {
             b.useSlots = false;
             b.postgres.close();
             b.open();
-            a.mustRun(new PostgresAction.Bootstrap());
+            a.bootstrap();
             b.mustRun(new PostgresAction.Clone(a.member(Role.PRIMARY), true, a.upstream()));
 
             configure(a, "120");
             a.mustRun(new PostgresAction.Restart(LIMIT));
-            await().atMost(LIMIT).until(b::standsStill);
-            await().atMost(LIMIT)
+            eventually().until(b::standsStill);
+            eventually()
                     .until(
                             () -> {
                                 apply(b, "100");
@@ -60,7 +60,7 @@ class StandbyMinimumsTest {
             assertThat(b.sql("SHOW max_connections")).isEqualTo("120");
             a.mustRun(new PostgresAction.Restart(LIMIT));
             String end = a.sql("SELECT pg_current_wal_lsn()");
-            await().atMost(LIMIT)
+            eventually()
                     .until(
                             () ->
                                     b.sql("SELECT pg_last_wal_replay_lsn() >= '" + end + "'")
@@ -74,7 +74,7 @@ class StandbyMinimumsTest {
     /** Before a restart can take it: it is applied by a thread of its own. */
     private static void configure(Node node, String connections) {
         apply(node, connections);
-        await().atMost(LIMIT)
+        eventually()
                 .until(
                         () ->
                                 Optional.ofNullable(

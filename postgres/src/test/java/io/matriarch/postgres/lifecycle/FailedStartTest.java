@@ -1,7 +1,7 @@
 package io.matriarch.postgres.lifecycle;
 
+import static io.matriarch.postgres.Standbys.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.PostgresAction;
@@ -28,14 +28,14 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("version-dependent")
 class FailedStartTest {
     private static final PostgresAction START =
-            new PostgresAction.StartPrimary(Duration.ofSeconds(30));
+            new PostgresAction.StartPrimary(Duration.ofSeconds(60));
 
     @TempDir Path base;
 
     @Test
     void eachCauseIsNamedAndTheServerStartsOnceItIsGone() throws Exception {
         try (Node a = new Node(base, "a")) {
-            a.mustRun(new PostgresAction.Bootstrap());
+            a.bootstrap();
             a.sql("CREATE TABLE kept AS SELECT 7");
             a.mustRun(new PostgresAction.Stop(StopMode.FAST, true, Optional.empty(), "stop"));
 
@@ -106,13 +106,13 @@ class FailedStartTest {
             Path calls = a.home.resolve("calls");
             a.callbacks.put("on_role_change", "sh -c 'echo \"$@\" >> " + calls + "' sh");
             a.reopen();
-            a.mustRun(new PostgresAction.Bootstrap());
+            a.bootstrap();
             a.postmaster().kill();
-            await().until(() -> !a.observe().postmasterAlive());
+            eventually().until(() -> !a.observe().postmasterAlive());
             Files.setPosixFilePermissions(a.data(), PosixFilePermissions.fromString("rwxrwxrwx"));
             isRefused(a, "chmod 700");
             isRefused(a, "chmod 700");
-            await().until(() -> Files.exists(calls) && Files.size(calls) > 0);
+            eventually().until(() -> Files.exists(calls) && Files.size(calls) > 0);
             Files.setPosixFilePermissions(a.data(), PosixFilePermissions.fromString("rwx------"));
             a.mustRun(START);
             assertThat(Files.readAllLines(calls)).containsExactly("on_role_change demoted demo");

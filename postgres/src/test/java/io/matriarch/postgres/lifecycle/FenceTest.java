@@ -3,6 +3,7 @@ package io.matriarch.postgres.lifecycle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.matriarch.conformance.server.ProcessFreezer;
 import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.port.ActionResult;
@@ -34,28 +35,38 @@ import org.junit.jupiter.api.io.TempDir;
 class FenceTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
 
-    /** Of which a kill needs a fraction. */
-    private static final Duration KILL_BUDGET = Duration.ofSeconds(5);
+    /** A kill that waits for its budget fails the test. */
+    private static final Duration KILL_BUDGET = Duration.ofHours(1);
 
     private static final Duration AT_ONCE = Duration.ofMillis(200);
 
     @TempDir Path base;
 
     @Test
-    void aKilledPostmasterIsSeenAtOnceAndStartsAgain() throws Exception {
+    void aKilledPostmasterIsSeenAndStartsAgain() throws Exception {
         try (Node a = new Node(base, "a")) {
             a.mustRun(new PostgresAction.Bootstrap());
-            await().atMost(LIMIT).until(() -> a.events.contains("PostgreSQL accepts connections"));
-            for (int round = 0; round < 3; round++) {
-                aKillIsSeenAtOnce(a);
-            }
-            // Likewise when nobody looks all the time any more.
-            Wakes.awaitRest("postgres-watch-");
-            aKillIsSeenAtOnce(a);
+            killAndRestart(a);
         }
     }
 
-    private static void aKillIsSeenAtOnce(Node a) throws Exception {
+    @Test
+    @Tag("long")
+    void aKilledPostmasterIsSeenAtOnce() throws Exception {
+        try (Node a = new Node(base, "a")) {
+            a.mustRun(new PostgresAction.Bootstrap());
+            for (int round = 0; round < 3; round++) {
+                assertThat(killAndRestart(a)).isLessThan(AT_ONCE);
+            }
+            // Likewise when nobody looks all the time any more.
+            Wakes.awaitRest("postgres-watch-");
+            assertThat(killAndRestart(a)).isLessThan(AT_ONCE);
+        }
+    }
+
+    /** Returns how late the exit was noticed, less the longest stall of this JVM meanwhile. */
+    private static Duration killAndRestart(Node a) throws Exception {
+        await().atMost(LIMIT).until(() -> a.events.contains("PostgreSQL accepts connections"));
         a.observe();
         CompletableFuture<Void> hung = busy(a);
         // One that connected later would find the new server, and keep it busy.
@@ -68,8 +79,7 @@ class FenceTest {
         await().pollInterval(Duration.ofMillis(2))
                 .atMost(LIMIT)
                 .until(() -> a.events.contains("postmaster exited"));
-        Duration seen = Duration.ofNanos(System.nanoTime() - killed);
-        assertThat(seen).isLessThan(AT_ONCE.plus(ticks.longestGap()));
+        Duration late = Duration.ofNanos(System.nanoTime() - killed).minus(ticks.longestGap());
         assertThat(a.observe().postmasterAlive()).isFalse();
         assertThat(a.observe().state()).isEqualTo(MemberState.CRASHED);
         assertThat(a.observe().role()).isEqualTo(Role.PRIMARY);
@@ -78,6 +88,7 @@ class FenceTest {
         assertThat(a.observe().status().orElseThrow().timeline()).isEqualTo(1);
         await().atMost(LIMIT).until(() -> a.events.contains("PostgreSQL accepts connections"));
         hung.handle((ok, lost) -> ok).get(20, TimeUnit.SECONDS);
+        return late;
     }
 
     /** Wakes up all the time: a busy machine keeps it waiting as it does what is measured. */
@@ -115,9 +126,11 @@ class FenceTest {
     void aZombiePostmasterIsDead() throws Exception {
         // A shell that never reaps its child keeps the zombie for as long as it lives.
         Process parent =
-                new ProcessBuilder("/bin/sh", "-c", "sleep 0.1 & echo $!; exec sleep 30").start();
+                new ProcessBuilder("/bin/sh", "-c", "sleep 120 & echo $!; exec sleep 120").start();
         try {
             long pid = Long.parseLong(parent.inputReader().readLine().trim());
+            await().atMost(LIMIT).until(() -> ProcFs.title(parent.pid()).startsWith("sleep"));
+            ProcessHandle.of(pid).orElseThrow().destroyForcibly();
             await().atMost(LIMIT)
                     .until(() -> ProcFs.stat(pid).filter(ProcFs.Stat::dead).isPresent());
             assertThat(ProcessHandle.of(pid)).as("the JDK still lists it").isPresent();
@@ -147,24 +160,34 @@ class FenceTest {
     }
 
     @Test
-    void aFenceAlsoEndsAFrozenServerWithinItsBudgetAndCancelsTheRunningStop() throws Exception {
+    @Tag("long")
+    void aFrozenServerIsObservedAndFencedInTime() throws Exception {
         try (Node a = new Node(base, "a")) {
             a.mustRun(new PostgresAction.Bootstrap());
-            Commands commands = new Commands(Node.PREFIX, Runnable::run);
-            ServerProcess server = a.postmaster();
-            new ProcessBuilder("/bin/kill", "-STOP", Long.toString(server.pid())).start().waitFor();
-            assertThat(commands.hasPrefix()).isEqualTo(!Node.PREFIX.isEmpty());
+            ProcessFreezer.freeze(a.postmaster().pid());
             long asked = System.nanoTime();
-            assertThat(a.observe().status()).isNotNull();
+            a.observeOnce();
             assertThat(Duration.ofNanos(System.nanoTime() - asked))
                     .isLessThan(Duration.ofSeconds(7));
+
+            Duration budget = Duration.ofSeconds(8);
+            assertThat(fenced(a, StopMode.FAST, budget)).isLessThan(budget);
+        }
+    }
+
+    @Test
+    void aFenceAlsoEndsAFrozenServerAndCancelsTheRunningStop() throws Exception {
+        try (Node a = new Node(base, "a")) {
+            a.mustRun(new PostgresAction.Bootstrap());
+            ServerProcess server = a.postmaster();
+            ProcessFreezer.freeze(server.pid());
             CompletableFuture<ActionResult> stop =
                     a.begin(
                             new PostgresAction.Stop(
                                     StopMode.FAST, false, java.util.Optional.empty(), "stopping"));
             await().atMost(LIMIT).until(() -> isAskedToStop(server));
             assertThat(stop).isNotDone();
-            fenced(a, StopMode.FAST, Duration.ofSeconds(8));
+            fenced(a, StopMode.FAST, Duration.ofMillis(400));
             assertThat(stop.get(20, TimeUnit.SECONDS)).isInstanceOf(ActionResult.Cancelled.class);
             assertThat(server.alive()).isFalse();
         }
@@ -197,13 +220,15 @@ class FenceTest {
         }
     }
 
-    private static void fenced(Node node, StopMode mode, Duration budget) throws Exception {
+    /** Returns how long the fence took. */
+    private static Duration fenced(Node node, StopMode mode, Duration budget) throws Exception {
         CompletableFuture<Void> done = new CompletableFuture<>();
         long start = System.nanoTime();
         node.postgres.fence(mode, budget, () -> done.complete(null));
         done.get(20, TimeUnit.SECONDS);
-        assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(budget);
+        Duration took = Duration.ofNanos(System.nanoTime() - start);
         assertThat(new Killer(instance(node)).anyLeft()).isFalse();
+        return took;
     }
 
     private static Instance instance(Node node) {

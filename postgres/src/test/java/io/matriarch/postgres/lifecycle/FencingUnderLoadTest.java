@@ -3,6 +3,7 @@ package io.matriarch.postgres.lifecycle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.matriarch.conformance.server.ProcessFreezer;
 import io.matriarch.postgres.Node;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,7 +54,7 @@ class FencingUnderLoadTest {
                 clients.add(client(node.connect(), "do $$ begin loop end loop; end $$"));
             }
             if (postmasterSuspended) {
-                GuardedPrimary.suspend(List.of(primary.postmaster));
+                ProcessFreezer.freeze(primary.postmaster.pid());
             }
             primary.renew(60);
             clients.forEach(Thread::start);

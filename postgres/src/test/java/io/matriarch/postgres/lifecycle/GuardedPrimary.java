@@ -1,6 +1,5 @@
 package io.matriarch.postgres.lifecycle;
 
-import io.matriarch.conformance.server.Programs;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.postgres.Node;
 import io.matriarch.postgres.os.Commands;
@@ -60,14 +59,6 @@ final class GuardedPrimary implements AutoCloseable {
         List<ServerProcess> all = new ArrayList<>(List.of(postmaster));
         ProcFs.children(postmaster.pid()).forEach(pid -> ServerProcess.of(pid).ifPresent(all::add));
         return all;
-    }
-
-    static void suspend(List<ServerProcess> processes) {
-        // A backend may have exited meanwhile, but not the postmaster, which is the first.
-        String script = "kill -STOP \"$@\"; kill -0 \"$1\"";
-        List<String> command = new ArrayList<>(List.of("sh", "-c", script, "sh"));
-        processes.forEach(process -> command.add(Long.toString(process.pid())));
-        Programs.run(command);
     }
 
     @Override

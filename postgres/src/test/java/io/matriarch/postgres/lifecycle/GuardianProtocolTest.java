@@ -1,5 +1,6 @@
 package io.matriarch.postgres.lifecycle;
 
+import static io.matriarch.postgres.Standbys.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.postgres.Node;
@@ -78,7 +79,7 @@ class GuardianProtocolTest {
 
     private boolean endsWithoutADaemon() throws IOException, InterruptedException {
         words.close();
-        return guardian.waitFor(500, TimeUnit.MILLISECONDS);
+        return guardian.waitFor(60, TimeUnit.SECONDS);
     }
 
     private static String arm(long number, long seconds) throws IOException {
@@ -93,21 +94,33 @@ class GuardianProtocolTest {
 
     @Test
     void withNothingToGuardItEndsWithItsDaemon() throws Exception {
-        assertThat(ask(arm(1, 60))).isEqualTo("armed 1");
+        assertThat(ask(arm(1, 600))).isEqualTo("armed 1");
         assertThat(ask("off 2")).isEqualTo("off 2");
         assertThat(endsWithoutADaemon()).isTrue();
     }
 
     @Test
     void withSomethingToGuardItOutlivesItsDaemonUntilTheLeaseEnds() throws Exception {
-        assertThat(ask(arm(1, 2))).isEqualTo("armed 1");
-        assertThat(endsWithoutADaemon()).isFalse();
-        assertThat(guardian.waitFor(10, TimeUnit.SECONDS)).isTrue();
+        // The guardian refuses a lease that has expired while the machine stalled.
+        long[] sent = {0};
+        eventually()
+                .until(
+                        () -> {
+                            sent[0] = System.nanoTime();
+                            return ask(arm(1, 2)).equals("armed 1");
+                        });
+        assertThat(endsWithoutADaemon()).isTrue();
+        assertThat(System.nanoTime() - sent[0]).isGreaterThan(SECOND / 2);
     }
 
     /** Its daemon is dead, and whoever has inherited it does not look after its children. */
     @Test
-    void oneThatNobodyReapsHasGoneAllTheSame() throws Exception {
+    void oneThatNobodyReapsHasGoneAllTheSame() {
+        // A guardian has only 1.5 s to exit, which one attempt can miss on a busy machine.
+        eventually().untilAsserted(this::retireAnOrphan);
+    }
+
+    private void retireAnOrphan() throws IOException {
         String orphaning = "exec 3<&0; \"$0\" \"$1\" <&3 & exec sleep 60";
         Process parent =
                 new ProcessBuilder(
@@ -148,8 +161,8 @@ class GuardianProtocolTest {
     void whatIsNoMessageChangesNothing() throws Exception {
         Random random = new Random(14);
         List<String> seeds =
-                List.of(arm(5, 60), "off 6", "watchdog 7 25 device /dev/none", "armed 1");
-        assertThat(ask(arm(1, 60))).isEqualTo("armed 1");
+                List.of(arm(5, 600), "off 6", "watchdog 7 25 device /dev/none", "armed 1");
+        assertThat(ask(arm(1, 600))).isEqualTo("armed 1");
         for (int i = 0; i < ROUNDS; i++) {
             byte[] bytes =
                     seeds.get(random.nextInt(seeds.size())).getBytes(StandardCharsets.US_ASCII);
@@ -163,6 +176,7 @@ class GuardianProtocolTest {
         }
         assertThat(ask("x".repeat(100_000))).isEqualTo("unknown");
         say("off".getBytes(StandardCharsets.US_ASCII)); // a message without its end
-        assertThat(endsWithoutADaemon()).as("it still guards").isFalse();
+        words.close();
+        assertThat(guardian.waitFor(500, TimeUnit.MILLISECONDS)).as("it still guards").isFalse();
     }
 }

@@ -1,9 +1,9 @@
 package io.matriarch.postgres.lifecycle;
 
+import static io.matriarch.postgres.Standbys.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
-import io.matriarch.conformance.server.Programs;
+import io.matriarch.conformance.server.ProcessFreezer;
 import io.matriarch.engine.config.WatchdogConfig;
 import io.matriarch.engine.config.WatchdogConfig.Mode;
 import io.matriarch.engine.port.ActionResult;
@@ -26,7 +26,11 @@ import org.junit.jupiter.api.io.TempDir;
 /** What ends a server whose daemon is gone, and what does not. */
 @Tag("real")
 class GuardianTest {
-    private static final Duration SOON = Duration.ofSeconds(10);
+    private static final Duration LIMIT = Duration.ofSeconds(60);
+
+    /** A lease that does not expire during a test. */
+    private static final Duration AMPLE = Duration.ofMinutes(5);
+
     private static final Duration LONG = Duration.ofSeconds(29);
     private static final Duration SHORT = Duration.ofSeconds(3);
 
@@ -38,6 +42,18 @@ class GuardianTest {
         long end = System.nanoTime() + left.toNanos();
         node.postgres.arm(end - left.toNanos() / 3, end);
         return end;
+    }
+
+    /** Leaves the guardian with a short lease and without a daemon. It must stop the server. */
+    private static void assertGuardianStops(Node node, ServerProcess server) {
+        node.postgres.relieve();
+        eventually().until(() -> node.postgres.guardianProtects().isEmpty());
+        prove(node, SHORT);
+        node.postgres.disarm();
+        eventually().until(() -> node.postgres.guardianProtects().orElse(false) || !server.alive());
+        loseDaemon(node);
+        eventually().until(() -> !server.alive() && guardians(node).isEmpty());
+        node.open();
     }
 
     /** As far as a server can tell. */
@@ -54,23 +70,28 @@ class GuardianTest {
         return GuardianProcess.others(node.data(), Optional.empty());
     }
 
+    private static void awaitArmed(Node node) {
+        eventually().until(() -> node.postgres.guardianProtects().orElse(false));
+    }
+
     private Node primary() throws IOException {
         Node node = new Node(base, "a");
-        node.mustRun(new PostgresAction.Bootstrap());
+        node.bootstrap();
         return node;
     }
 
     @Test
+    @Tag("long")
     void aPrimaryWithoutADaemonEndsWithItsLease() throws Exception {
         try (Node a = primary()) {
             ServerProcess server = a.postmaster();
             long end = prove(a, SHORT);
-            await().atMost(SOON).until(() -> guardians(a).size() == 1);
+            awaitArmed(a);
             loseDaemon(a);
             assertThat(server.alive()).isTrue();
             sleepUntil(end);
             assertThat(server.alive()).isFalse();
-            await().atMost(SOON).until(() -> guardians(a).isEmpty());
+            eventually().until(() -> guardians(a).isEmpty());
             a.open();
         }
     }
@@ -80,17 +101,19 @@ class GuardianTest {
     void theNextDaemonGuardsOn() throws Exception {
         try (Node a = primary()) {
             ServerProcess server = a.postmaster();
-            prove(a, SHORT);
+            prove(a, AMPLE);
+            awaitArmed(a);
+            List<ServerProcess> first = guardians(a);
             loseDaemon(a);
             a.open();
-            long end = prove(a, SHORT.multipliedBy(2));
-            await().atMost(SHORT.dividedBy(2)).until(() -> guardians(a).size() == 1);
-            sleepUntil(end - SHORT.dividedBy(2).toNanos() - SHORT.toNanos());
+            a.observe();
+            assertThat(first).singleElement().matches(ServerProcess::alive);
+
+            prove(a, AMPLE);
+            awaitArmed(a);
+            eventually().until(() -> first.stream().noneMatch(ServerProcess::alive));
             assertThat(server.alive()).as("its first guardian is gone").isTrue();
-            loseDaemon(a);
-            sleepUntil(end);
-            assertThat(server.alive()).isFalse();
-            a.open();
+            assertGuardianStops(a, server);
         }
     }
 
@@ -104,13 +127,13 @@ class GuardianTest {
             ServerProcess server = a.postmaster();
             a.postgres.relieve();
             a.begin(stop());
-            await().atMost(SOON).until(() -> Files.exists(begun));
+            eventually().until(() -> Files.exists(begun));
             a.sql("create table still_writable ()");
 
             prove(a, SHORT);
             a.postgres.disarm(); // Leaves only the guardian, as if the daemon were frozen.
 
-            await().atMost(SOON).until(() -> !server.alive());
+            eventually().until(() -> !server.alive());
         }
     }
 
@@ -124,14 +147,14 @@ class GuardianTest {
             assertThat(server.alive()).as("in maintenance mode").isTrue();
 
             end = prove(a, SHORT);
-            a.mustRun(stop());
             a.postgres.disarm();
-            a.mustRun(new PostgresAction.StartStandby(Optional.empty(), SOON, "starting"));
+            a.mustRun(stop());
+            a.mustRun(new PostgresAction.StartStandby(Optional.empty(), LIMIT, "starting"));
             ServerProcess standby = a.postmaster();
             loseDaemon(a);
             sleepUntil(end);
             assertThat(standby.alive()).as("a standby").isTrue();
-            assertThat(guardians(a)).isEmpty();
+            eventually().until(() -> guardians(a).isEmpty());
             a.open();
         }
     }
@@ -143,7 +166,7 @@ class GuardianTest {
             long end = prove(a, SHORT);
             a.postgres.relieve();
 
-            a.mustRun(new PostgresAction.StartPrimary(SOON));
+            a.mustRun(new PostgresAction.StartPrimary(LIMIT));
             ServerProcess server = a.postmaster();
             sleepUntil(end);
 
@@ -158,11 +181,11 @@ class GuardianTest {
             ServerProcess server = a.postmaster();
             prove(a, SHORT);
             a.postgres.disarm(); // Leaves only the guardian.
-            await().atMost(SOON).until(() -> !server.alive());
+            eventually().until(() -> !server.alive());
 
             a.postgres.relieve();
 
-            await().atMost(SOON)
+            eventually()
                     .until(
                             () ->
                                     log.lines()
@@ -175,27 +198,21 @@ class GuardianTest {
     void aGuardianThatIsKilledOrFrozenIsReplaced() throws Exception {
         try (Node a = primary()) {
             ServerProcess server = a.postmaster();
-            prove(a, SOON);
-            await().atMost(SOON).until(() -> guardians(a).size() == 1);
+            prove(a, AMPLE);
+            awaitArmed(a);
             ServerProcess first = guardians(a).get(0);
             TimeUnit.SECONDS.sleep(1); // one that ends sooner is not started again at once
             first.kill();
-            await().atMost(SOON)
-                    .until(() -> guardians(a).stream().anyMatch(g -> g.pid() != first.pid()));
+            eventually().until(() -> !first.alive() && !guardians(a).isEmpty());
             ServerProcess second = guardians(a).get(0);
-            Programs.run(List.of("kill", "-STOP", Long.toString(second.pid())));
-            await().atMost(SOON)
+            ProcessFreezer.freeze(second.pid());
+            eventually()
                     .until(
                             () -> {
-                                prove(a, SOON);
+                                prove(a, AMPLE);
                                 return !second.alive();
                             });
-            long end = prove(a, SHORT);
-            await().atMost(SHORT.dividedBy(2)).until(() -> guardians(a).size() == 1);
-            loseDaemon(a);
-            sleepUntil(end);
-            assertThat(server.alive()).isFalse();
-            a.open();
+            assertGuardianStops(a, server);
         }
     }
 
@@ -206,11 +223,11 @@ class GuardianTest {
         try (Node a = primary()) {
             a.watchdog = new WatchdogConfig(Mode.REQUIRED, device.toString(), 5, true);
             prove(a, LONG);
-            await().atMost(SOON).until(() -> keepalives(device).equals("1"));
+            eventually().until(() -> keepalives(device).equals("1"));
             prove(a, LONG);
-            await().atMost(SOON).until(() -> keepalives(device).startsWith("11"));
+            eventually().until(() -> keepalives(device).startsWith("11"));
             a.postgres.relieve();
-            await().atMost(SOON).until(() -> keepalives(device).matches("11+V"));
+            eventually().until(() -> keepalives(device).matches("11+V"));
         }
     }
 
@@ -224,14 +241,14 @@ class GuardianTest {
         try (Node a = primary()) {
             a.mustRun(stop());
             a.watchdog = new WatchdogConfig(Mode.REQUIRED, "/dev/none", 5, false);
-            prove(a, LONG);
-            assertThat(a.run(new PostgresAction.StartPrimary(SOON)))
+            prove(a, AMPLE);
+            assertThat(a.run(new PostgresAction.StartPrimary(LIMIT)))
                     .isInstanceOfSatisfying(
                             ActionResult.Failed.class,
                             failed ->
                                     assertThat(failed.reason())
                                             .contains("requires watchdog", "/dev/none"));
-            a.mustRun(new PostgresAction.StartStandby(Optional.empty(), SOON, "starting"));
+            a.mustRun(new PostgresAction.StartStandby(Optional.empty(), LIMIT, "starting"));
             assertThat(a.run(new PostgresAction.Promote(0)))
                     .isInstanceOf(ActionResult.Failed.class);
             a.watchdog = new WatchdogConfig(Mode.AUTOMATIC, "/dev/none", 5, false);

@@ -1,12 +1,14 @@
 package io.matriarch.postgres.lifecycle;
 
+import static io.matriarch.postgres.Standbys.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
+import io.matriarch.conformance.server.ProcessFreezer;
 import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.StopMode;
 import io.matriarch.postgres.Node;
+import io.matriarch.postgres.clone.UnfinishedCopyTest;
 import io.matriarch.postgres.os.ProcFs;
 import io.matriarch.postgres.os.ServerProcess;
 import java.io.IOException;
@@ -26,10 +28,12 @@ import org.junit.jupiter.api.io.TempDir;
 /** The end of a server that has to come in time, whatever does not answer. */
 @Tag("real")
 class HangingDiskTest {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
+    private static final Duration LIMIT = Duration.ofSeconds(60);
 
-    /** A kill needs a fraction of it. */
-    private static final Duration KILL = Duration.ofSeconds(3);
+    private static final Duration LEASE = Duration.ofSeconds(1);
+
+    /** A fence that waits for this budget fails the test. */
+    private static final Duration HOUR = Duration.ofHours(1);
 
     @TempDir Path base;
 
@@ -41,20 +45,17 @@ class HangingDiskTest {
     @Test
     void theDeadlineOfALeaseReadsNoFileOfTheDataDirectory() throws Exception {
         try (Node a = new Node(base, "a")) {
-            a.mustRun(new PostgresAction.Bootstrap());
+            a.bootstrap();
             a.observe();
             List<ServerProcess> server = processes(a);
             Path file = a.data().resolve("postmaster.pid");
             Files.delete(file);
             run("mkfifo", "-m", "666", file.toString());
-            CompletableFuture<Void> done = new CompletableFuture<>();
             try {
                 long now = System.nanoTime();
-                a.postgres.arm(now, now + KILL.toNanos());
-                await().atMost(KILL.plusSeconds(2))
-                        .until(() -> server.stream().noneMatch(ServerProcess::alive));
-                a.postgres.fence(StopMode.KILL, KILL, () -> done.complete(null));
-                assertThat(done).as("the fence tells of its end").succeedsWithin(KILL);
+                a.postgres.arm(now, now + LEASE.toNanos());
+                eventually().until(() -> server.stream().noneMatch(ServerProcess::alive));
+                kill(a);
             } finally {
                 // Whoever still waits for it reads that it is empty.
                 new RandomAccessFile(file.toFile(), "rw").close();
@@ -66,37 +67,40 @@ class HangingDiskTest {
     @Test
     void aStartThatHangsDoesNotSurviveAFence() throws Exception {
         Path held = base.resolve("held");
+        String hang = "echo $$ >%1$s; while test -e %1$s; do sleep 0.05; done".formatted(held);
         try (Node a = new Node(base, "a")) {
-            a.mustRun(new PostgresAction.Bootstrap());
-            fence(a, KILL);
+            a.bootstrap();
+            kill(a);
             a.postgres.close();
-            a.prefix = through(a, "case \"$*\" in *setsid*) : >" + held + "; sleep 3 ;; esac");
+            a.prefix = through(a, "case \"$*\" in *setsid*) " + hang + " ;; esac");
             a.open();
             CompletableFuture<ActionResult> start = a.begin(new PostgresAction.StartPrimary(LIMIT));
-            await().atMost(LIMIT).until(() -> Files.exists(held));
-            fence(a, KILL);
-            assertThat(start.get(20, TimeUnit.SECONDS)).isInstanceOf(ActionResult.Cancelled.class);
-            // The shell would wake up after three seconds, and start the server.
-            await().during(Duration.ofMillis(3500))
-                    .atMost(LIMIT)
-                    .until(() -> processes(a).isEmpty());
+            eventually().until(() -> Files.exists(held) && Files.size(held) > 0);
+            long shell = Long.parseLong(Files.readString(held).strip());
+            kill(a);
+            assertThat(start.get(60, TimeUnit.SECONDS)).isInstanceOf(ActionResult.Cancelled.class);
+            // A shell that has survived now starts the server, and exits.
+            Files.delete(held);
+            eventually().until(() -> ServerProcess.of(shell).isEmpty());
+            eventually().during(Duration.ofMillis(500)).until(() -> processes(a).isEmpty());
         }
     }
 
     @Test
     void aKillNeedsNoOtherProcess() throws Exception {
         try (Node a = new Node(base, "a")) {
-            a.mustRun(new PostgresAction.Bootstrap());
+            a.bootstrap();
             List<ServerProcess> server = processes(a);
             a.postgres.close();
             List<String> usual = a.prefix;
-            a.prefix = through(a, "sleep 60");
+            Path commands = Files.createFile(base.resolve("commands"));
+            UnfinishedCopyTest.own(commands);
+            a.prefix = through(a, "echo \"$*\" >>" + commands + "; sleep 60");
             a.open();
-            long asked = System.nanoTime();
-            fence(a, KILL);
-            assertThat(Duration.ofNanos(System.nanoTime() - asked))
-                    .as("nobody waited for a shell, of which the first takes a second")
-                    .isLessThan(Duration.ofSeconds(1));
+            kill(a);
+            assertThat(Files.readAllLines(commands))
+                    .as("commands other than the fencing dry run at startup")
+                    .allMatch(command -> command.endsWith(" " + Killer.NOBODY.pid()));
             assertThat(server).hasSizeGreaterThan(3).noneMatch(ServerProcess::alive);
             a.postgres.close();
             a.prefix = usual;
@@ -107,21 +111,20 @@ class HangingDiskTest {
     @Test
     void aGentleFenceWithMoreTimeDoesNotHoldUpTheDeadline() throws Exception {
         try (Node a = new Node(base, "a")) {
-            a.mustRun(new PostgresAction.Bootstrap());
+            a.bootstrap();
             List<ServerProcess> server = processes(a);
-            run("kill", "-STOP", Long.toString(a.postmaster().pid()));
-            a.postgres.fence(StopMode.FAST, LIMIT, () -> {});
+            ProcessFreezer.freeze(a.postmaster().pid());
+            a.postgres.fence(StopMode.FAST, HOUR, () -> {});
             long now = System.nanoTime();
-            a.postgres.arm(now, now + KILL.toNanos());
-            await().atMost(KILL.plusSeconds(1))
-                    .until(() -> server.stream().noneMatch(ServerProcess::alive));
+            a.postgres.arm(now, now + LEASE.toNanos());
+            eventually().until(() -> server.stream().noneMatch(ServerProcess::alive));
         }
     }
 
-    private static void fence(Node node, Duration limit) {
+    private static void kill(Node node) {
         CompletableFuture<Void> done = new CompletableFuture<>();
-        node.postgres.fence(StopMode.KILL, limit, () -> done.complete(null));
-        assertThat(done).succeedsWithin(limit);
+        node.postgres.fence(StopMode.KILL, HOUR, () -> done.complete(null));
+        assertThat(done).succeedsWithin(LIMIT);
     }
 
     /** Every command is run by a script that does something else before. */

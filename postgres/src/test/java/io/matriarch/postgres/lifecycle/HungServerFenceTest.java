@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.matriarch.conformance.server.ProcessFreezer;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.postgres.Node;
 import io.matriarch.postgres.os.ProcFs;
@@ -41,7 +42,7 @@ class HungServerFenceTest {
     void whenAllProcessesAreSuspended(Fencer fencer) throws Exception {
         try (Node node = primary(base, fencer)) {
             List<ServerProcess> server = GuardedPrimary.processes(node.postmaster());
-            GuardedPrimary.suspend(server);
+            ProcessFreezer.freezeWithChildren(server.get(0).pid());
             expireLease(node, server, fencer);
             node.reopen();
         }

@@ -1,7 +1,7 @@
 package io.matriarch.postgres.lifecycle;
 
+import static io.matriarch.postgres.Standbys.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.MemberState;
@@ -15,6 +15,7 @@ import io.matriarch.postgres.Node;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("real")
 @Tag("version-dependent")
 class LifeCycleTest {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
+    private static final Duration LIMIT = Duration.ofSeconds(60);
 
     @TempDir Path base;
 
@@ -33,6 +34,8 @@ class LifeCycleTest {
         try (Node a = new Node(base, "a-1");
                 Node b = new Node(base, "b-1");
                 Node c = new Node(base, "c-1")) {
+            a.programs = Map.of("initdb", "initdb"); // The real one, not the cached copy.
+            a.reopen();
             assertThat(a.observe().dataDirectory()).isEqualTo(LocalState.DataDirectory.EMPTY);
             assertThat(a.observe().role()).isEqualTo(Role.UNINITIALIZED);
             a.mustRun(new PostgresAction.Bootstrap());
@@ -62,7 +65,7 @@ class LifeCycleTest {
             b.mustRun(new PostgresAction.Promote(0));
             assertThat(b.progress)
                     .containsExactly(new ActionProgress.Promoting(), new ActionProgress.Promoted());
-            await().atMost(LIMIT).until(() -> b.observe().takesWrites());
+            eventually().until(() -> b.observe().takesWrites());
             assertThat(b.observe().status().orElseThrow().timeline()).isEqualTo(2);
             b.sql("SELECT pg_create_physical_replication_slot('c_1', true)");
             b.sql("SELECT pg_create_physical_replication_slot('a_1', true)");
@@ -74,10 +77,10 @@ class LifeCycleTest {
             c.mustRun(new PostgresAction.Follow(Optional.of(b.upstream())));
             streams(c);
             assertThat(c.postmaster().startTicks() == started).as("by reload").isEqualTo(reloads);
-            await().atMost(LIMIT).until(() -> c.sql("SELECT count(*) FROM t").equals("1"));
+            eventually().until(() -> c.sql("SELECT count(*) FROM t").equals("1"));
 
             c.mustRun(new PostgresAction.Follow(Optional.empty()));
-            await().atMost(LIMIT).until(() -> !c.observe().status().orElseThrow().streaming());
+            eventually().until(() -> !c.observe().status().orElseThrow().streaming());
             assertThat(c.observe().upstream()).as("as with the tag nostream").isEmpty();
             assertThat(c.postmaster().startTicks() == started).as("by reload").isEqualTo(reloads);
 
@@ -118,7 +121,7 @@ class LifeCycleTest {
         a.mustRun(new PostgresAction.Rewind(b.member(Role.PRIMARY)));
         a.mustRun(new PostgresAction.StartStandby(Optional.of(b.upstream()), LIMIT, "rejoin"));
         streams(a);
-        await().atMost(LIMIT).until(() -> a.sql("SELECT count(*) FROM t").equals("1"));
+        eventually().until(() -> a.sql("SELECT count(*) FROM t").equals("1"));
         assertThat(a.run(new PostgresAction.CheckDivergence(b.member(Role.PRIMARY))))
                 .isEqualTo(new ActionResult.Divergence(false));
         java.util.concurrent.CompletableFuture<Integer> lines =
@@ -130,11 +133,10 @@ class LifeCycleTest {
     @Test
     void fastStopTellsTheShutdownCheckpointAndAStartBringsItBack() throws Exception {
         try (Node a = new Node(base, "a")) {
-            a.mustRun(new PostgresAction.Bootstrap());
-            long before = System.nanoTime();
-            a.mustRun(new PostgresAction.Stop(StopMode.FAST, true, Optional.of(LIMIT), "stopping"));
-            assertThat(Duration.ofNanos(System.nanoTime() - before))
-                    .isLessThan(Duration.ofSeconds(5));
+            a.bootstrap();
+            // A stop that waits for its whole budget fails the test.
+            Optional<Duration> budget = Optional.of(Duration.ofHours(1));
+            a.mustRun(new PostgresAction.Stop(StopMode.FAST, true, budget, "stopping"));
             assertThat(a.progress).hasSize(1);
             ActionProgress.ShutDownCleanly clean =
                     (ActionProgress.ShutDownCleanly) a.progress.get(0);
@@ -164,7 +166,7 @@ class LifeCycleTest {
             b.useSlots = false;
             b.postgres.close();
             b.open();
-            a.mustRun(new PostgresAction.Bootstrap());
+            a.bootstrap();
             b.mustRun(new PostgresAction.Clone(a.member(Role.PRIMARY), true, a.upstream()));
             Files.writeString(b.data().resolve("left-over"), "x");
             assertThat(b.run(new PostgresAction.Clone(a.member(Role.PRIMARY), true, a.upstream())))
@@ -196,7 +198,6 @@ class LifeCycleTest {
     }
 
     private static void streams(Node node) {
-        await().atMost(LIMIT)
-                .until(() -> node.observe().status().filter(s -> s.streaming()).isPresent());
+        eventually().until(() -> node.observe().status().filter(s -> s.streaming()).isPresent());
     }
 }

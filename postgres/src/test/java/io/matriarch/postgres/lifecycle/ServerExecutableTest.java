@@ -3,6 +3,7 @@ package io.matriarch.postgres.lifecycle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.matriarch.conformance.server.ProcessFreezer;
 import io.matriarch.engine.config.WatchdogConfig;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.postgres.Node;
@@ -100,7 +101,7 @@ class ServerExecutableTest {
         try (GuardedPrimary primary = new GuardedPrimary(install(Installation.LINK))) {
             List<ServerProcess> server = GuardedPrimary.processes(primary.postmaster);
             try {
-                GuardedPrimary.suspend(server);
+                ProcessFreezer.freezeWithChildren(server.get(0).pid());
                 primary.renew(TTL);
                 primary.guardian.close();
                 primary.postmaster.kill();
@@ -119,7 +120,7 @@ class ServerExecutableTest {
             node.postgres.close();
             List<ServerProcess> server = GuardedPrimary.processes(node.postmaster());
             try {
-                GuardedPrimary.suspend(server);
+                ProcessFreezer.freezeWithChildren(server.get(0).pid());
                 server.get(0).kill();
                 awaitExit(server.subList(0, 1));
                 node.open();
@@ -139,7 +140,7 @@ class ServerExecutableTest {
                     new ProcessBuilder("/bin/sh").directory(primary.node.data().toFile()).start();
             try {
                 List<ServerProcess> server = GuardedPrimary.processes(primary.postmaster);
-                GuardedPrimary.suspend(server);
+                ProcessFreezer.freezeWithChildren(server.get(0).pid());
                 primary.renew(TTL);
 
                 awaitExit(server);

@@ -3,6 +3,7 @@ package io.matriarch.postgres.lifecycle;
 import static io.matriarch.postgres.Standbys.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.conformance.server.ProcessFreezer;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.port.ActionProgress;
 import io.matriarch.engine.port.ActionResult;
@@ -97,11 +98,11 @@ class ShutdownBlockersTest {
 
     @Test
     void frozenClientsWithAFullAndAnEmptySocket() throws Exception {
-        freeze(receiveWal("full"));
+        ProcessFreezer.freeze(receiveWal("full").pid());
         primary.sql(
                 "SELECT count(pg_logical_emit_message(true, 'x', repeat('x', 1000000)))"
                         + " FROM generate_series(1, 24)");
-        freeze(receiveWal("empty"));
+        ProcessFreezer.freeze(receiveWal("empty").pid());
         stopsCleanly();
         assertTerminatedOnly("client \"full\"", "client \"empty\"");
     }
@@ -112,10 +113,10 @@ class ShutdownBlockersTest {
         eventually()
                 .pollInterval(Duration.ofMillis(5))
                 .until(() -> Files.exists(base.resolve("backup/base")));
-        freeze(backup);
+        ProcessFreezer.freeze(backup.pid());
         try (Connection session = primary.connect()) {
             int pid = session.unwrap(PGConnection.class).getBackendPID();
-            signal("STOP", pid);
+            ProcessFreezer.freeze(pid);
             stopsCleanly();
             assertThat(log.lines()).anyMatch(l -> l.contains("resumed suspended process " + pid));
         }
@@ -267,14 +268,5 @@ class ShutdownBlockersTest {
         Process process = builder.start();
         clients.add(process);
         return process;
-    }
-
-    private static void freeze(Process process) throws Exception {
-        signal("STOP", process.pid());
-    }
-
-    private static void signal(String name, long pid) throws Exception {
-        assertThat(new ProcessBuilder("sh", "-c", "kill -" + name + " " + pid).start().waitFor())
-                .isZero();
     }
 }

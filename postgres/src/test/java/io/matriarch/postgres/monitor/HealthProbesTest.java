@@ -3,10 +3,9 @@ package io.matriarch.postgres.monitor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.matriarch.conformance.server.ProcessFreezer;
 import io.matriarch.engine.model.HealthProbe;
-import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.postgres.Node;
-import io.matriarch.postgres.replication.PromotionTest;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.Statement;
@@ -21,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("real")
 @Tag("version-dependent")
 class HealthProbesTest {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
+    private static final Duration LIMIT = Duration.ofSeconds(60);
 
     @TempDir Path base;
 
@@ -30,7 +29,7 @@ class HealthProbesTest {
         try (Node node = new Node(base, "a")) {
             assertThat(probe(node, HealthProbe.DATA_DISK)).succeedsWithin(LIMIT);
             assertThat(node.data()).doesNotExist();
-            node.mustRun(new PostgresAction.Bootstrap());
+            node.bootstrap();
             node.observe();
 
             String log = node.serverLog();
@@ -41,12 +40,12 @@ class HealthProbesTest {
             assertThat(node.serverLog()).isEqualTo(log);
 
             CompletableFuture<Void> stopped;
-            PromotionTest.signal("STOP", node.postmaster());
+            ProcessFreezer.freeze(node.postmaster().pid());
             try {
                 stopped = probe(node, HealthProbe.CONNECTION);
                 assertWaits(stopped);
             } finally {
-                PromotionTest.signal("CONT", node.postmaster());
+                ProcessFreezer.thaw(node.postmaster().pid());
             }
             assertThat(stopped).succeedsWithin(LIMIT);
 
@@ -59,7 +58,7 @@ class HealthProbesTest {
         try (Connection connection = node.connect();
                 Statement statement = connection.createStatement()) {
             statement.execute("BEGIN; LOCK pg_catalog.pg_authid");
-            assertThat(node.observe().status()).isEmpty();
+            assertThat(node.observeOnce().status()).isEmpty();
             CompletableFuture<Void> login = probe(node, HealthProbe.CONNECTION);
             assertWaits(login);
             statement.execute("COMMIT");

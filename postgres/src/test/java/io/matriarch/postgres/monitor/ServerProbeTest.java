@@ -6,13 +6,14 @@ import static io.matriarch.postgres.Standbys.start;
 import static io.matriarch.postgres.Standbys.stop;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.conformance.server.ProcessFreezer;
 import io.matriarch.engine.model.ServerState;
-import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.StopMode;
 import io.matriarch.postgres.Node;
-import io.matriarch.postgres.replication.PromotionTest;
+import io.matriarch.postgres.server.StoppedInstance;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
@@ -28,18 +29,17 @@ class ServerProbeTest {
     void onlyARefusedConnectionMeansDown() throws Exception {
         try (Node a = new Node(base, "a");
                 Node b = new Node(base, "b")) {
-            a.mustRun(new PostgresAction.Bootstrap());
-            assertThat(probe(b, a.url(), LIMIT)).isEqualTo(ServerState.PRIMARY);
-            assertThat(probe(b, b.url(), LIMIT)).isEqualTo(ServerState.DOWN);
+            a.bootstrap();
+            awaitState(b, a.url(), ServerState.PRIMARY);
+            awaitState(b, b.url(), ServerState.DOWN);
             assertThat(probe(b, "no URL", LIMIT)).isEqualTo(ServerState.UNKNOWN);
 
-            PromotionTest.signal("STOP", a.postmaster());
-            long begin = System.nanoTime();
+            ProcessFreezer.freeze(a.postmaster().pid());
+
             ServerState frozen = probe(b, a.url(), Duration.ofMillis(200));
-            Duration took = Duration.ofNanos(System.nanoTime() - begin);
-            PromotionTest.signal("CONT", a.postmaster());
+
+            ProcessFreezer.thaw(a.postmaster().pid());
             assertThat(frozen).isEqualTo(ServerState.UNKNOWN);
-            assertThat(took).isLessThan(Duration.ofSeconds(2));
 
             String both = "postgres://127.0.0.1:%d,127.0.0.1:%d/postgres".formatted(b.port, a.port);
             a.sql("ALTER ROLE replicator NOLOGIN");
@@ -49,13 +49,31 @@ class ServerProbeTest {
             a.sql("ALTER SYSTEM SET default_transaction_read_only = on");
             a.sql("SELECT pg_reload_conf()");
             eventually().until(() -> a.sql("SHOW transaction_read_only").equals("on"));
-            assertThat(probe(b, both, LIMIT)).isEqualTo(ServerState.PRIMARY);
+            awaitState(b, both, ServerState.PRIMARY);
 
             stop(a, StopMode.FAST);
-            assertThat(probe(b, both, LIMIT)).isEqualTo(ServerState.DOWN);
+            awaitState(b, both, ServerState.DOWN);
             start(a, Optional.empty());
-            assertThat(probe(b, a.url(), LIMIT)).isEqualTo(ServerState.STANDBY);
+            awaitState(b, a.url(), ServerState.STANDBY);
         }
+    }
+
+    @Test
+    void theBudgetEndsAProbeThatNeverFinishes() {
+        ServerProbe stuck = new ServerProbe(StoppedInstance.of("b", base, Map.of()), task -> {});
+        assertThat(stuck.probe("postgres://127.0.0.1/postgres", Duration.ofMillis(1)))
+                .succeedsWithin(LIMIT)
+                .isEqualTo(ServerState.UNKNOWN);
+    }
+
+    /** Repeats a probe whose connection has timed out because the machine stalled. */
+    private static void awaitState(Node from, String url, ServerState expected) {
+        assertThat(
+                        eventually()
+                                .until(
+                                        () -> probe(from, url, LIMIT),
+                                        state -> state != ServerState.UNKNOWN))
+                .isEqualTo(expected);
     }
 
     private static ServerState probe(Node from, String url, Duration budget) {

@@ -29,7 +29,7 @@ class StandbyTimelineTest {
                 Node b = new Node(base, "b");
                 Node c = new Node(base, "c")) {
             c.parameters.put("log_replication_commands", "on");
-            a.mustRun(new PostgresAction.Bootstrap());
+            a.bootstrap();
             cloneFrom(a, b);
             cloneFrom(a, c);
             eventually().until(() -> status(b).streaming() && status(c).streaming());

@@ -42,7 +42,7 @@ class WalTrackerTest {
     void aRestartedStandbyReportsItsBacklog() throws Exception {
         try (Node a = new Node(base, "a");
                 Node b = new Node(base, "b")) {
-            a.mustRun(new PostgresAction.Bootstrap());
+            a.bootstrap();
             delayReplay(b);
             cloneFrom(a, b);
             a.sql("CREATE TABLE t (n int)");
@@ -69,7 +69,7 @@ class WalTrackerTest {
     void walOfALaterTimelineCountsBeforeItIsReplayed() throws Exception {
         try (Node a = new Node(base, "a");
                 Node b = new Node(base, "b")) {
-            a.mustRun(new PostgresAction.Bootstrap());
+            a.bootstrap();
             delayReplay(b);
             cloneFrom(a, b);
             a.sql("CREATE TABLE t (n int)");

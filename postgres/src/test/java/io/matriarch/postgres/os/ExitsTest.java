@@ -36,7 +36,7 @@ class ExitsTest {
     }
 
     private static boolean comes(CountDownLatch news) throws InterruptedException {
-        return news.await(10, TimeUnit.SECONDS);
+        return news.await(60, TimeUnit.SECONDS);
     }
 
     /** To whoever asked, and also if it came before the question. */

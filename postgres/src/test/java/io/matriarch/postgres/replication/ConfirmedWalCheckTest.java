@@ -31,7 +31,7 @@ class ConfirmedWalCheckTest {
     void onlyMissingWalChangesTheId() throws Exception {
         try (Node a = new Node(base, "a");
                 Node b = new Node(base, "b")) {
-            a.mustRun(new PostgresAction.Bootstrap());
+            a.bootstrap();
             b.useSlots = false;
             b.reopen();
             b.mustRun(new PostgresAction.Clone(a.member(Role.PRIMARY), true, a.upstream()));

@@ -1,7 +1,7 @@
 package io.matriarch.postgres.replication;
 
+import static io.matriarch.postgres.Standbys.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.matriarch.conformance.server.LoopbackPorts;
 import io.matriarch.engine.model.Lsn;
@@ -66,7 +66,7 @@ class OtherSiteTest {
             for (String event : List.of("on_start", "on_restart", "on_role_change")) {
                 node.callbacks.put(event, "sh -c 'echo \"$@\" >> " + calls + "' sh");
             }
-            site.mustRun(new PostgresAction.Bootstrap());
+            site.bootstrap();
             site.sql("CREATE TABLE t (a int)");
             follow(node, site);
             Upstream elsewhere = Upstream.of(node.site.orElseThrow());
@@ -83,7 +83,7 @@ class OtherSiteTest {
             stop(site);
             node.mustRun(new PostgresAction.Promote(0));
             assertThat(node.sql("SELECT sum(a) FROM t")).isEqualTo("3");
-            await().atMost(LIMIT).until(() -> Files.readString(calls).contains("on_role_change"));
+            eventually().until(() -> Files.readString(calls).contains("on_role_change"));
             // PostgreSQL 12 needs a restart to connect to the source of the last WAL.
             List<String> events =
                     new ArrayList<>(List.of("on_start", "on_restart", "on_start", "on_start"));
@@ -101,7 +101,7 @@ class OtherSiteTest {
     void aTimelineOfTheSameNumberIsNotTakenForThatOfTheOtherSite() throws Exception {
         try (Node site = new Node(base, "site");
                 Node node = new Node(base, "node")) {
-            site.mustRun(new PostgresAction.Bootstrap());
+            site.bootstrap();
             follow(node, site);
             Upstream elsewhere = Upstream.of(node.site.orElseThrow());
             node.mustRun(new PostgresAction.CloneOtherSite(elsewhere));
@@ -116,7 +116,7 @@ class OtherSiteTest {
                     .isEqualTo(new ActionResult.Divergence(true));
             node.mustRun(new PostgresAction.Rewind(elsewhere.asPrimary()));
             node.mustRun(start(Optional.of(elsewhere)));
-            await().atMost(LIMIT).until(() -> "t".equals(node.sql("SELECT to_regclass('t')")));
+            eventually().until(() -> "t".equals(node.sql("SELECT to_regclass('t')")));
         }
     }
 
@@ -126,7 +126,7 @@ class OtherSiteTest {
         try (Node site = new Node(base, "site");
                 Node heir = new Node(base, "heir");
                 Node node = new Node(base, "node")) {
-            site.mustRun(new PostgresAction.Bootstrap());
+            site.bootstrap();
             for (Node copy : List.of(heir, node)) {
                 follow(copy, site);
                 copy.mustRun(
@@ -134,7 +134,7 @@ class OtherSiteTest {
             }
             heir.mustRun(new PostgresAction.Promote(0));
             site.sql("CREATE TABLE t AS SELECT 1 AS a");
-            await().atMost(LIMIT).until(() -> "t".equals(node.sql("SELECT to_regclass('t')")));
+            eventually().until(() -> "t".equals(node.sql("SELECT to_regclass('t')")));
             stop(site);
             stop(heir);
             heir.mustRun(start(Optional.empty()));
@@ -160,7 +160,7 @@ class OtherSiteTest {
     }
 
     private static void assertLeads(Node node, Upstream elsewhere) throws Exception {
-        await().atMost(LIMIT).until(() -> node.observe().status().isPresent());
+        eventually().until(() -> node.observe().status().isPresent());
         LocalState state = node.observe();
         assertThat(state.role()).isEqualTo(Role.STANDBY_LEADER);
         assertThat(state.upstream()).contains(elsewhere);
@@ -179,7 +179,7 @@ class OtherSiteTest {
                 .isInstanceOfSatisfying(
                         ActionResult.Behind.class,
                         left -> assertThat(left.reason()).contains("127.0.0.1:" + site.port));
-        await().atMost(LIMIT).until(() -> node.run(fetch).succeeded());
+        eventually().until(() -> node.run(fetch).succeeded());
         assertThat(node.sql("SELECT count(*) FROM t")).isEqualTo("2");
     }
 }

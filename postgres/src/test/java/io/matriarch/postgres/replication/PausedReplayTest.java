@@ -1,7 +1,7 @@
 package io.matriarch.postgres.replication;
 
+import static io.matriarch.postgres.Standbys.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.port.ActionResult;
@@ -30,17 +30,16 @@ class PausedReplayTest {
     void whoeverPausedItTheReplayGoesOn() throws Exception {
         try (Node a = new Node(base, "a");
                 Node b = new Node(base, "b")) {
-            a.mustRun(new PostgresAction.Bootstrap());
+            a.bootstrap();
             b.useSlots = false;
             b.postgres.close();
             b.open();
             b.mustRun(new PostgresAction.Clone(a.member(Role.PRIMARY), true, a.upstream()));
             b.sql("SELECT pg_wal_replay_pause()");
-            await().atMost(LIMIT)
-                    .until(() -> b.sql("SELECT pg_is_wal_replay_paused()").equals("t"));
+            eventually().until(() -> b.sql("SELECT pg_is_wal_replay_paused()").equals("t"));
             a.sql("CREATE TABLE t AS SELECT 1");
             String end = a.sql("SELECT pg_current_wal_lsn()");
-            await().atMost(LIMIT)
+            eventually()
                     .until(
                             () -> b.sql("SELECT pg_last_wal_receive_lsn() >= '" + end + "'"),
                             "t"::equals);
@@ -69,7 +68,7 @@ class PausedReplayTest {
     void aServerThatIsTooSmallForItsWalIsStartedLarger() throws Exception {
         try (Node a = new Node(base, "a");
                 Node b = new Node(base, "b")) {
-            a.mustRun(new PostgresAction.Bootstrap());
+            a.bootstrap();
             b.useSlots = false;
             b.postgres.close();
             b.open();
@@ -78,7 +77,7 @@ class PausedReplayTest {
             a.postgres.close();
             a.open();
             a.mustRun(new PostgresAction.Restart(LIMIT));
-            await().atMost(LIMIT).until(b::standsStill);
+            eventually().until(b::standsStill);
             ActionResult result = b.run(new PostgresAction.Promote(0));
             assertThat(result).isInstanceOf(ActionResult.Failed.class);
             b.mustRun(new PostgresAction.StartStandby(Optional.empty(), LIMIT, "starting"));

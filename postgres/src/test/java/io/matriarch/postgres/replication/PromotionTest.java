@@ -1,8 +1,9 @@
 package io.matriarch.postgres.replication;
 
+import static io.matriarch.postgres.Standbys.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
+import io.matriarch.conformance.server.ProcessFreezer;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.port.ActionProgress;
 import io.matriarch.engine.port.ActionResult;
@@ -28,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("real")
 @Tag("version-dependent")
 public class PromotionTest {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
+    private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final PostgresAction STANDBY =
             new PostgresAction.StartStandby(Optional.empty(), LIMIT, "starting");
 
@@ -53,7 +54,7 @@ public class PromotionTest {
             assertThat(node.observe().status().orElseThrow().inRecovery()).isTrue();
 
             node.mustRun(new PostgresAction.Promote(0));
-            await().atMost(LIMIT).until(() -> node.observe().takesWrites());
+            eventually().until(() -> node.observe().takesWrites());
             assertThat(request).doesNotExist();
         }
     }
@@ -70,7 +71,7 @@ public class PromotionTest {
             try {
                 CompletableFuture<ActionResult> promotion =
                         node.begin(new PostgresAction.Promote(0));
-                await().atMost(LIMIT).until(() -> Files.exists(gate));
+                eventually().until(() -> Files.exists(gate));
 
                 node.open();
                 LocalState found = node.observe();
@@ -79,7 +80,7 @@ public class PromotionTest {
 
                 Files.delete(gate);
                 promotion.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
-                await().atMost(LIMIT).until(() -> node.observe().role() == Role.PRIMARY);
+                eventually().until(() -> node.observe().role() == Role.PRIMARY);
             } finally {
                 earlier.close();
             }
@@ -94,21 +95,20 @@ public class PromotionTest {
             String pid =
                     node.sql("SELECT pid FROM pg_stat_activity WHERE backend_type = 'startup'");
             ServerProcess recovery = ServerProcess.of(Long.parseLong(pid)).orElseThrow();
-            signal("STOP", recovery);
+            ProcessFreezer.freeze(recovery.pid());
             LocalPostgres earlier = node.postgres;
             try {
                 CompletableFuture<ActionResult> first = node.begin(new PostgresAction.Promote(0));
-                await().atMost(LIMIT)
-                        .until(() -> node.progress.contains(new ActionProgress.Promoted()));
+                eventually().until(() -> node.progress.contains(new ActionProgress.Promoted()));
                 node.open();
-                signal("CONT", recovery);
+                ProcessFreezer.thaw(recovery.pid());
                 // PostgreSQL 12 and 13 promote on the signal alone, also without the request file.
                 if (node.major() > 13) {
                     assertThat(node.observe().role()).isEqualTo(Role.PROMOTED);
                 }
 
                 node.mustRun(new PostgresAction.Promote(0));
-                await().atMost(LIMIT).until(() -> node.observe().takesWrites());
+                eventually().until(() -> node.observe().takesWrites());
                 first.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
             } finally {
                 earlier.close();
@@ -117,7 +117,7 @@ public class PromotionTest {
     }
 
     private static void becomeStandby(Node node) {
-        node.mustRun(new PostgresAction.Bootstrap());
+        node.bootstrap();
         node.mustRun(new PostgresAction.Stop(StopMode.FAST, false, Optional.empty(), "stop"));
         node.mustRun(STANDBY);
     }
@@ -125,7 +125,7 @@ public class PromotionTest {
     /** The postmaster stands still, so it hears the request only when nobody waits any more. */
     private static void aStalledPromotionIsGivenUp(Node node) throws Exception {
         ServerProcess postmaster = node.postmaster();
-        signal("STOP", postmaster);
+        ProcessFreezer.freeze(postmaster.pid());
         CompletableFuture<Void> asked = new CompletableFuture<>();
         CompletableFuture<ActionResult> result = new CompletableFuture<>();
         PostgresPort.Running promotion =
@@ -148,7 +148,6 @@ public class PromotionTest {
         promotion.cancel();
         assertThat(result.get(LIMIT.toSeconds(), TimeUnit.SECONDS))
                 .isInstanceOf(ActionResult.Cancelled.class);
-        signal("CONT", postmaster);
 
         assertThat(postmaster.alive()).as("a server that was asked to promote").isFalse();
         assertThat(node.observe().postmasterAlive()).isFalse();

@@ -1,7 +1,7 @@
 package io.matriarch.postgres.replication;
 
+import static io.matriarch.postgres.Standbys.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
 /** A standby whose upstream was restarted does not wait for PostgreSQL's own next attempt. */
 @Tag("real")
 class ReconnectorTest {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
+    private static final Duration LIMIT = Duration.ofSeconds(60);
 
     @TempDir Path base;
 
@@ -48,7 +48,7 @@ class ReconnectorTest {
             b.useSlots = false;
             b.parameters.put("wal_retrieve_retry_interval", "5min");
             b.reopen();
-            a.mustRun(new PostgresAction.Bootstrap());
+            a.bootstrap();
             b.mustRun(new PostgresAction.Clone(a.member(Role.PRIMARY), true, a.upstream()));
             awaitStreaming(b);
 
@@ -70,7 +70,7 @@ class ReconnectorTest {
                 Node b = new Node(base, "b")) {
             b.useSlots = false;
             b.reopen();
-            a.mustRun(new PostgresAction.Bootstrap());
+            a.bootstrap();
             b.mustRun(new PostgresAction.Clone(a.member(Role.PRIMARY), true, a.upstream()));
             awaitStreaming(b);
             new Cluster(a).with(b).with("a").apply(b, Map.of());
@@ -81,10 +81,16 @@ class ReconnectorTest {
                         new PostgresAction.Stop(
                                 StopMode.IMMEDIATE, false, Optional.empty(), "crash"));
                 int expected = crash;
-                await().atMost(LIMIT).until(() -> series.list.size() >= expected);
+                eventually().until(() -> series.list.size() >= expected);
                 b.events.clear();
                 a.mustRun(new PostgresAction.StartPrimary(LIMIT));
-                await().atMost(LIMIT).until(() -> b.events.contains("the standby is streaming"));
+                eventually().until(() -> b.events.contains("the standby is streaming"));
+                if (!streams(b)) {
+                    // The event is also sent for a slow connection attempt, which does not end a
+                    // series.
+                    awaitStreaming(b);
+                    Wakes.awaitRest("postgres-apply-");
+                }
             }
             assertThat(series.list).hasSize(3);
         } finally {
@@ -100,14 +106,14 @@ class ReconnectorTest {
                 Node b = new Node(base, "b")) {
             b.useSlots = false;
             b.reopen();
-            a.mustRun(new PostgresAction.Bootstrap());
+            a.bootstrap();
             b.mustRun(new PostgresAction.Clone(a.member(Role.PRIMARY), true, a.upstream()));
             Callable<String> receiver =
                     () -> {
                         new Cluster(a).with(b).with("a").apply(b, Map.of("retry_timeout", 3));
                         return b.sql("SELECT coalesce(max(pid), 0) FROM pg_stat_wal_receiver");
                     };
-            ConditionFactory patiently = await().atMost(LIMIT).pollInterval(Duration.ofMillis(500));
+            ConditionFactory patiently = eventually().pollInterval(Duration.ofMillis(500));
             try (Socket unanswered = followThroughMuteHost(a, b)) {
                 String next = patiently.until(receiver, pid -> !pid.equals("0"));
                 assertThat(unanswered.getInputStream().readAllBytes())
@@ -149,16 +155,16 @@ class ReconnectorTest {
 
     private static void restart(Node a, Node b) {
         a.mustRun(new PostgresAction.Stop(StopMode.IMMEDIATE, false, Optional.empty(), "crash"));
-        await().atMost(LIMIT).until(() -> !streams(b));
+        eventually().until(() -> !streams(b));
         b.events.clear();
         a.mustRun(new PostgresAction.StartPrimary(LIMIT));
         awaitStreaming(b);
         // Whoever looks at the cluster learns it now, and not with the next loop.
-        await().atMost(LIMIT).until(() -> b.events.contains("the standby is streaming"));
+        eventually().until(() -> b.events.contains("the standby is streaming"));
     }
 
     private static void awaitStreaming(Node standby) {
-        await().atMost(LIMIT)
+        eventually()
                 .untilAsserted(() -> assertThat(streams(standby)).as(standby.serverLog()).isTrue());
     }
 

@@ -8,6 +8,7 @@ import static io.matriarch.postgres.Standbys.stop;
 import static io.matriarch.postgres.Standbys.wal;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.conformance.server.ProcessFreezer;
 import io.matriarch.engine.model.Branch;
 import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.Lsn;
@@ -40,7 +41,7 @@ class TimelineSkipTest {
         try (Node a = new Node(base, "a")) {
             a.recoveryConf = Map.of("restore_command", "false");
             a.reopen();
-            a.mustRun(new PostgresAction.Bootstrap());
+            a.bootstrap();
             stop(a, StopMode.FAST);
             start(a, Optional.empty());
 
@@ -56,7 +57,7 @@ class TimelineSkipTest {
             // Only for history files: an empty WAL segment would end the promotion.
             a.recoveryConf = Map.of("restore_command", "echo %f | grep -q history && : > %p");
             a.reopen();
-            a.mustRun(new PostgresAction.Bootstrap());
+            a.bootstrap();
             stop(a, StopMode.FAST);
             start(a, Optional.empty());
 
@@ -76,7 +77,7 @@ class TimelineSkipTest {
             a.parameters.put("archive_mode", "on");
             a.parameters.put("archive_command", "touch ../archived.%f");
             a.reopen();
-            a.mustRun(new PostgresAction.Bootstrap());
+            a.bootstrap();
             cloneFrom(a, abandoned);
             cloneFrom(a, old);
             eventually().until(() -> status(old).streaming());
@@ -125,12 +126,12 @@ class TimelineSkipTest {
     @Test
     void anAbortedPromotionLeavesNoPlaceholder() throws Exception {
         try (Node a = new Node(base, "a")) {
-            a.mustRun(new PostgresAction.Bootstrap());
+            a.bootstrap();
             stop(a, StopMode.FAST);
             start(a, Optional.empty());
             Path placeholder = HistoryFile.of(a.data(), 2);
 
-            PromotionTest.signal("STOP", a.postmaster());
+            ProcessFreezer.freeze(a.postmaster().pid());
             CompletableFuture<ActionResult> result = new CompletableFuture<>();
             PostgresPort.Running promotion = a.begin(new PostgresAction.Promote(2), result);
             eventually().until(() -> a.progress.contains(new ActionProgress.Promoted()));

@@ -1,7 +1,7 @@
 package io.matriarch.postgres.rewind;
 
+import static io.matriarch.postgres.Standbys.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.port.ActionResult;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("real")
 @Tag("version-dependent")
 class CrashedPrimaryTest {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
+    private static final Duration LIMIT = Duration.ofSeconds(60);
 
     @TempDir Path base;
 
@@ -27,11 +27,11 @@ class CrashedPrimaryTest {
     void onlyRowsThatNobodyElseHasAreADivergence() throws Exception {
         try (Node a = node("a1");
                 Node b = node("b1")) {
-            a.mustRun(new PostgresAction.Bootstrap());
+            a.bootstrap();
             a.sql("CREATE TABLE t (x int)");
             b.mustRun(new PostgresAction.Clone(a.member(Role.PRIMARY), true, a.upstream()));
             a.sql("INSERT INTO t VALUES (1)");
-            await().atMost(LIMIT).until(() -> b.sql("SELECT count(*) FROM t").equals("1"));
+            eventually().until(() -> b.sql("SELECT count(*) FROM t").equals("1"));
 
             a.mustRun(stop(StopMode.KILL));
             b.mustRun(new PostgresAction.Promote(0));
@@ -42,7 +42,7 @@ class CrashedPrimaryTest {
                     .as("all of its rows were received")
                     .isEqualTo(new ActionResult.Divergence(false));
             a.mustRun(standbyOf(b));
-            await().atMost(LIMIT).until(() -> a.sql("SELECT count(*) FROM t").equals("2"));
+            eventually().until(() -> a.sql("SELECT count(*) FROM t").equals("2"));
 
             a.mustRun(stop(StopMode.FAST));
             b.sql("INSERT INTO t VALUES (3)");

@@ -1,7 +1,7 @@
 package io.matriarch.postgres.rewind;
 
+import static io.matriarch.postgres.Standbys.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.port.ActionResult;
@@ -48,7 +48,7 @@ class RewindTest {
             a.recoveryConf = Map.of("restore_command", "cp ../../archive/%f %p");
             a.useSlots = false;
             reopen(a);
-            a.mustRun(new PostgresAction.Bootstrap());
+            a.bootstrap();
             b.useSlots = false;
             reopen(b);
             b.mustRun(new PostgresAction.Clone(a.member(Role.PRIMARY), true, a.upstream()));
@@ -61,7 +61,7 @@ class RewindTest {
             breaksOff(a, rewind);
             a.mustRun(rewind);
             a.mustRun(new PostgresAction.StartStandby(Optional.of(b.upstream()), LIMIT, "rejoin"));
-            await().atMost(LIMIT).until(() -> a.sql("SELECT a FROM t").equals("1"));
+            eventually().until(() -> a.sql("SELECT a FROM t").equals("1"));
         }
     }
 
@@ -118,7 +118,7 @@ class RewindTest {
         UnfinishedCopyTest.own(Files.createFile(running));
         CompletableFuture<ActionResult> result = new CompletableFuture<>();
         PostgresPort.Running action = node.begin(rewind, result);
-        await().atMost(LIMIT).until(() -> Files.size(running) > 0);
+        eventually().until(() -> Files.size(running) > 0);
         long pid = Long.parseLong(Files.readString(running).strip());
         action.cancel();
         assertThat(result.get(LIMIT.toSeconds(), TimeUnit.SECONDS))

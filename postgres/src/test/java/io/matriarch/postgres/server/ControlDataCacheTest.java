@@ -33,7 +33,7 @@ class ControlDataCacheTest {
             node.programs =
                     Map.of("pg_controldata", Node.binaries().relativize(wrapper).toString());
             node.reopen();
-            node.mustRun(new PostgresAction.Bootstrap());
+            node.bootstrap();
             Files.deleteIfExists(outputs);
 
             node.mustRun(new PostgresAction.Stop(StopMode.FAST, true, Optional.empty(), "stop"));

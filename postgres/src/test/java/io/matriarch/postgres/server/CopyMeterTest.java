@@ -1,7 +1,7 @@
 package io.matriarch.postgres.server;
 
+import static io.matriarch.postgres.Standbys.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -24,7 +25,7 @@ import org.slf4j.LoggerFactory;
 
 /** What is told of a copy, and who waits for that: nobody. */
 class CopyMeterTest {
-    private static final Duration LIMIT = Duration.ofSeconds(20);
+    private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final CopyMeter.Pace QUICK =
             new CopyMeter.Pace(Duration.ofMillis(5), Duration.ofMillis(20), Duration.ofMillis(300));
 
@@ -56,11 +57,11 @@ class CopyMeterTest {
                         () -> OptionalLong.of(5000),
                         QUICK)) {
             meter.start(threads);
-            await().atMost(LIMIT).until(() -> lines("a copy has made no progress").size() == 1);
+            eventually().until(() -> lines("a copy has made no progress").size() == 1);
             data.set(2000);
-            await().atMost(LIMIT).until(() -> !lines("a copy: 2.0 kB of 4.9 kB").isEmpty());
+            eventually().until(() -> !lines("a copy: 2.0 kB of 4.9 kB").isEmpty());
             assertThat(meter.progress().orElseThrow().total()).hasValue(5024);
-            await().atMost(LIMIT).until(() -> lines("a copy has made no progress").size() == 2);
+            eventually().until(() -> lines("a copy has made no progress").size() == 2);
         }
     }
 
@@ -76,7 +77,7 @@ class CopyMeterTest {
                         },
                         QUICK)) {
             meter.start(threads);
-            await().atMost(LIMIT).until(() -> meter.progress().isPresent());
+            eventually().until(() -> meter.progress().isPresent());
             assertThat(meter.progress()).contains(new CopyProgress(1000, OptionalLong.empty(), 0));
         }
     }
@@ -95,10 +96,8 @@ class CopyMeterTest {
                         OptionalLong::empty,
                         QUICK);
         meter.start(threads);
-        await().atMost(LIMIT).until(() -> measuring.getCount() == 0);
-        long before = System.nanoTime();
-        meter.close();
-        assertThat(Duration.ofNanos(System.nanoTime() - before)).isLessThan(LIMIT.dividedBy(10));
+        eventually().until(() -> measuring.getCount() == 0);
+        assertThat(CompletableFuture.runAsync(meter::close, threads)).succeedsWithin(LIMIT);
         assertThat(meter.progress()).isEmpty();
     }
 

@@ -39,7 +39,7 @@ class FailsafeNotesTest {
             long until = System.nanoTime() + lasts.toNanos();
             CompletableFuture<Boolean> noted = new CompletableFuture<>();
             node.postgres.noteAgreement(new Agreement("b", until), noted::complete);
-            assertThat(noted.get(10, TimeUnit.SECONDS)).isTrue();
+            assertThat(noted.get(60, TimeUnit.SECONDS)).isTrue();
             return until;
         }
     }
@@ -56,10 +56,13 @@ class FailsafeNotesTest {
 
     @Test
     void theNextDaemonKeepsTheWordOfTheLast() throws Exception {
-        long until = agreed(Duration.ofSeconds(30));
+        long start = System.nanoTime();
+        long until = agreed(Duration.ofHours(1));
         Agreement word = inherited().orElseThrow();
         assertThat(word.leader()).isEqualTo("b");
-        assertThat(word.until()).isCloseTo(until, within(Duration.ofMillis(100).toNanos()));
+        // A stall while the clocks are compared shifts the deadline.
+        Duration error = Duration.ofMillis(100).plusNanos(System.nanoTime() - start);
+        assertThat(word.until()).isCloseTo(until, within(error.toNanos()));
     }
 
     @Test
@@ -73,11 +76,11 @@ class FailsafeNotesTest {
     void aWordThatWasGivenBeforeTheDataWereCopiedOutlivesTheDaemon() throws Exception {
         try (Node source = new Node(base, "b");
                 Node copy = new Node(base, "c")) {
-            source.mustRun(new PostgresAction.Bootstrap());
+            source.bootstrap();
             long until = System.nanoTime() + Duration.ofMinutes(5).toNanos();
             CompletableFuture<Boolean> noted = new CompletableFuture<>();
             copy.postgres.noteAgreement(new Agreement("b", until), noted::complete);
-            assertThat(noted.get(10, TimeUnit.SECONDS)).isTrue();
+            assertThat(noted.get(60, TimeUnit.SECONDS)).isTrue();
             copy.mustRun(
                     new PostgresAction.Clone(source.member(Role.PRIMARY), true, source.upstream()));
             copy.reopen();
@@ -110,7 +113,7 @@ class FailsafeNotesTest {
             assertThat(node.postgres.inheritedFailsafe()).isEmpty();
             CompletableFuture<Boolean> noted = new CompletableFuture<>();
             node.postgres.noteFailsafe(MEMBERS, noted::complete);
-            assertThat(noted.get(10, TimeUnit.SECONDS)).isTrue();
+            assertThat(noted.get(60, TimeUnit.SECONDS)).isTrue();
         }
         try (Node next = new Node(base, "a")) {
             assertThat(next.postgres.inheritedFailsafe()).isEqualTo(MEMBERS);

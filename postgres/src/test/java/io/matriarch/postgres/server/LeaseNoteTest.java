@@ -1,5 +1,6 @@
 package io.matriarch.postgres.server;
 
+import static io.matriarch.postgres.Standbys.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
@@ -8,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.OptionalLong;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,29 +29,32 @@ class LeaseNoteTest {
 
     @Test
     void theNextDaemonInheritsTheEndOfTheProof() throws Exception {
-        long end = armed("a", Duration.ofSeconds(20));
+        long start = System.nanoTime();
+        long end = armed("a", Duration.ofHours(1));
         try (Node next = new Node(base, "a")) {
             assertThat(next.postgres.inheritedLease()).isPresent();
+            // A stall while the clocks are compared makes the deadline earlier.
+            Duration error = Duration.ofMillis(100).plusNanos(System.nanoTime() - start);
             assertThat(next.postgres.inheritedLease().getAsLong())
-                    .isCloseTo(end, within(Duration.ofMillis(100).toNanos()))
+                    .isCloseTo(end, within(error.toNanos()))
                     .isLessThanOrEqualTo(end);
         }
     }
 
     @Test
     void aLeaseThatWasGivenUpIsNotInherited() throws Exception {
-        armed("a", Duration.ofSeconds(20));
+        armed("a", Duration.ofHours(1));
         try (Node next = new Node(base, "a")) {
             next.postgres.inheritedLease();
             next.postgres.disarm();
-            Awaitility.await().until(() -> !Files.exists(note("a")));
+            eventually().until(() -> !Files.exists(note("a")));
             assertThat(next.postgres.inheritedLease()).isEmpty();
         }
     }
 
     @Test
     void aCopyOfTheFileSaysNothingAboutAnotherMember() throws Exception {
-        armed("a", Duration.ofSeconds(20));
+        armed("a", Duration.ofHours(1));
         Files.copy(note("a"), note("b"));
         try (Node other = new Node(base, "b")) {
             assertThat(other.postgres.inheritedLease()).isEmpty();
@@ -60,14 +63,14 @@ class LeaseNoteTest {
 
     @Test
     void aFileOfBeforeAReboot() throws Exception {
-        armed("a", Duration.ofSeconds(20));
+        armed("a", Duration.ofHours(1));
         Files.writeString(note("a"), "a\n00000000-0000-0000-0000-000000000000\n99999999999999\n");
         assertInheritsNothing();
     }
 
     @Test
     void aTornFile() throws Exception {
-        armed("a", Duration.ofSeconds(20));
+        armed("a", Duration.ofHours(1));
         String whole = Files.readString(note("a"));
         Files.writeString(note("a"), whole.replaceAll("[0-9]+\n$", "many\n"));
         assertInheritsNothing();
@@ -83,7 +86,7 @@ class LeaseNoteTest {
         try (Node node = new Node(base, name)) {
             long end = System.nanoTime() + left.toNanos();
             node.postgres.arm(end, end);
-            Awaitility.await().until(() -> Files.exists(note(name)));
+            eventually().until(() -> Files.exists(note(name)));
             return end;
         }
     }

@@ -1,7 +1,7 @@
 package io.matriarch.postgres.server;
 
+import static io.matriarch.postgres.Standbys.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.matriarch.engine.model.ClusterStatus;
 import io.matriarch.engine.model.ClusterView;
@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A mark of unfinished work ends with its reason: what is in use is never taken for a rest. */
 @Tag("real")
 class OutlivedMarkTest {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
+    private static final Duration LIMIT = Duration.ofSeconds(60);
 
     @TempDir Path base;
 
@@ -95,9 +95,9 @@ class OutlivedMarkTest {
                             .getUserPrincipalLookupService()
                             .lookupPrincipalByName("postgres"));
         }
-        Process doomed = DoomedMember.bootstraps(base, "a", "sleep 10");
+        Process doomed = DoomedMember.bootstraps(base, "a", "sleep 60");
         Path output = base.resolve("a/server.log");
-        await().atMost(LIMIT)
+        eventually()
                 .until(
                         () ->
                                 Files.exists(output)
@@ -108,7 +108,7 @@ class OutlivedMarkTest {
     private static void killed(Node node) {
         ServerProcess server = node.postmaster();
         server.kill();
-        await().atMost(LIMIT).until(() -> !server.alive());
+        eventually().until(() -> !server.alive());
     }
 
     private static void seen(Node node, Optional<String> initialize, Optional<String> leader) {

@@ -1,7 +1,7 @@
 package io.matriarch.postgres.server;
 
+import static io.matriarch.postgres.Standbys.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.matriarch.conformance.server.LoopbackPorts;
 import io.matriarch.engine.model.PendingChange;
@@ -21,19 +21,19 @@ import org.junit.jupiter.api.io.TempDir;
 /** A changed configuration must not lose the server that runs with the old one. */
 @Tag("real")
 class ReachTest {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
+    private static final Duration LIMIT = Duration.ofSeconds(60);
 
     @TempDir Path base;
 
     @Test
     void aChangedPortHoldsFromTheNextStart() throws Exception {
         try (Node a = new Node(base, "a")) {
-            a.mustRun(new PostgresAction.Bootstrap());
+            a.bootstrap();
             a.listen = LoopbackPorts.free(1).get(0);
             Map<String, PendingChange> waiting =
                     Map.of("port", new PendingChange("" + a.port, "" + a.listen));
             apply(a);
-            await().atMost(LIMIT).until(() -> a.observe().pendingRestart().equals(waiting));
+            eventually().until(() -> a.observe().pendingRestart().equals(waiting));
             assertThat(a.observe().status()).isPresent();
             assertThat(a.postgres.connUrl()).contains(a.url());
 
@@ -41,7 +41,7 @@ class ReachTest {
             a.useUnixSocket = true;
             a.parameters.put("unix_socket_directories", a.home.resolve("other").toString());
             a.open();
-            await().atMost(LIMIT)
+            eventually()
                     .until(
                             () -> {
                                 apply(a);
@@ -66,7 +66,7 @@ class ReachTest {
     @Test
     void aDatabaseIsUsedOnceItIsThere() throws Exception {
         try (Node a = new Node(base, "a")) {
-            a.mustRun(new PostgresAction.Bootstrap());
+            a.bootstrap();
             a.database = "app";
             apply(a);
             assertThat(a.observe().status()).isPresent();
@@ -79,7 +79,7 @@ class ReachTest {
 
             a.sql("CREATE DATABASE app");
             a.postgres.reload();
-            await().atMost(LIMIT)
+            eventually()
                     .until(
                             () -> {
                                 apply(a);

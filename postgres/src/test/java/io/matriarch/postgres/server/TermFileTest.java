@@ -166,7 +166,7 @@ class TermFileTest {
     private static void save(Node node, Term term) throws Exception {
         CompletableFuture<Void> done = new CompletableFuture<>();
         node.postgres.saveTerm(term, () -> done.complete(null));
-        done.get(30, TimeUnit.SECONDS);
+        done.get(60, TimeUnit.SECONDS);
     }
 
     private static Term term(long number, String... names) {

@@ -37,7 +37,7 @@ class WalReaderTest {
             node = started;
             node.parameters.put("autovacuum", "off");
             node.reopen();
-            node.mustRun(new PostgresAction.Bootstrap());
+            node.bootstrap();
             useSmallSegments();
             Lsn start = lsn("pg_logical_emit_message(false, 'test', 'start')");
             Lsn small = lsn("pg_logical_emit_message(false, 'test', 'small')");

@@ -1,20 +1,19 @@
 package io.matriarch.postgres.slots;
 
+import static io.matriarch.postgres.Standbys.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.matriarch.conformance.server.ProcessFreezer;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.StopMode;
 import io.matriarch.postgres.Cluster;
 import io.matriarch.postgres.Node;
-import io.matriarch.postgres.os.ServerProcess;
-import io.matriarch.postgres.replication.PromotionTest;
 import io.matriarch.postgres.sql.Sql;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,6 +55,10 @@ class LogicalSlotsTest {
         node.parameters.put("wal_level", "logical");
         node.parameters.put("hot_standby_feedback", "on");
         node.parameters.put("wal_receiver_status_interval", "1s");
+        if (name.equals("outside")) {
+            // The subscriber starts a worker at most once in this interval.
+            node.parameters.put("wal_retrieve_retry_interval", "200ms");
+        }
         node.postgres.close();
         node.open();
         return node;
@@ -93,7 +96,7 @@ class LogicalSlotsTest {
     }
 
     private void until(java.util.concurrent.Callable<Boolean> condition) {
-        await().atMost(LIMIT)
+        eventually()
                 .until(
                         () -> {
                             round();
@@ -166,16 +169,16 @@ class LogicalSlotsTest {
             subscribe(a, outside);
             takesOverSlots(b);
             String sender = "SELECT pid FROM pg_stat_replication WHERE application_name = 'b'";
-            PromotionTest.signal("STOP", ServerProcess.of(Long.parseLong(a.sql(sender))).get());
+            ProcessFreezer.freeze(Long.parseLong(a.sql(sender)));
             a.sql("INSERT INTO t SELECT generate_series(1, 1000)");
-            await().atMost(LIMIT).until(() -> count(outside).equals("1000 1000"));
+            eventually().until(() -> count(outside).equals("1000 1000"));
             a.mustRun(new PostgresAction.Stop(StopMode.KILL, false, Optional.empty(), "killed"));
 
             CompletableFuture<Integer> written = CompletableFuture.supplyAsync(() -> write(b));
             leads(b, outside);
             int last = written.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
             String all = (1000 + last) + " " + (1000 + last);
-            await().atMost(LIMIT).untilAsserted(() -> assertThat(count(outside)).isEqualTo(all));
+            eventually().untilAsserted(() -> assertThat(count(outside)).isEqualTo(all));
         }
     }
 
@@ -201,10 +204,10 @@ class LogicalSlotsTest {
     }
 
     private void found(Node first, Node outside) throws Exception {
-        first.mustRun(new PostgresAction.Bootstrap());
+        first.bootstrap();
         first.sql("CREATE TABLE t (x int)");
         first.sql("CREATE PUBLICATION p FOR TABLE t");
-        outside.mustRun(new PostgresAction.Bootstrap());
+        outside.bootstrap();
         outside.sql("CREATE TABLE t (x int)");
         cluster = new Cluster(first);
         members = List.of(first);
@@ -261,8 +264,7 @@ class LogicalSlotsTest {
         outside.sql("ALTER SUBSCRIPTION s DISABLE");
         old.sql("INSERT INTO t SELECT generate_series(" + rows + ")");
         Lsn end = old.observe().status().orElseThrow().position();
-        await().atMost(LIMIT)
-                .until(() -> !end.after(next.observe().status().orElseThrow().replayed()));
+        eventually().until(() -> !end.after(next.observe().status().orElseThrow().replayed()));
     }
 
     private void failsOver(Node old, Node next, Node outside, String rows) throws Exception {

@@ -1,7 +1,7 @@
 package io.matriarch.postgres.slots;
 
+import static io.matriarch.postgres.Standbys.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Role;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("real")
 @Tag("version-dependent")
 class SlotsTest {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
+    private static final Duration LIMIT = Duration.ofSeconds(60);
 
     @TempDir Path base;
 
@@ -33,7 +33,7 @@ class SlotsTest {
             a.parameters.put("wal_level", "logical");
             a.postgres.close();
             a.open();
-            a.mustRun(new PostgresAction.Bootstrap());
+            a.bootstrap();
             a.sql("SELECT pg_create_physical_replication_slot('foreign_one', true)");
             Cluster cluster = new Cluster(a).with("b");
             Map<String, Object> slots = new HashMap<>();
@@ -75,7 +75,7 @@ class SlotsTest {
     void slotsOfAFormerPrimaryMoveOnWithTheCluster() throws Exception {
         try (Node a = new Node(base, "a");
                 Node b = new Node(base, "b")) {
-            a.mustRun(new PostgresAction.Bootstrap());
+            a.bootstrap();
             a.sql("SELECT pg_create_physical_replication_slot('b', true)");
             a.sql("SELECT pg_create_physical_replication_slot('absent', true)");
             a.sql("SELECT pg_create_physical_replication_slot('foreign', true)");
@@ -85,21 +85,20 @@ class SlotsTest {
             b.parameters.put("wal_receiver_status_interval", "1s");
             b.reopen();
             b.mustRun(new PostgresAction.Clone(a.member(Role.PRIMARY), true, a.upstream()));
-            await().atMost(LIMIT).until(() -> holdingRows(a).equals("b"));
+            eventually().until(() -> holdingRows(a).equals("b"));
             a.mustRun(new PostgresAction.Stop(StopMode.FAST, false, Optional.empty(), "stop"));
             b.mustRun(new PostgresAction.Promote(0));
             b.sql("SELECT pg_create_physical_replication_slot('a', true)");
             a.mustRun(new PostgresAction.StartStandby(Optional.of(b.upstream()), LIMIT, "rejoin"));
             b.sql("CREATE TABLE t AS SELECT generate_series(1, 100000) x");
             Lsn target = b.observe().status().orElseThrow().position();
-            await().atMost(LIMIT)
-                    .until(() -> !target.after(a.observe().status().orElseThrow().replayed()));
+            eventually().until(() -> !target.after(a.observe().status().orElseThrow().replayed()));
 
             Cluster cluster = new Cluster(b).with("a").with("c").retaining("absent");
             cluster.positions.putAll(Map.of("b", target, "absent", target, "c", target));
             Map<String, Object> document =
                     Map.of("ignore_slots", List.of(Map.of("name", "kept", "type", "physical")));
-            await().atMost(LIMIT)
+            eventually()
                     .untilAsserted(
                             () -> {
                                 cluster.apply(a, document);
@@ -120,7 +119,7 @@ class SlotsTest {
     }
 
     static void awaitSlots(Node node, String names) {
-        await().atMost(LIMIT)
+        eventually()
                 .untilAsserted(
                         () ->
                                 assertThat(

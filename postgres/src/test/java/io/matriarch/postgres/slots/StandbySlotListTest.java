@@ -3,6 +3,7 @@ package io.matriarch.postgres.slots;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.matriarch.conformance.server.ProcessFreezer;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.StandbyNames;
 import io.matriarch.engine.port.PostgresAction;
@@ -105,7 +106,7 @@ class StandbySlotListTest {
             String backend =
                     await().atMost(LIMIT)
                             .until(() -> a.sql(WORKERS_BACKEND), pid -> !pid.isEmpty());
-            assertThat(new ProcessBuilder("kill", "-STOP", backend).start().waitFor()).isZero();
+            ProcessFreezer.freeze(Long.parseLong(backend));
             until(cluster, b, WORKERS_WAIT, "LibpqwalreceiverReceive");
             b.mustRun(new PostgresAction.Promote(0));
         }

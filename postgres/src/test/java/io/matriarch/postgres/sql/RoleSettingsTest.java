@@ -1,8 +1,8 @@
 package io.matriarch.postgres.sql;
 
+import static io.matriarch.postgres.Standbys.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.Settings;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("real")
 @Tag("version-dependent")
 class RoleSettingsTest {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
+    private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final List<String> ALWAYS =
             List.of(
                     "local replication all scram-sha-256",
@@ -43,13 +43,13 @@ class RoleSettingsTest {
             b.krbsrvname = Optional.of("pg");
             b.postgres.close();
             b.open();
-            a.mustRun(new PostgresAction.Bootstrap());
+            a.bootstrap();
             b.mustRun(new PostgresAction.Clone(a.member(Role.PRIMARY), true, a.upstream()));
             assertThat(ruled(b)).isEqualTo("{as_replica}");
             assertThat(b.sql("SHOW primary_conninfo")).contains(" krbsrvname=pg ");
 
             b.mustRun(new PostgresAction.Promote(0));
-            await().atMost(LIMIT)
+            eventually()
                     .until(
                             () -> {
                                 b.observe();

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.matriarch.conformance.tls.TestAuthority;
 import io.matriarch.engine.model.PostgresFeature;
-import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.postgres.Node;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -81,7 +80,7 @@ class ServerTrustTest {
             node.parameters.put("ssl_cert_file", serverFile(node, "server.pem"));
             node.parameters.put("ssl_key_file", serverFile(node, "server.key"));
             node.reopen();
-            node.mustRun(new PostgresAction.Bootstrap());
+            node.bootstrap();
             Map<String, String> keys =
                     new HashMap<>(Addresses.local(node.config(), node.config().superuser()));
             for (Map.Entry<Map<String, String>, Boolean> each : cases.entrySet()) {

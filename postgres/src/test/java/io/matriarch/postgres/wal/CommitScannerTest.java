@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.engine.config.PostgresConfig;
 import io.matriarch.engine.model.Lsn;
-import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.postgres.Node;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.sql.Addresses;
@@ -47,7 +46,7 @@ class CommitScannerTest {
                         "wal_level",
                         "logical"));
         node.reopen();
-        node.mustRun(new PostgresAction.Bootstrap());
+        node.bootstrap();
     }
 
     @AfterAll

@@ -6,7 +6,6 @@ import io.matriarch.engine.codec.IsoTime;
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.model.DiscardedCommits;
 import io.matriarch.engine.model.Lsn;
-import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.postgres.Node;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.Commands;
@@ -39,7 +38,7 @@ class DiscardedWalTest {
     @Test
     void copyStopsAtItsLimits() throws Exception {
         try (Node node = new Node(base, "a")) {
-            node.mustRun(new PostgresAction.Bootstrap());
+            node.bootstrap();
             node.sql("SELECT pg_switch_wal(); CREATE TABLE t ()");
             assertThat(
                             new WalCopy(instance(node), 1L << 30, Duration.ZERO)
