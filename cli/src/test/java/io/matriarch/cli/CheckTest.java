@@ -177,7 +177,8 @@ class CheckTest {
         CtlRun.Result result = ctl.run("", "check", "store");
         assertThat(result.out())
                 .contains("retry_timeout is 3 s")
-                .contains("Problem: a write took 11", "a healthy primary may lose its lease");
+                .containsPattern("Problem: a write took \\d{4}")
+                .contains("a healthy primary may lose its lease");
         assertThat(result.code()).isEqualTo(1);
     }
 }

@@ -2,6 +2,7 @@ package io.matriarch.cli;
 
 import com.sun.net.httpserver.HttpServer;
 import io.matriarch.cli.client.ApiAnswer;
+import io.matriarch.cli.client.ApiException;
 import io.matriarch.cli.client.CtlSession;
 import io.matriarch.cli.client.GlobalOptions;
 import io.matriarch.cli.client.MemberApi;
@@ -13,9 +14,11 @@ import io.matriarch.cli.client.StoreAccess;
 import io.matriarch.cli.client.Surroundings;
 import io.matriarch.cli.terminal.Console;
 import io.matriarch.conformance.memory.MemoryDcsProvider;
+import io.matriarch.conformance.memory.MemoryGate;
 import io.matriarch.conformance.memory.MemoryStore;
 import io.matriarch.engine.codec.ClusterStore;
 import io.matriarch.engine.config.CtlConfig;
+import io.matriarch.engine.model.Member;
 import io.matriarch.spi.Dcs;
 import io.matriarch.spi.DcsConfig;
 import io.matriarch.spi.DcsSettings;
@@ -46,6 +49,9 @@ import java.util.function.UnaryOperator;
 
 /** A cluster in memory, a REST server that answers as told, and the tool run against both. */
 final class CtlRun implements AutoCloseable {
+    /** For requests that are expected to succeed, even on an overloaded machine. */
+    private static final Duration LIMIT = Duration.ofSeconds(60);
+
     static final Clock NOON =
             Clock.fixed(Instant.parse("2026-11-23T12:00:00.123456789Z"), ZoneOffset.UTC);
 
@@ -54,7 +60,7 @@ final class CtlRun implements AutoCloseable {
     final List<String> requests = new ArrayList<>();
 
     /** How long the tool waits for the store. */
-    Duration budget = Duration.ofSeconds(20);
+    private Duration budget = LIMIT;
 
     /** What the tool is given in place of the store's backend. */
     UnaryOperator<Dcs> plugIn = backend -> backend;
@@ -155,6 +161,12 @@ final class CtlRun implements AutoCloseable {
         return this;
     }
 
+    /** Sets how the DCS responds. Only requests that get no response have a short timeout. */
+    void dcs(MemoryGate.State state) {
+        budget = state == MemoryGate.State.SILENT ? Duration.ofMillis(100) : LIMIT;
+        store.gate("default").set(state);
+    }
+
     /** No member answers any more. */
     void stopApi() {
         server.stop(0);
@@ -235,20 +247,40 @@ final class CtlRun implements AutoCloseable {
         server.stop(0);
     }
 
+    /** The stub server always responds, so the tool's timeouts could only fail a slow run. */
+    private record PatientApi(MemberApi api) implements MemberApi {
+        @Override
+        public ApiAnswer send(
+                Member member,
+                String method,
+                String path,
+                Optional<Map<String, Object>> body,
+                Duration limit)
+                throws ApiException {
+            return api.send(member, method, path, body, LIMIT);
+        }
+
+        @Override
+        public ApiAnswer get(String url, String path, Duration limit) throws ApiException {
+            return api.get(url, path, LIMIT);
+        }
+    }
+
     private final class InMemory implements Sessions {
         @Override
         public CtlSession open(GlobalOptions options, Optional<String> cluster) {
             String opened = cluster.orElse("demo");
             MemberApi api =
-                    new RestMemberApi(
-                            new CtlConfig(
-                                    false,
-                                    Optional.empty(),
-                                    Optional.empty(),
-                                    Optional.empty(),
-                                    Optional.empty(),
-                                    Optional.of("admin"),
-                                    Optional.of("secret")));
+                    new PatientApi(
+                            new RestMemberApi(
+                                    new CtlConfig(
+                                            false,
+                                            Optional.empty(),
+                                            Optional.empty(),
+                                            Optional.empty(),
+                                            Optional.empty(),
+                                            Optional.of("admin"),
+                                            Optional.of("secret"))));
             return new CtlSession(
                     opened,
                     ignored -> openStore(opened),

@@ -11,7 +11,6 @@ import io.matriarch.cli.terminal.OperatorTime;
 import io.matriarch.conformance.memory.MemoryGate;
 import java.io.IOException;
 import java.time.Clock;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.Iterator;
@@ -61,8 +60,7 @@ class CtlTest {
         try (CtlRun ctl = new CtlRun().threeMembers()) {
             Iterator<MemoryGate.State> states =
                     List.of(MemoryGate.State.SILENT, MemoryGate.State.OPEN).iterator();
-            ctl.beforeCall = () -> ctl.store.gate("default").set(states.next());
-            ctl.budget = Duration.ofMillis(500);
+            ctl.beforeCall = () -> ctl.dcs(states.next());
             assertThat(ctl.run("", "reload", "demo", "--force").err()).isEmpty();
             assertThat(states.hasNext()).isFalse();
         }
@@ -71,8 +69,7 @@ class CtlTest {
     @Test
     void anUnreachableStoreIsOneSentenceInBoundedTime() throws IOException {
         try (CtlRun ctl = new CtlRun().threeMembers()) {
-            ctl.store.gate("default").set(MemoryGate.State.SILENT);
-            ctl.budget = Duration.ofMillis(500);
+            ctl.dcs(MemoryGate.State.SILENT);
             CtlRun.Result result = ctl.run("", "list");
             assertThat(result.code()).isEqualTo(1);
             assertThat(result.err()).startsWith("Error: The DCS is unavailable: ").hasLineCount(1);

@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -288,11 +287,10 @@ class EditConfigTest {
     @Test
     void aLookThatTheStoreDoesNotAnswerDoesNotEndTheWaiting() {
         ctl.answers("PATCH /config", 200, "{}");
-        ctl.budget = Duration.ofMillis(500);
         Iterator<MemoryGate.State> states =
                 List.of(MemoryGate.State.OPEN, MemoryGate.State.SILENT, MemoryGate.State.OPEN)
                         .iterator();
-        ctl.beforeCall = () -> ctl.store.gate("default").set(states.next());
+        ctl.beforeCall = () -> ctl.dcs(states.next());
         ctl.naps.add(
                 () -> {
                     for (String name : new String[] {"pg1", "pg2", "pg3"}) {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.conformance.memory.MemoryGate;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
@@ -335,12 +334,11 @@ class ListTest {
 
     @Test
     void aSilentStoreDoesNotEndTheWatch() {
-        ctl.threeMembers().budget = Duration.ofMillis(200);
-        MemoryGate gate = ctl.store.gate("default");
+        ctl.threeMembers();
         ctl.naps.addAll(
                 List.of(
-                        () -> gate.set(MemoryGate.State.SILENT),
-                        () -> gate.set(MemoryGate.State.OPEN)));
+                        () -> ctl.dcs(MemoryGate.State.SILENT),
+                        () -> ctl.dcs(MemoryGate.State.OPEN)));
         CtlRun.Result result = ctl.run("", "list", "-W");
         Thread.interrupted();
         assertThat(result.out().lines().filter(line -> line.startsWith("+ Cluster"))).hasSize(2);

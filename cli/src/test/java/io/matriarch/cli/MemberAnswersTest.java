@@ -22,7 +22,6 @@ class MemberAnswersTest {
     @BeforeEach
     void open() throws IOException {
         ctl = new CtlRun().threeMembers().knowsAMember();
-        ctl.budget = Duration.ofMillis(300);
     }
 
     @AfterEach
@@ -37,7 +36,7 @@ class MemberAnswersTest {
     }
 
     private void silence() {
-        ctl.store.gate("default").set(MemoryGate.State.SILENT);
+        ctl.dcs(MemoryGate.State.SILENT);
     }
 
     @ParameterizedTest

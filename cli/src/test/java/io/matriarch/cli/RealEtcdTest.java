@@ -7,6 +7,7 @@ import io.matriarch.cli.client.ConfiguredSessions;
 import io.matriarch.cli.client.Surroundings;
 import io.matriarch.cli.terminal.Console;
 import io.matriarch.conformance.server.LoopbackPorts;
+import io.matriarch.conformance.server.ProcessFreezer;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -69,7 +70,7 @@ class RealEtcdTest {
                         .redirectErrorStream(true)
                         .redirectOutput(folder.resolve("etcd.log").toFile())
                         .start();
-        Awaitility.await().atMost(Duration.ofSeconds(30)).until(this::isHealthy);
+        Awaitility.await().atMost(Duration.ofSeconds(60)).until(this::isHealthy);
         config = folder.resolve("ctl.yml");
         Files.writeString(config, "scope: demo\netcd3:\n  host: 127.0.0.1:" + port + "\n");
         put("initialize", "7711187191231420287");
@@ -89,7 +90,7 @@ class RealEtcdTest {
     @AfterEach
     void stop() throws InterruptedException {
         if (etcd != null) {
-            etcd.destroyForcibly().waitFor(10, TimeUnit.SECONDS);
+            etcd.destroyForcibly().waitFor(60, TimeUnit.SECONDS);
         }
     }
 
@@ -133,6 +134,7 @@ class RealEtcdTest {
     }
 
     @Test
+    @Tag("long")
     void anUnreachableStoreIsOneSentenceWithinTenSeconds() throws IOException {
         Files.writeString(config, "scope: demo\netcd3:\n  host: 127.0.0.1:" + deadPort + "\n");
         Duration bound = Duration.ofSeconds(11);
@@ -172,7 +174,7 @@ class RealEtcdTest {
         assertThat(nameless.code()).isZero();
     }
 
-    /** As a daemon would use it, and soon also if it stands still. */
+    /** As a daemon would use it. */
     @Test
     void checksTheStoreAndLeavesNothingInIt() throws IOException, InterruptedException {
         CtlRun.Result checked = ctl("-c", config.toString(), "check", "store");
@@ -188,7 +190,12 @@ class RealEtcdTest {
         String below =
                 "{\"key\":\"" + path("check") + "\",\"range_end\":\"" + path("checl") + "\"}";
         assertThat(call("range", below)).doesNotContain("kvs");
-        signal("STOP");
+    }
+
+    @Test
+    @Tag("long")
+    void theCheckReportsAFrozenDcsWithinTwentySeconds() {
+        ProcessFreezer.freeze(etcd.pid());
         try {
             long before = System.nanoTime();
             CtlRun.Result frozen = ctl("-c", config.toString(), "check", "store");
@@ -200,13 +207,8 @@ class RealEtcdTest {
                     .contains("Problem: The DCS is unavailable: ");
             assertThat(frozen.code()).isEqualTo(1);
         } finally {
-            signal("CONT");
+            ProcessFreezer.thaw(etcd.pid());
         }
-    }
-
-    private void signal(String name) throws IOException, InterruptedException {
-        Process kill = new ProcessBuilder("kill", "-" + name, "" + etcd.pid()).start();
-        assertThat(kill.waitFor()).isZero();
     }
 
     private CtlRun.Result ctl(String... arguments) {
@@ -270,7 +272,7 @@ class RealEtcdTest {
                 http.send(
                         HttpRequest.newBuilder(
                                         URI.create("http://127.0.0.1:" + port + "/v3/kv/" + method))
-                                .timeout(Duration.ofSeconds(10))
+                                .timeout(Duration.ofSeconds(60))
                                 .POST(HttpRequest.BodyPublishers.ofString(body))
                                 .build(),
                         HttpResponse.BodyHandlers.ofString());

@@ -99,6 +99,7 @@ class MainProcessTest {
         } finally {
             Logs.early();
         }
+        Waits.awaitLogFiles();
         assertThat(directory.resolve("patroni.log"))
                 .content()
                 .contains(" CRITICAL: unexpected error: a defect\n", "\tat ");

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 class RelayTest {
     private static final int SHORT_MILLIS = 150;
-    private static final int LONG_MILLIS = 10_000;
+    private static final int LONG_MILLIS = 60_000;
 
     private ServerSocket server;
     private Relay relay;

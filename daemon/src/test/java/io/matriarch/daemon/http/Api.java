@@ -179,7 +179,7 @@ final class Api implements AutoCloseable {
             String method, String path, String body, Map<String, String> headers) {
         HttpRequest.Builder request =
                 HttpRequest.newBuilder(uri(path))
-                        .timeout(Duration.ofSeconds(30))
+                        .timeout(Duration.ofSeconds(60))
                         .method(
                                 method,
                                 body == null

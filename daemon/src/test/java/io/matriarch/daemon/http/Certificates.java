@@ -82,7 +82,7 @@ final class Certificates {
                         .redirectOutput(out.toFile())
                         .redirectInput(in.toFile())
                         .start();
-        if (!process.waitFor(20, TimeUnit.SECONDS)) {
+        if (!process.waitFor(60, TimeUnit.SECONDS)) {
             process.destroyForcibly();
             throw new IOException("openssl " + arguments + " does not end");
         }

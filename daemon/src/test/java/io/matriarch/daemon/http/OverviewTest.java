@@ -1,5 +1,6 @@
 package io.matriarch.daemon.http;
 
+import static io.matriarch.daemon.Waits.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -57,6 +59,14 @@ class OverviewTest {
         @Override
         public Clock withZone(ZoneId zone) {
             return Clock.fixed(instant(), zone);
+        }
+    }
+
+    /** The first request of a JVM can take longer than the two seconds that a member gets. */
+    @BeforeAll
+    static void warmUpTheClient() throws Exception {
+        try (StubMember stub = new StubMember("pg2")) {
+            Api.MEMBER_CLIENT.get(stub.url(), "/patroni", LIMIT);
         }
     }
 

@@ -11,10 +11,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** When the server reads a body, and which bodies it refuses. */
-@Timeout(120)
 class RequestBodyTest {
     private static final String UNSENT = " HTTP/1.1\r\nHost: x\r\nContent-Length: 1000\r\n\r\n";
 

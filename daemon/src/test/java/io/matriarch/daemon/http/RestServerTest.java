@@ -1,5 +1,7 @@
 package io.matriarch.daemon.http;
 
+import static io.matriarch.daemon.Waits.LIMIT;
+import static io.matriarch.daemon.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -22,12 +24,10 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The server as its clients meet it, on a socket of the loopback. */
-@Timeout(30)
 class RestServerTest {
     private Api api;
 
@@ -258,15 +258,17 @@ class RestServerTest {
     @Test
     void aSwitchoverThatTakesItsTimeIsAwaited() throws Exception {
         api.storeCalls.set(0);
+        long start = System.nanoTime();
         CompletableFuture<String> running =
                 api.start("POST", "/switchover", "{\"leader\": \"pg1\"}");
-        org.awaitility.Awaitility.await().until(() -> !api.member.asked.isEmpty());
+        eventually().until(() -> !api.member.asked.isEmpty());
         CompletableFuture.delayedExecutor(700, TimeUnit.MILLISECONDS)
                 .execute(() -> api.put("leader", "pg2"));
-        assertThat(running.get(10, TimeUnit.SECONDS))
+        assertThat(running.get(60, TimeUnit.SECONDS))
                 .isEqualTo("200 Successfully switched over to \"pg2\"");
-        // Two to begin with, one for the change, and one more on a machine that stands still.
-        assertThat(api.storeCalls.get()).isBetween(3, 4);
+        // Two to begin with, one for the change, and one for each second without a change.
+        int seconds = (int) Duration.ofNanos(System.nanoTime() - start).toSeconds();
+        assertThat(api.storeCalls.get()).isBetween(3, 4 + seconds);
     }
 
     @Test
@@ -314,9 +316,7 @@ class RestServerTest {
         }
         assertThat(running).isNotDone();
         api.member.restart.complete(new Reply(200, "restarted successfully"));
-        assertThat(running)
-                .succeedsWithin(Duration.ofSeconds(5))
-                .isEqualTo("200 restarted successfully");
+        assertThat(running).succeedsWithin(LIMIT).isEqualTo("200 restarted successfully");
         assertThat(api.member.asked).containsExactly("restart primary Optional[60]");
         assertThat(api.call("POST", "/restart", "{\"foo\": 1}"))
                 .isEqualTo("400 Unknown filter for the scheduled restart: foo");
@@ -346,7 +346,7 @@ class RestServerTest {
         api.store.changed();
         api.budget = Duration.ofMillis(200);
         assertThat(api.call("GET", "/cluster")).startsWith("503 DCS request failed: ");
-        api.budget = Duration.ofMinutes(1);
+        api.budget = Duration.ofHours(1);
         List<CompletableFuture<String>> stuck =
                 java.util.stream.IntStream.range(0, 20)
                         .mapToObj(i -> api.start("GET", "/cluster", null))
@@ -357,7 +357,7 @@ class RestServerTest {
         assertThat(stuck).noneMatch(CompletableFuture::isDone);
         api.memory.setAllGates(MemoryGate.State.REFUSING);
         for (CompletableFuture<String> answer : stuck) {
-            assertThat(answer.get(20, TimeUnit.SECONDS)).startsWith("503 DCS request failed: ");
+            assertThat(answer.get(60, TimeUnit.SECONDS)).startsWith("503 DCS request failed: ");
         }
     }
 
@@ -384,7 +384,7 @@ class RestServerTest {
     @Test
     void aReloadMovesTheListenerAndKeepsRunningRequests() throws Exception {
         CompletableFuture<String> running = api.start("POST", "/restart", "{}");
-        org.awaitility.Awaitility.await().until(() -> !api.member.asked.isEmpty());
+        eventually().until(() -> !api.member.asked.isEmpty());
         int old = api.port();
         Api.Settings settings = new Api.Settings();
         settings.port = LoopbackPorts.free(1).get(0);
@@ -395,7 +395,7 @@ class RestServerTest {
                 .contains("1");
         assertThat(api.call("GET", "/liveness")).isEqualTo("200");
         api.member.restart.complete(new Reply(200, "restarted successfully"));
-        assertThat(running.get(5, TimeUnit.SECONDS)).isEqualTo("200 restarted successfully");
+        assertThat(running.get(60, TimeUnit.SECONDS)).isEqualTo("200 restarted successfully");
     }
 
     @Test

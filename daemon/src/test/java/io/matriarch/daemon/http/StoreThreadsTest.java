@@ -1,8 +1,8 @@
 package io.matriarch.daemon.http;
 
+import static io.matriarch.daemon.Waits.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class StoreThreadsTest {
@@ -14,7 +14,7 @@ class StoreThreadsTest {
                                     () -> {
                                         throw new StackOverflowError("a deep document");
                                     }))
-                    .succeedsWithin(Duration.ofSeconds(10))
+                    .succeedsWithin(LIMIT)
                     .satisfies(answer -> assertThat(answer.status()).isEqualTo(500));
         }
     }

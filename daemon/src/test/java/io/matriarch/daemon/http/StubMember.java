@@ -45,11 +45,15 @@ final class StubMember implements AutoCloseable {
         exchange.close();
     }
 
+    String url() {
+        return "http://127.0.0.1:" + server.getAddress().getPort() + "/patroni";
+    }
+
     /** Writes the member key. */
     void join(Api api, Map<String, Object> tags) {
         Map<String, Object> key = new LinkedHashMap<>();
         key.put("conn_url", "postgres://127.0.0.1:5432/postgres");
-        key.put("api_url", "http://127.0.0.1:" + server.getAddress().getPort() + "/patroni");
+        key.put("api_url", url());
         key.put("state", "running");
         key.put("role", "replica");
         key.put("timeline", 1);

@@ -14,12 +14,10 @@ import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** An answer is written once, and anew as soon as what it tells has changed. */
-@Timeout(30)
 class UnchangedAnswersTest {
     private static final Request REQUEST =
             new Request(

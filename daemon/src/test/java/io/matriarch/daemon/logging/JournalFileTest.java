@@ -1,15 +1,19 @@
 package io.matriarch.daemon.logging;
 
+import static io.matriarch.daemon.Waits.LIMIT;
+import static io.matriarch.daemon.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
+import io.matriarch.engine.codec.Json;
+import io.matriarch.engine.codec.RoleChangeCodec;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.RoleChange;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -54,19 +58,29 @@ class JournalFileTest {
         return journal.changes().stream().map(RoleChange::epoch).toList();
     }
 
+    /** Closing a journal waits for only one second. */
+    private static void awaitWritten(Path file, int epoch) {
+        String line = Json.spaced(RoleChangeCodec.document(change(epoch))) + "\n";
+        eventually()
+                .ignoreException(NoSuchFileException.class)
+                .until(() -> Files.readString(file).endsWith(line));
+    }
+
     @Test
     void theNextProcessKnowsItAlsoAfterHalfALine() throws IOException {
         try (JournalFile first = new JournalFile(data(), Optional.empty())) {
             first.add(change(1));
             first.add(change(2));
         }
+        awaitWritten(file(), 2);
         Files.writeString(file(), "{\"at\": \"2026-11-23T02:2", StandardOpenOption.APPEND);
         try (JournalFile second = new JournalFile(data(), Optional.empty())) {
-            await().untilAsserted(() -> assertThat(epochs(second)).containsExactly(1L, 2L));
+            eventually().untilAsserted(() -> assertThat(epochs(second)).containsExactly(1L, 2L));
             second.add(change(3));
         }
+        awaitWritten(file(), 3);
         try (JournalFile third = new JournalFile(data(), Optional.empty())) {
-            await().untilAsserted(() -> assertThat(epochs(third)).containsExactly(1L, 2L, 3L));
+            eventually().untilAsserted(() -> assertThat(epochs(third)).containsExactly(1L, 2L, 3L));
         }
     }
 
@@ -78,6 +92,7 @@ class JournalFileTest {
             }
             assertThat(journal.changes()).hasSize(200);
         }
+        awaitWritten(file(), 3999);
         assertThat(Files.size(file())).isLessThanOrEqualTo(256 << 10);
         assertThat(Files.size(folder.resolve("pg1.journal.1"))).isLessThanOrEqualTo(256 << 10);
         try (var files = Files.list(folder)) {
@@ -89,14 +104,16 @@ class JournalFileTest {
     @Test
     void aDiskThatHangsTakesNoTime() throws Exception {
         Process mkfifo = new ProcessBuilder("mkfifo", file().toString()).start();
-        assertThat(mkfifo.waitFor(10, TimeUnit.SECONDS)).isTrue();
+        assertThat(mkfifo.waitFor(60, TimeUnit.SECONDS)).isTrue();
         assertThat(mkfifo.exitValue()).isZero();
         JournalFile journal = new JournalFile(data(), Optional.empty());
-        long begun = System.nanoTime();
-        for (int i = 0; i < 1000; i++) {
-            journal.add(change(i));
-        }
-        assertThat(Duration.ofNanos(System.nanoTime() - begun)).isLessThan(Duration.ofSeconds(2));
+        assertTimeoutPreemptively(
+                LIMIT,
+                () -> {
+                    for (int i = 0; i < 1000; i++) {
+                        journal.add(change(i));
+                    }
+                });
         assertThat(journal.changes()).hasSize(200);
     }
 
@@ -108,6 +125,7 @@ class JournalFileTest {
             journal.add(change(1));
         }
         String name = data().toString().substring(1).replace('/', '_') + ".journal";
+        awaitWritten(logs.resolve(name), 1);
         assertThat(Files.readString(logs.resolve(name))).contains("\"epoch\": 1");
     }
 }

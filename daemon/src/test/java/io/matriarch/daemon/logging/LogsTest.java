@@ -1,5 +1,6 @@
 package io.matriarch.daemon.logging;
 
+import static io.matriarch.daemon.Waits.awaitLogFiles;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
@@ -32,6 +33,7 @@ class LogsTest {
     @AfterEach
     void back() {
         Logs.early();
+        awaitLogFiles();
     }
 
     @Test
@@ -42,6 +44,7 @@ class LogsTest {
         LoggerFactory.getLogger("io.matriarch.daemon.X").debug("not heard");
         own.warn("no action. I am ({}), the leader with the lock", "pg1");
         Logs.early();
+        awaitLogFiles();
         assertThat(Files.readAllLines(dir.resolve("patroni.log")))
                 .hasSize(2)
                 .allMatch(
@@ -58,6 +61,7 @@ class LogsTest {
         Logs.apply(config(Map.of(), true));
         LoggerFactory.getLogger("io.matriarch.X").error("a \"b\"", new IllegalStateException("c"));
         Logs.early();
+        awaitLogFiles();
         assertThat(Files.readString(dir.resolve("patroni.log")))
                 .startsWith("{\"asctime\": \"")
                 .contains(
@@ -104,6 +108,7 @@ class LogsTest {
         Logs.apply(ConfigLoader.load(Optional.of(file), Map.of(), true).config().log());
         said.run();
         Logs.early();
+        awaitLogFiles();
         return Files.readString(dir.resolve("patroni.log"));
     }
 
@@ -190,6 +195,7 @@ class LogsTest {
         Logs.apply(config(Map.of("org.apache.zookeeper", "INFO"), false));
         LoggerFactory.getLogger("org.apache.zookeeper.ClientCnxn").warn("asked for: {}", retry);
         Logs.early();
+        awaitLogFiles();
         assertThat(Files.readAllLines(dir.resolve("patroni.log")))
                 .hasSize(5)
                 .filteredOn(line -> line.contains(retry))

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A log that is not taken loses lines, and no time. */
 class OutletTest {
-    private static final Duration LIMIT = Duration.ofSeconds(20);
+    private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final int MANY = 100_000;
 
     private final List<String> written = new ArrayList<>();

@@ -1,7 +1,7 @@
 package io.matriarch.daemon.logging;
 
+import static io.matriarch.daemon.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.codec.RoleChangeCodec;
@@ -28,7 +28,7 @@ class ReleaseJournalTest {
                 Files.readAllLines(sample).stream().filter(line -> !line.isEmpty()).toList();
 
         try (JournalFile journal = new JournalFile(directory.resolve("data"), Optional.empty())) {
-            await().until(() -> !journal.changes().isEmpty());
+            eventually().until(() -> !journal.changes().isEmpty());
             List<RoleChange> changes = journal.changes();
             assertThat(changes.stream().map(RoleChangeCodec::document).map(Json::spaced))
                     .containsExactlyElementsOf(lines);

@@ -1,5 +1,6 @@
 package io.matriarch.daemon.logging;
 
+import static io.matriarch.daemon.Waits.awaitLogFiles;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.engine.config.LogConfig;
@@ -25,6 +26,7 @@ class RuntimeLogTest {
         library.log(Level.WARNING, "endpoint {0} is gone", "x");
         library.log(Level.INFO, "not heard");
         Logs.early();
+        awaitLogFiles();
         assertThat(Files.readAllLines(dir.resolve("patroni.log")))
                 .singleElement()
                 .asString()

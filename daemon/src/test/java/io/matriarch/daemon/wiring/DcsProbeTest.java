@@ -31,7 +31,7 @@ class DcsProbeTest {
     private static DcsDiagnosis diagnose(DcsProbe probe) {
         CompletableFuture<DcsDiagnosis> result = new CompletableFuture<>();
         probe.diagnose(result::complete);
-        return result.orTimeout(30, TimeUnit.SECONDS).join();
+        return result.orTimeout(60, TimeUnit.SECONDS).join();
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.matriarch.daemon.wiring;
 
+import static io.matriarch.daemon.Waits.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.engine.model.Health;
@@ -108,7 +109,7 @@ class FreshReportsTest {
     @Test
     void aServerThatDoesNotAnswerIsToldOfInTime() {
         assertThat(reports.report(Duration.ZERO))
-                .succeedsWithin(Duration.ofSeconds(10))
+                .succeedsWithin(LIMIT)
                 .satisfies(
                         report ->
                                 assertThat(report.local().orElseThrow().state())

@@ -23,12 +23,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(120)
 class LanesTest {
     /** Of calls that come in time, also where the machine stands still for a moment. */
-    private static final Duration AMPLE = Duration.ofSeconds(30);
+    private static final Duration AMPLE = Duration.ofSeconds(60);
 
     private static final Scope SCOPE = new Scope("/service", "demo");
     private final DecisionLane decision = new DecisionLane();
@@ -62,7 +60,7 @@ class LanesTest {
                 answer ->
                         thread.complete(
                                 answer.answer().isPresent() + Thread.currentThread().getName()));
-        assertThat(thread.get(30, TimeUnit.SECONDS)).isEqualTo("truedecision");
+        assertThat(thread.get(60, TimeUnit.SECONDS)).isEqualTo("truedecision");
     }
 
     /** Whoever hears of what the loop wrote must not be shown what was there before. */
@@ -74,7 +72,7 @@ class LanesTest {
                 AMPLE,
                 (store, deadline) -> true,
                 answer -> known.complete(calls.get()));
-        assertThat(known.get(30, TimeUnit.SECONDS)).isEqualTo(1);
+        assertThat(known.get(60, TimeUnit.SECONDS)).isEqualTo(1);
         failure(new DcsException.OutcomeUnknown("it may have been written"));
         assertThat(calls).hasValue(2);
     }
@@ -100,7 +98,7 @@ class LanesTest {
                     throw thrown;
                 },
                 answer::complete);
-        return answer.get(30, TimeUnit.SECONDS);
+        return answer.get(60, TimeUnit.SECONDS);
     }
 
     @Test
@@ -108,40 +106,46 @@ class LanesTest {
         CountDownLatch entered = new CountDownLatch(1);
         CountDownLatch stuck = new CountDownLatch(1);
         List<String> heard = new CopyOnWriteArrayList<>();
-        CompletableFuture<StoreAnswer<Boolean>> first = new CompletableFuture<>();
+
         CompletableFuture<StoreAnswer<Boolean>> second = new CompletableFuture<>();
         CompletableFuture<StoreAnswer<Boolean>> other = new CompletableFuture<>();
-        lanes.submit(
-                Lane.VIEW,
-                Duration.ofSeconds(3),
-                (store, deadline) -> {
-                    entered.countDown();
-                    try {
-                        return stuck.await(100, TimeUnit.SECONDS);
-                    } catch (InterruptedException e) {
-                        Thread.currentThread().interrupt();
-                        return false;
-                    }
-                },
-                answer -> {
-                    heard.add("first");
-                    first.complete(answer);
-                });
-        assertThat(entered.await(20, TimeUnit.SECONDS)).isTrue();
+        int attempts = 0;
+        // On a busy machine, the deadline can pass before the call has begun.
+        while (entered.getCount() > 0) {
+            attempts++;
+            CompletableFuture<StoreAnswer<Boolean>> first = new CompletableFuture<>();
+            lanes.submit(
+                    Lane.VIEW,
+                    Duration.ofMillis(200),
+                    (store, deadline) -> {
+                        entered.countDown();
+                        try {
+                            return stuck.await(10, TimeUnit.MINUTES);
+                        } catch (InterruptedException e) {
+                            Thread.currentThread().interrupt();
+                            return false;
+                        }
+                    },
+                    answer -> {
+                        heard.add("first");
+                        first.complete(answer);
+                    });
+            assertThat(first.get(60, TimeUnit.SECONDS).answer()).isEmpty();
+        }
         lanes.submit(
                 Lane.VIEW,
                 Duration.ofMillis(100),
                 (store, deadline) -> heard.add("called too late"),
                 second::complete);
         lanes.submit(Lane.LEASE, AMPLE, (store, deadline) -> true, other::complete);
-        assertThat(other.get(20, TimeUnit.SECONDS).answer()).contains(true);
-        assertThat(first.get(20, TimeUnit.SECONDS).answer()).isEmpty();
-        assertThat(second.get(20, TimeUnit.SECONDS).answer()).isEmpty();
+        assertThat(other.get(60, TimeUnit.SECONDS).answer()).contains(true);
+
+        assertThat(second.get(60, TimeUnit.SECONDS).answer()).isEmpty();
         stuck.countDown();
         CompletableFuture<StoreAnswer<Boolean>> third = new CompletableFuture<>();
         lanes.submit(Lane.VIEW, AMPLE, (store, deadline) -> true, third::complete);
-        assertThat(third.get(20, TimeUnit.SECONDS).answer()).contains(true);
-        assertThat(heard).containsExactly("first");
+        assertThat(third.get(60, TimeUnit.SECONDS).answer()).contains(true);
+        assertThat(heard).containsOnly("first").hasSize(attempts);
     }
 
     @Test
@@ -152,6 +156,6 @@ class LanesTest {
                 });
         CompletableFuture<Boolean> after = new CompletableFuture<>();
         decision.after(Duration.ofMillis(10), () -> after.complete(true));
-        assertThat(after.get(30, TimeUnit.SECONDS)).isTrue();
+        assertThat(after.get(60, TimeUnit.SECONDS)).isTrue();
     }
 }

@@ -67,10 +67,10 @@ class PracticeTest {
         Member member = new Member();
         try (DecisionLane lane = new DecisionLane()) {
             new Practice(member, lane, Duration.ofMillis(1)).begin();
-            assertThat(member.rounds.await(10, TimeUnit.SECONDS)).isTrue();
+            assertThat(member.rounds.await(60, TimeUnit.SECONDS)).isTrue();
             CountDownLatch later = new CountDownLatch(1);
             lane.after(Duration.ofMillis(50), later::countDown);
-            assertThat(later.await(10, TimeUnit.SECONDS)).isTrue();
+            assertThat(later.await(60, TimeUnit.SECONDS)).isTrue();
         }
         assertThat(member.rehearsed)
                 .as("and then leaves the others alone")

@@ -14,11 +14,9 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A file that was edited, as a running daemon takes it. */
-@Timeout(30)
 class ReloadTest {
     @TempDir Path folder;
 
@@ -121,12 +119,12 @@ class ReloadTest {
                             }
                         });
         daemon.start();
-        SilentProvider.READ.poll(10, TimeUnit.SECONDS);
+        SilentProvider.READ.poll(60, TimeUnit.SECONDS);
         write("batman", "token: two");
         process.reload();
-        assertThat(SilentProvider.RELOADED.poll(10, TimeUnit.SECONDS)).isEqualTo(Set.of("token"));
+        assertThat(SilentProvider.RELOADED.poll(60, TimeUnit.SECONDS)).isEqualTo(Set.of("token"));
         process.stop();
         SilentProvider.TIMEOUTS.release();
-        assertThat(end.get(10, TimeUnit.SECONDS)).isZero();
+        assertThat(end.get(60, TimeUnit.SECONDS)).isZero();
     }
 }

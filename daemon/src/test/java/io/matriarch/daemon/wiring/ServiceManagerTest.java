@@ -1,7 +1,7 @@
 package io.matriarch.daemon.wiring;
 
+import static io.matriarch.daemon.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,7 +15,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What systemd hears, with a script that writes it down in place of the program. */
 class ServiceManagerTest {
-    private static final Duration SOON = Duration.ofSeconds(10);
 
     @TempDir private Path folder;
 
@@ -43,7 +42,7 @@ class ServiceManagerTest {
         try (ServiceManager manager = manager("60000");
                 DecisionLane decision = new DecisionLane()) {
             manager.running(decision);
-            await().atMost(SOON).until(() -> count("WATCHDOG=1") > 3);
+            eventually().until(() -> count("WATCHDOG=1") > 3);
             assertThat(Files.readAllLines(heard).get(0)).isEqualTo("READY=1");
 
             CountDownLatch reached = new CountDownLatch(1);
@@ -54,15 +53,13 @@ class ServiceManagerTest {
                     });
             reached.await();
             manager.stopping();
-            await().atMost(SOON).until(() -> count("STOPPING=1") == 1);
+            eventually().until(() -> count("STOPPING=1") == 1);
             long before = count("WATCHDOG=1");
-            await().during(Duration.ofMillis(200))
-                    .atMost(SOON)
-                    .until(() -> count("WATCHDOG=1") == before);
+            eventually().during(Duration.ofMillis(200)).until(() -> count("WATCHDOG=1") == before);
             stuck.countDown();
-            await().atMost(SOON).until(() -> count("WATCHDOG=1") > before);
+            eventually().until(() -> count("WATCHDOG=1") > before);
         }
-        await().atMost(SOON).until(() -> count("ended") == 1);
+        eventually().until(() -> count("ended") == 1);
     }
 
     private static void awaitQuietly(CountDownLatch latch) {
