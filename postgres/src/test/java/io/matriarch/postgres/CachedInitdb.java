@@ -42,7 +42,7 @@ public final class CachedInitdb {
                 "$initdb" "${options[@]}" "$template.$$"
                 mv -T "$template.$$" "$template"
             fi
-            exec cp -aT "$template" "$data"
+            exec cp -a "$template/." "$data"
             """;
 
     private static String program = System.getProperty(PROPERTY, "");
