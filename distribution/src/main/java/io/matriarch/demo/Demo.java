@@ -4,9 +4,14 @@ import io.matriarch.lab.ClusterPicture;
 import io.matriarch.lab.Ending;
 import io.matriarch.lab.Lab;
 import io.matriarch.lab.LabException;
+import io.matriarch.lab.LabMember;
 import io.matriarch.lab.LabPlan;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Locale;
@@ -17,16 +22,17 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * {@code matriarch demo}: three members and their store in a scratch directory; with {@code
- * --drill} they are hurt and measured. However it ends, no process and no file stays behind.
+ * {@code matriarch demo}: runs three members and their DCS in a temporary directory. With {@code
+ * --drill}, it injects faults and measures the outages. On exit, it stops all its processes and
+ * deletes the directory.
  */
 @Command(
         name = "matriarch demo",
         mixinStandardHelpOptions = true,
         description = "Run a three-member cluster on this machine until you press Ctrl-C.")
 public final class Demo implements Callable<Integer> {
-    private static final Duration REFRESH = Duration.ofSeconds(1);
-    private static final Duration START = Duration.ofMinutes(3);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
 
     @Option(
             names = "--drill",
@@ -51,7 +57,7 @@ public final class Demo implements Callable<Integer> {
             description = "With --drill: also write the results to FILE as JSON.")
     private Optional<Path> json = Optional.empty();
 
-    /** As in the members' files. */
+    /** Accepts the names of the DCS sections in a member's configuration. */
     private static final class StoreName implements CommandLine.ITypeConverter<LabPlan.Store> {
         @Override
         public LabPlan.Store convert(String name) {
@@ -68,12 +74,13 @@ public final class Demo implements Callable<Integer> {
         }
     }
 
-    private final Screen screen = Screen.ofThisProcess();
+    private final DemoOutput output =
+            new DemoOutput(System.out, System.err, Clock.systemDefaultZone());
     private final Ending ending = new Ending();
 
     private Demo() {}
 
-    /** Ends with 0, or with 1 after one sentence on standard error. */
+    /** Exits with 0 on success, 1 on failure, and 2 on wrong usage. */
     public static void main(String[] arguments) {
         System.exit(new CommandLine(new Demo()).execute(arguments));
     }
@@ -81,105 +88,131 @@ public final class Demo implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         if (json.isPresent() && !drill) {
-            System.err.println("matriarch demo: --json requires --drill");
+            output.error("--json requires --drill");
             return 2;
         }
         String home = System.getProperty("matriarch.home");
         if (home == null) {
-            System.err.println(
-                    "matriarch demo: matriarch.home is not set; start the demo with the"
-                            + " 'matriarch' launcher");
+            output.error("matriarch.home is not set; start the demo with the 'matriarch' launcher");
             return 1;
         }
         try (Lab cluster =
                 Lab.prepare(
                         LabPlan.demo(store).withCables(drill && store.isApart()), Path.of(home))) {
-            Runtime.getRuntime().addShutdownHook(new Thread(() -> endAll(cluster), "end"));
+            Runtime.getRuntime().addShutdownHook(new Thread(() -> shutDown(cluster), "shutdown"));
             return run(cluster);
         } catch (LabException | IOException e) {
-            if (!ending.isTold()) {
-                System.err.println("matriarch demo: " + e.getMessage());
-            }
+            output.error(e.getMessage());
             return 1;
         }
     }
 
-    private int run(Lab cluster) throws LabException, InterruptedException, IOException {
-        screen.say(
+    /** Reports a failure before the cluster is stopped, because stopping takes some seconds. */
+    private int run(Lab cluster) throws InterruptedException {
+        try {
+            ClusterPicture started = start(cluster);
+            if (drill) {
+                return runDrill(cluster);
+            }
+            printInstructions(cluster, cluster.member(started.leader().orElseThrow()));
+            while (!ending.pause(POLL_INTERVAL)) {
+                output.allChanges(cluster.picture());
+                cluster.checkDaemons();
+            }
+            return 0;
+        } catch (LabException | IOException e) {
+            output.failed(e.getMessage());
+            return 1;
+        } finally {
+            output.finish();
+        }
+    }
+
+    /** Returns when there is a leader, both replicas stream, and one of them is synchronous. */
+    private ClusterPicture start(Lab cluster)
+            throws LabException, InterruptedException, IOException {
+        output.text(
                 "Starting three members on "
                         + cluster.storeTitle()
                         + " in "
                         + cluster.directory()
                         + " ...");
         cluster.startGenerated();
-        awaitWhole(cluster);
-        if (!drill) {
-            watch(cluster);
-            return 0;
-        }
-        screen.say(cluster.picture().table());
-        DrillReport report = new Drill(cluster, screen, ending).run();
-        screen.say(report.text());
-        if (json.isPresent()) {
-            report.writeJson(json.get(), LabPlan.demo(store));
-        }
-        return report.isSafe() ? 0 : 1;
-    }
-
-    private void awaitWhole(Lab cluster) throws LabException, InterruptedException {
         long started = System.nanoTime();
-        while (!ending.pause(REFRESH)) {
+        while (!ending.pause(POLL_INTERVAL)) {
             ClusterPicture picture = cluster.picture();
-            screen.draw(picture.table());
             if (cluster.isWhole(picture) && picture.synchronousStandby().isPresent()) {
-                return;
+                output.started(picture);
+                return picture;
             }
+            output.leaderChange(picture);
             cluster.checkDaemons();
-            if (System.nanoTime() - started > START.toNanos()) {
+            if (System.nanoTime() - started > START_TIMEOUT.toNanos()) {
                 throw new LabException(
-                        "the cluster did not start within " + START.toMinutes() + " minutes");
+                        "the cluster did not start within "
+                                + START_TIMEOUT.toMinutes()
+                                + " minutes; last cluster state:\n"
+                                + picture.table());
             }
         }
         throw new LabException("interrupted before the cluster had started");
     }
 
-    private void watch(Lab cluster) throws LabException, InterruptedException {
-        ClusterPicture picture = cluster.picture();
-        String leader = picture.leader().orElse("node1");
-        Path tool = Path.of(System.getProperty("matriarch.home"), "bin", "matriarchctl");
-        screen.say(
-                String.format(
-                        """
+    private int runDrill(Lab cluster) throws LabException, InterruptedException {
+        DrillReport report = new Drill(cluster, output, ending).run();
+        output.paragraph(report.text());
+        if (json.isPresent()) {
+            try {
+                report.writeJson(json.get(), cluster.plan());
+            } catch (IOException e) {
+                throw new LabException(
+                        "could not write file \"" + json.get() + "\": " + reason(e), e);
+            }
+        }
+        return report.isSafe() ? 0 : 1;
+    }
 
-                        The cluster is up. Status page: http://127.0.0.1:%d/ui
+    /** The message of these two exceptions is only the path. */
+    private static String reason(IOException e) {
+        if (e instanceof NoSuchFileException) {
+            return "its directory does not exist";
+        }
+        return e instanceof AccessDeniedException ? "permission denied" : e.getMessage();
+    }
+
+    private void printInstructions(Lab cluster, LabMember leader) {
+        output.paragraph(
+                String.format(
+                        Locale.ROOT,
+                        """
+                        Status page: http://127.0.0.1:%d/ui
                         From another terminal:
                           psql "host=127.0.0.1 port=%d user=postgres password=%s dbname=postgres"
                           %s -c %s list
                           curl http://127.0.0.1:%d/patroni
+
                         Press Ctrl-C to stop the cluster and delete its files.
+                        Changes of roles and states appear below.
                         """,
-                        cluster.member(leader).publicRestPort(),
-                        cluster.member(leader).publicPostgresPort(),
+                        leader.publicRestPort(),
+                        leader.publicPostgresPort(),
                         cluster.password(),
-                        tool,
+                        Path.of(System.getProperty("matriarch.home"), "bin", "matriarchctl"),
                         cluster.directory().resolve("ctl.yml"),
-                        cluster.member(leader).publicRestPort()));
-        while (!ending.pause(REFRESH)) {
-            screen.draw(cluster.picture().table());
-            cluster.checkDaemons();
-        }
+                        leader.publicRestPort()));
     }
 
-    private void endAll(Lab cluster) {
+    /** Runs on every exit. After a signal, the main thread may be closing the cluster as well. */
+    private void shutDown(Lab cluster) {
+        boolean interrupted = output.interrupted();
         ending.tell();
         try {
             cluster.close();
         } catch (IOException e) {
-            System.err.println(
-                    "matriarch demo: could not remove "
-                            + cluster.directory()
-                            + ": "
-                            + e.getMessage());
+            output.error("could not remove " + cluster.directory() + ": " + e.getMessage());
+        }
+        if (interrupted && Files.notExists(cluster.directory())) {
+            output.stopped(cluster.directory());
         }
     }
 }

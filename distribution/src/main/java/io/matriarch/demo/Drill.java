@@ -17,63 +17,83 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Hurts a running cluster in four ways while clients write, and measures. The faults come one after
- * the other, each when the cluster is whole again.
+ * Injects four faults into a running cluster while clients write, and measures the outages. Each
+ * fault is injected after the cluster has recovered from the previous one.
  */
 final class Drill {
     private static final int STEPS = 4;
-    private static final Duration LOOK = Duration.ofMillis(50);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
-    /** A row sent sooner after a fault may still have been taken before it struck. */
-    private static final Duration SETTLE = Duration.ofMillis(300);
+    /**
+     * A commit that is sent within this time of a fault may succeed before the fault has effect.
+     */
+    private static final Duration FAULT_DELAY = Duration.ofMillis(300);
 
-    private static final Duration CALM = Duration.ofSeconds(2);
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
-    private static final Duration WRITERS_END = Duration.ofSeconds(8);
+    /** How long clients write undisturbed before and after each step. */
+    private static final Duration QUIET_PERIOD = Duration.ofSeconds(2);
+
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
+    private static final Duration WRITER_STOP_TIMEOUT = Duration.ofSeconds(8);
 
     private final Lab cluster;
-    private final Screen screen;
+    private final DemoOutput output;
     private final Ending ending;
     private final Ending writersEnding = new Ending();
     private final Ledger ledger = new Ledger();
     private final List<Thread> writers = new ArrayList<>();
     private final List<DrillReport.Step> done = new ArrayList<>();
 
-    Drill(Lab cluster, Screen screen, Ending ending) {
+    Drill(Lab cluster, DemoOutput output, Ending ending) {
         this.cluster = cluster;
-        this.screen = screen;
+        this.output = output;
         this.ending = ending;
     }
 
-    /** A fault, done to the member that leads. */
+    /** Injects a fault into the leader, announces it, and removes it if it is permanent. */
     @FunctionalInterface
     private interface Fault {
-        void strike(String leader) throws LabException, InterruptedException;
+        void inject(String leader) throws LabException, InterruptedException;
     }
 
+    /** If the drill cannot finish, this prints the results of the completed steps and throws. */
     DrillReport run() throws LabException, InterruptedException {
-        String version = createTable();
+        try {
+            String version = createTable();
+            runSteps();
+            Set<Long> found = rowsInPrimary();
+            return new DrillReport(
+                    version,
+                    List.copyOf(done),
+                    ledger.size(true),
+                    ledger.lost(true, found),
+                    ledger.lost(false, found));
+        } catch (LabException e) {
+            if (!done.isEmpty()) {
+                output.paragraph(DrillReport.incomplete(done));
+            }
+            throw e;
+        }
+    }
+
+    private void runSteps() throws LabException, InterruptedException {
         try {
             startWriters();
-            calm();
+            output.paragraph(
+                    "Clients are writing to every member. The leader lease is "
+                            + cluster.plan().ttl()
+                            + " s.");
+            pause(QUIET_PERIOD);
             step("postmaster_killed", "primary's postmaster killed", this::killPostmaster);
             step("switchover", "switchover", this::switchOver);
             step("daemon_frozen", "primary's daemon frozen", this::freezeDaemon);
             if (cluster.plan().store().isApart()) {
-                step("member_cut_off", "primary cut off from the network", this::cutOff);
+                step("member_cut_off", "primary's network cut", this::cutOff);
             } else {
                 step("node_lost", "primary's node lost", this::loseNode);
             }
         } finally {
             stopWriters();
         }
-        Set<Long> found = rowsInPrimary();
-        return new DrillReport(
-                version,
-                List.copyOf(done),
-                ledger.size(true),
-                ledger.lost(true, found),
-                ledger.lost(false, found));
     }
 
     private void step(String key, String title, Fault fault)
@@ -81,41 +101,41 @@ final class Drill {
         long started = System.nanoTime();
         String leader =
                 await(
-                        title,
-                        started,
+                        "a leader with a synchronous standby",
+                        picture -> picture.synchronousStandby().isPresent());
+        long injected = System.nanoTime();
+        fault.inject(leader);
+        long effective = injected + FAULT_DELAY.toNanos();
+        String newLeader =
+                await(
+                        "the cluster to recover",
                         picture ->
-                                picture.leader().isPresent()
-                                        && picture.synchronousStandby().isPresent());
-        long struck = System.nanoTime();
-        fault.strike(leader);
-        long effective = struck + SETTLE.toNanos();
-        await(
-                title,
-                struck,
-                picture ->
-                        cluster.isWhole(picture)
-                                && ledger.movedSince(effective)
-                                && allStream(picture.leader().orElse("")));
-        long healed = System.nanoTime();
-        calm();
+                                cluster.isWhole(picture)
+                                        && ledger.movedSince(effective)
+                                        && allStream(picture.leader().orElseThrow()));
+        long recovered = System.nanoTime();
+        output.recovered(newLeader);
+        pause(QUIET_PERIOD);
         Set<Long> found = rowsInPrimary();
-        DrillReport.Step step =
+        done.add(
                 new DrillReport.Step(
                         key,
                         title,
-                        ledger.outageNanos(struck, healed),
-                        ledger.overlapNanos(struck, healed),
-                        healed - struck,
-                        ledger.lostBetween(started, healed, found));
-        done.add(step);
-        screen.say(step.line());
+                        ledger.outageNanos(injected, recovered),
+                        ledger.overlapNanos(injected, recovered),
+                        recovered - injected,
+                        ledger.lostBetween(started, recovered, found)));
+    }
+
+    private void announce(String fault) {
+        output.fault(done.size() + 1, STEPS, fault);
     }
 
     private boolean allStream(String leader) {
         try {
             return cluster.standbysOf(leader) == cluster.members().size() - 1;
         } catch (LabException e) {
-            return false; // no primary to ask: not whole
+            return false; // the leader is not one of the demo's members
         }
     }
 
@@ -129,6 +149,7 @@ final class Drill {
                                                 + pid
                                                 + " does not exist"))
                 .destroyForcibly();
+        announce("killed the postmaster of " + leader + " (SIGKILL)");
     }
 
     private void switchOver(String leader) throws LabException, InterruptedException {
@@ -137,72 +158,73 @@ final class Drill {
                         .synchronousStandby()
                         .orElseThrow(
                                 () -> new LabException("no synchronous standby to switch over to"));
+        // The request returns only after the switchover.
+        announce("requested a switchover from " + leader + " to " + candidate);
         cluster.rest().switchover(cluster.member(leader), leader, candidate);
     }
 
     private void cutOff(String leader) throws LabException, InterruptedException {
-        LabMember lost = cluster.member(leader);
-        lost.cutOff();
+        LabMember isolated = cluster.member(leader);
+        isolated.cutOff();
         try {
-            awaitSuccessor("primary cut off from the network", leader);
+            announce("cut " + leader + " off from the network");
+            awaitFailover(leader);
         } finally {
-            lost.reconnect();
+            isolated.reconnect();
         }
+        output.event("Reconnected " + leader + " to the network");
     }
 
     private void loseNode(String leader) throws LabException, InterruptedException {
         cluster.loseNode(leader);
-        try {
-            awaitSuccessor("primary's node lost", leader);
-        } finally {
-            cluster.startDaemon(cluster.member(leader));
-        }
+        announce("killed all processes of " + leader + " (SIGKILL)");
+        awaitFailover(leader);
+        cluster.startDaemon(cluster.member(leader));
+        output.event("Started " + leader + " again");
     }
 
-    /** Its server is well, and nothing of the daemon runs that could stop it. */
+    /** PostgreSQL keeps running, and only the guardian can stop it. */
     private void freezeDaemon(String leader) throws LabException, InterruptedException {
         long daemon = cluster.daemon(leader).pid();
         Signals.freeze(daemon);
         try {
-            awaitSuccessor("primary's daemon frozen", leader);
+            announce("froze the daemon of " + leader + " (SIGSTOP)");
+            awaitFailover(leader);
         } finally {
             Signals.thaw(daemon);
         }
+        output.event("Resumed the daemon of " + leader + " (SIGCONT)");
     }
 
-    private void awaitSuccessor(String what, String leader)
-            throws LabException, InterruptedException {
-        long struck = System.nanoTime();
+    private void awaitFailover(String leader) throws LabException, InterruptedException {
+        long injected = System.nanoTime();
         await(
-                what,
-                struck,
+                "a new leader that accepts writes",
                 picture ->
-                        picture.leader().filter(name -> !name.equals(leader)).isPresent()
-                                && ledger.movedSince(struck + CALM.toNanos()));
+                        !picture.leader().orElseThrow().equals(leader)
+                                && ledger.movedSince(injected + QUIET_PERIOD.toNanos()));
     }
 
-    /** Looks until the picture is as wanted; returns the leader, or "" if there is none. */
-    private String await(String what, long since, Predicate<ClusterPicture> wanted)
+    /** Polls until the cluster has a leader and meets the condition. Returns the leader. */
+    private String await(String what, Predicate<ClusterPicture> condition)
             throws LabException, InterruptedException {
-        while (System.nanoTime() - since < PATIENCE.toNanos()) {
+        long started = System.nanoTime();
+        while (System.nanoTime() - started < TIMEOUT.toNanos()) {
             ClusterPicture picture = cluster.picture();
-            if (wanted.test(picture)) {
-                return picture.leader().orElse("");
+            output.leaderChange(picture);
+            if (picture.leader().isPresent() && condition.test(picture)) {
+                return picture.leader().orElseThrow();
             }
             cluster.checkDaemons();
-            screen.progress(done.size() + 1, STEPS, what, (System.nanoTime() - since) / 1e9);
-            pause(LOOK);
+            pause(POLL_INTERVAL);
         }
         throw new LabException(
-                what
-                        + ": the cluster did not recover within "
-                        + PATIENCE.toMinutes()
-                        + " minutes; last cluster state:\n"
+                "timed out after "
+                        + TIMEOUT.toMinutes()
+                        + " minutes waiting for "
+                        + what
+                        + "; last cluster state:\n"
                         + cluster.picture().table());
-    }
-
-    private void calm() throws LabException, InterruptedException {
-        pause(CALM);
     }
 
     private void pause(Duration time) throws LabException, InterruptedException {
@@ -229,7 +251,7 @@ final class Drill {
     private void stopWriters() throws InterruptedException {
         writersEnding.tell();
         for (Thread writer : writers) {
-            writer.join(WRITERS_END.toMillis());
+            writer.join(WRITER_STOP_TIMEOUT.toMillis());
         }
     }
 
@@ -251,9 +273,8 @@ final class Drill {
     }
 
     private Connection connectToPrimary() throws SQLException, LabException, InterruptedException {
-        String leader =
-                await("looking for the primary", System.nanoTime(), p -> p.leader().isPresent());
-        return MemberWriter.connect(
+        String leader = await("a leader", picture -> true);
+        return MemberWriter.connectPatiently(
                 cluster.member(leader).publicPostgresPort(), cluster.password());
     }
 }

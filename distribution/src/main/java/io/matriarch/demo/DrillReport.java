@@ -4,56 +4,71 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.matriarch.lab.LabPlan;
+import io.matriarch.lab.TextTable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
 /**
- * What a drill measured.
+ * The results of a drill.
  *
- * @param serverVersion of PostgreSQL, as it calls itself
- * @param steps one a fault
- * @param rows acknowledged to clients
- * @param lost of these
- * @param insideLost rows that a client beside a cut-off member was still given, and that were lost
+ * @param serverVersion the version that PostgreSQL reports
+ * @param steps one for each fault
+ * @param commits the number of commits acknowledged to remote clients
+ * @param lost how many of these commits are missing
+ * @param lostLocally missing commits of local clients, which can still reach an isolated primary
  */
-record DrillReport(String serverVersion, List<Step> steps, long rows, long lost, long insideLost) {
+record DrillReport(
+        String serverVersion, List<Step> steps, long commits, long lost, long lostLocally) {
     private static final long NANOS_PER_MILLI = 1_000_000;
 
     /**
-     * @param key for machines
-     * @param title for people
+     * @param key the step's name in JSON
+     * @param title the step's name in the text
      * @param outageNanos the longest time in which no client could write
-     * @param overlapNanos for how long two members took writes; 0 = never
-     * @param healNanos from the fault until all members were back
-     * @param lost rows acknowledged to clients around the fault that are not there any more
+     * @param overlapNanos how long two members accepted writes at the same time
+     * @param recoveryNanos the time from the fault until both replicas streamed again
+     * @param lost commits that were acknowledged during the step and are missing afterwards
      */
     record Step(
             String key,
             String title,
             long outageNanos,
             long overlapNanos,
-            long healNanos,
+            long recoveryNanos,
             long lost) {
         long outageMillis() {
             return outageNanos / NANOS_PER_MILLI;
         }
 
-        String line() {
-            return String.format(
-                    "  %-32s  outage %6d ms   recovered in %6d ms   lost commits %d"
-                            + "   split-brain %d ms",
-                    title,
-                    outageMillis(),
-                    healNanos / NANOS_PER_MILLI,
-                    lost,
-                    (overlapNanos + NANOS_PER_MILLI - 1) / NANOS_PER_MILLI);
+        long recoveryMillis() {
+            return recoveryNanos / NANOS_PER_MILLI;
         }
     }
 
+    /** The results of a drill that failed. They have no verdict, because steps are missing. */
+    static String incomplete(List<Step> finished) {
+        return "The drill did not finish. Results of the completed steps:\n" + table(finished);
+    }
+
+    private static String table(List<Step> steps) {
+        TextTable table =
+                new TextTable(1, "step", "outage", "recovered in", "lost commits", "split-brain");
+        for (Step step : steps) {
+            table.add(
+                    step.title(),
+                    step.outageMillis() + " ms",
+                    step.recoveryMillis() + " ms",
+                    Long.toString(step.lost()),
+                    // Rounded up, so that a split-brain is never shown as 0 ms.
+                    (step.overlapNanos() + NANOS_PER_MILLI - 1) / NANOS_PER_MILLI + " ms");
+        }
+        return table.text();
+    }
+
     boolean isSafe() {
-        return hadOnePrimary() && lost + insideLost == 0;
+        return hadOnePrimary() && lost + lostLocally == 0;
     }
 
     private boolean hadOnePrimary() {
@@ -63,15 +78,15 @@ record DrillReport(String serverVersion, List<Step> steps, long rows, long lost,
     String text() {
         StringBuilder text =
                 new StringBuilder("PostgreSQL " + serverVersion + ", drill results:\n");
-        steps.forEach(step -> text.append(step.line()).append('\n'));
-        text.append(String.format("  commits acknowledged to clients: %d, lost: %d%n", rows, lost));
-        if (lost + insideLost > 0) {
+        text.append(table(steps)).append('\n');
+        text.append("  commits acknowledged to clients: " + commits + ", lost: " + lost + "\n");
+        if (lostLocally > 0) {
             text.append(
-                    String.format(
-                            "  DATA LOSS: acknowledged commits are missing despite synchronous replication%n"
-                                    + "  commits lost by local clients, which can still reach an"
-                                    + " isolated primary (not counted above): %d%n",
-                            insideLost));
+                    "  commits lost by clients on the primary's own host: " + lostLocally + "\n");
+        }
+        if (lost + lostLocally > 0) {
+            text.append(
+                    "  DATA LOSS: acknowledged commits are missing despite synchronous replication\n");
         }
         text.append(
                 hadOnePrimary()
@@ -93,13 +108,13 @@ record DrillReport(String serverVersion, List<Step> steps, long rows, long lost,
                     .putObject(step.key())
                     .put("outage_ms", step.outageMillis())
                     .put("overlap_ms", step.overlapNanos() / (double) NANOS_PER_MILLI)
-                    .put("healed_ms", step.healNanos() / NANOS_PER_MILLI)
+                    .put("healed_ms", step.recoveryMillis())
                     .put("rows_lost", step.lost());
         }
         root.putObject("rows")
-                .put("acknowledged", rows)
+                .put("acknowledged", commits)
                 .put("lost", lost)
-                .put("lost_inside_cut_off_member", insideLost);
+                .put("lost_inside_cut_off_member", lostLocally);
         Files.writeString(file, mapper.writeValueAsString(root) + "\n");
     }
 }

@@ -1,7 +1,9 @@
 package io.matriarch.lab;
 
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * What {@code GET /cluster} of some member told.
@@ -22,6 +24,14 @@ public record ClusterPicture(List<Row> rows) {
             int port,
             String timeline,
             String lag) {
+        /** The role as {@code matriarchctl list} spells it, such as {@code Sync Standby}. */
+        public String roleTitle() {
+            return Arrays.stream(role.split("_"))
+                    .filter(word -> !word.isEmpty())
+                    .map(word -> Character.toUpperCase(word.charAt(0)) + word.substring(1))
+                    .collect(Collectors.joining(" "));
+        }
+
         public boolean leads() {
             return role.equals("leader") && state.equals("running");
         }
@@ -66,22 +76,18 @@ public record ClusterPicture(List<Row> rows) {
                 && rows.stream().map(Row::timeline).distinct().count() == 1;
     }
 
-    /** The table, one line a member below a heading. */
+    /** The member table: a header and one line for each member. */
     public String table() {
-        StringBuilder text = new StringBuilder();
-        String format = "  %-8s %-17s %-12s %-16s %4s %10s%n";
-        text.append(String.format(format, "Member", "Host", "Role", "State", "TL", "Lag"));
+        TextTable table = new TextTable(4, "Member", "Host", "Role", "State", "TL", "Lag in bytes");
         for (Row row : rows) {
-            text.append(
-                    String.format(
-                            format,
-                            row.name(),
-                            row.host() + ":" + row.port(),
-                            row.role(),
-                            row.state(),
-                            row.timeline(),
-                            row.lag()));
+            table.add(
+                    row.name(),
+                    row.host().isEmpty() ? "" : row.host() + ":" + row.port(),
+                    row.roleTitle(),
+                    row.state(),
+                    row.timeline(),
+                    row.lag());
         }
-        return text.toString();
+        return table.text();
     }
 }
