@@ -70,6 +70,7 @@ final class Drill {
         } catch (LabException e) {
             if (!done.isEmpty()) {
                 output.paragraph(DrillReport.incomplete(done));
+                output.text("");
             }
             throw e;
         }
@@ -82,7 +83,6 @@ final class Drill {
                     "Clients are writing to every member. The leader lease is "
                             + cluster.plan().ttl()
                             + " s.");
-            pause(QUIET_PERIOD);
             step("postmaster_killed", "primary's postmaster killed", this::killPostmaster);
             step("switchover", "switchover", this::switchOver);
             step("daemon_frozen", "primary's daemon frozen", this::freezeDaemon);
@@ -99,10 +99,11 @@ final class Drill {
     private void step(String key, String title, Fault fault)
             throws LabException, InterruptedException {
         long started = System.nanoTime();
-        String leader =
-                await(
-                        "a leader with a synchronous standby",
-                        picture -> picture.synchronousStandby().isPresent());
+        // The members need a moment to learn of a new synchronous standby. If the leader fails
+        // before that, no member is promoted.
+        awaitSynchronousStandby();
+        pause(QUIET_PERIOD);
+        String leader = awaitSynchronousStandby();
         long injected = System.nanoTime();
         fault.inject(leader);
         long effective = injected + FAULT_DELAY.toNanos();
@@ -125,6 +126,11 @@ final class Drill {
                         ledger.overlapNanos(injected, recovered),
                         recovered - injected,
                         ledger.lostBetween(started, recovered, found)));
+    }
+
+    /** Returns the leader. */
+    private String awaitSynchronousStandby() throws LabException, InterruptedException {
+        return await("a synchronous standby", picture -> picture.synchronousStandby().isPresent());
     }
 
     private void announce(String fault) {
