@@ -1,47 +1,51 @@
 package io.matriarch.endtoend;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.matriarch.lab.Lab;
 import io.matriarch.lab.LabException;
 import io.matriarch.lab.LabPlan;
-import java.io.BufferedReader;
+import io.matriarch.lab.MemberWriter;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.ResultSet;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The first command that a newcomer runs, until its Ctrl-C. */
+/** Runs {@code matriarch demo} with its output in a file, uses the cluster, and stops the demo. */
 @Tag("real")
 class DemoTest {
-    private static final Duration END = Duration.ofMinutes(1);
+    /** Longer than the demo's own start timeout, whose message is more useful. */
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
-    /** A lab looks for this program only when it starts. */
+    /** {@code Lab.prepare} does not check that etcd is installed. */
     private static final Set<LabPlan.Store> NEED_ETCD =
             EnumSet.of(LabPlan.Store.ETCD3, LabPlan.Store.KUBERNETES);
 
-    private static final Pattern STARTS =
-            Pattern.compile("Starting three members on .* in (\\S+) ");
-    private static final Pattern STATUS_PAGE = Pattern.compile("Status page: (http://\\S+)");
-    private static final Pattern CONNECT =
-            Pattern.compile("psql \"host=127.0.0.1 port=(\\d+) user=postgres password=(\\S+) ");
+    private static final Pattern MEMBER_PORT = Pattern.compile("node\\d +127.0.0.1:(\\d+) ");
+    private static final String REPLICATES_SYNCHRONOUSLY_OVER_TLS =
+            "select not pg_is_in_recovery() and bool_and(ssl) and bool_or(sync_state = 'sync')"
+                    + " from pg_stat_replication join pg_stat_ssl using (pid)";
+
+    @TempDir private Path logs;
 
     @Test
     void theDemoNeedsNoStoreBesideItsMembers() throws Exception {
@@ -57,7 +61,7 @@ class DemoTest {
         runsAndLeavesNothing("--dcs", store.name().toLowerCase(Locale.ROOT));
     }
 
-    /** Skips the test where the demo would end with the sentence that one is missing. */
+    /** Skips the test if the DCS server is not installed. */
     private static void assumeServersOf(LabPlan.Store store) throws IOException {
         try (Lab lab = Lab.prepare(LabPlan.three().on(store), Course.home())) {
             if (NEED_ETCD.contains(store)) {
@@ -68,61 +72,88 @@ class DemoTest {
         }
     }
 
-    private static void runsAndLeavesNothing(String... options) throws Exception {
+    private void runsAndLeavesNothing(String... options) throws Exception {
         Course.assumePostgres();
+        Path log = logs.resolve("demo.log");
         ProcessBuilder builder =
                 new ProcessBuilder(Course.home().resolve("bin/matriarch").toString(), "demo");
         builder.command().addAll(List.of(options));
-        Process demo = builder.redirectErrorStream(true).start();
-        try (BufferedReader said =
-                new BufferedReader(
-                        new InputStreamReader(demo.getInputStream(), StandardCharsets.UTF_8))) {
-            Path scratch = Path.of(awaited(said, STARTS).group(1));
-            try (InputStream page =
-                    URI.create(awaited(said, STATUS_PAGE).group(1)).toURL().openStream()) {
-                assertThat(page).asString(StandardCharsets.UTF_8).startsWith("<!doctype html>");
-            }
-            Matcher connection = awaited(said, CONNECT);
-            assertThat(replicatesSynchronouslyOverTls(connection.group(1), connection.group(2)))
-                    .isTrue();
-            assertThat(scratch).isDirectory();
-            demo.destroy();
-            assertThat(demo.waitFor(END.toSeconds(), TimeUnit.SECONDS)).as("it ends").isTrue();
-            assertThat(scratch).doesNotExist();
-            assertThat(ProcessHandle.allProcesses().map(ProcessHandle::info))
-                    .noneMatch(
-                            process ->
-                                    process.commandLine()
-                                            .filter(line -> line.contains(scratch.toString()))
-                                            .isPresent());
+        Process demo = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
+        Path directory;
+        try {
+            polling()
+                    .until(() -> !demo.isAlive() || Files.readString(log).contains("Press Ctrl-C"));
+            String output = Files.readString(log);
+            directory = Path.of(find("Starting three members on .* in (\\S+) ", output));
+            assertInstructionsWork(output);
+            assertThat(directory).isDirectory();
         } finally {
             demo.destroy();
+            polling().until(() -> !demo.isAlive());
+        }
+        assertThat(Files.readString(log))
+                .containsOnlyOnce("Member  Host")
+                .contains("Sync Standby")
+                .doesNotContain("\u001b", "\r", "matriarch demo:")
+                .endsWith("Stopped; deleted " + directory + "\n");
+        assertThat(directory).doesNotExist();
+        assertThat(ProcessHandle.allProcesses().map(p -> p.info().commandLine().orElse("")))
+                .noneMatch(commandLine -> commandLine.contains(directory.toString()));
+    }
+
+    private static void assertInstructionsWork(String output) {
+        URI statusPage = URI.create(find("Status page: (http://\\S+)", output));
+        polling()
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .untilAsserted(() -> assertThat(read(statusPage)).startsWith("<!doctype html>"));
+
+        assertThat(find("psql \"host=127.0.0.1 port=(\\d+) user=postgres ", output))
+                .isEqualTo(find("127.0.0.1:(\\d+) +Leader ", output));
+        String password = find(" password=(\\S+) ", output);
+        // On a slow machine, the leader may have changed since the demo printed its port.
+        List<Integer> ports =
+                MEMBER_PORT
+                        .matcher(output)
+                        .results()
+                        .map(m -> Integer.valueOf(m.group(1)))
+                        .toList();
+        polling()
+                .ignoreExceptionsInstanceOf(SQLException.class)
+                .until(() -> oneReplicatesSynchronouslyOverTls(ports, password));
+    }
+
+    private static ConditionFactory polling() {
+        return await().atMost(TIMEOUT)
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(200));
+    }
+
+    /** Returns the first group of the first match. */
+    private static String find(String regex, String output) {
+        Matcher matcher = Pattern.compile(regex).matcher(output);
+        assertThat(matcher.find()).as("%s in the output:%n%s", regex, output).isTrue();
+        return matcher.group(1);
+    }
+
+    private static String read(URI page) throws IOException {
+        try (InputStream body = page.toURL().openStream()) {
+            return new String(body.readAllBytes(), StandardCharsets.UTF_8);
         }
     }
 
-    /** The first line like this; the demo gives up by itself if the cluster does not come up. */
-    private static Matcher awaited(BufferedReader said, Pattern wanted) throws Exception {
-        StringBuilder before = new StringBuilder();
-        for (String line = said.readLine(); line != null; line = said.readLine()) {
-            Matcher matcher = wanted.matcher(line);
-            if (matcher.find()) {
-                return matcher;
+    private static boolean oneReplicatesSynchronouslyOverTls(List<Integer> ports, String password)
+            throws SQLException {
+        for (int port : ports) {
+            try (Connection connection = MemberWriter.connectPatiently(port, password);
+                    ResultSet result =
+                            connection
+                                    .createStatement()
+                                    .executeQuery(REPLICATES_SYNCHRONOUSLY_OVER_TLS)) {
+                if (result.next() && result.getBoolean(1)) {
+                    return true;
+                }
             }
-            before.append(line).append('\n');
         }
-        throw new AssertionError("the demo ended without " + wanted + ":\n" + before);
-    }
-
-    private static boolean replicatesSynchronouslyOverTls(String port, String password)
-            throws Exception {
-        String url = "jdbc:postgresql://127.0.0.1:" + port + "/postgres";
-        try (Connection connection = DriverManager.getConnection(url, "postgres", password);
-                ResultSet answer =
-                        connection
-                                .createStatement()
-                                .executeQuery(
-                                        "select not pg_is_in_recovery() and bool_and(ssl) and bool_or(sync_state = 'sync') from pg_stat_replication join pg_stat_ssl using (pid)")) {
-            return answer.next() && answer.getBoolean(1);
-        }
+        return false;
     }
 }
