@@ -13,8 +13,8 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 
 /**
  * Injects four faults into a running cluster while clients write, and measures the outages. Each
@@ -53,6 +53,12 @@ final class Drill {
     @FunctionalInterface
     private interface Fault {
         void inject(String leader) throws LabException, InterruptedException;
+    }
+
+    /** What the drill waits for. */
+    @FunctionalInterface
+    private interface Condition {
+        boolean test(ClusterPicture picture) throws LabException, InterruptedException;
     }
 
     /** If the drill cannot finish, this prints the results of the completed steps and throws. */
@@ -99,9 +105,6 @@ final class Drill {
     private void step(String key, String title, Fault fault)
             throws LabException, InterruptedException {
         long started = System.nanoTime();
-        // The members need a moment to learn of a new synchronous standby. If the leader fails
-        // before that, no member is promoted.
-        awaitSynchronousStandby();
         pause(QUIET_PERIOD);
         String leader = awaitSynchronousStandby();
         long injected = System.nanoTime();
@@ -128,21 +131,24 @@ final class Drill {
                         ledger.lostBetween(started, recovered, found)));
     }
 
-    /** Returns the leader. */
+    /** Waits until a standby could take over, and returns the leader. */
     private String awaitSynchronousStandby() throws LabException, InterruptedException {
-        return await("a synchronous standby", picture -> picture.synchronousStandby().isPresent());
+        return await("a synchronous standby", this::hasSynchronousStandby);
+    }
+
+    private boolean hasSynchronousStandby(ClusterPicture picture)
+            throws LabException, InterruptedException {
+        Optional<String> standby = picture.synchronousStandby();
+        return standby.isPresent()
+                && cluster.rest().isSynchronousInItsTerm(cluster.member(standby.get()));
     }
 
     private void announce(String fault) {
         output.fault(done.size() + 1, STEPS, fault);
     }
 
-    private boolean allStream(String leader) {
-        try {
-            return cluster.standbysOf(leader) == cluster.members().size() - 1;
-        } catch (LabException e) {
-            return false; // the leader is not one of the demo's members
-        }
+    private boolean allStream(String leader) throws LabException {
+        return cluster.standbysOf(leader) == cluster.members().size() - 1;
     }
 
     private void killPostmaster(String leader) throws LabException {
@@ -212,7 +218,7 @@ final class Drill {
     }
 
     /** Polls until the cluster has a leader and meets the condition. Returns the leader. */
-    private String await(String what, Predicate<ClusterPicture> condition)
+    private String await(String what, Condition condition)
             throws LabException, InterruptedException {
         long started = System.nanoTime();
         while (System.nanoTime() - started < TIMEOUT.toNanos()) {

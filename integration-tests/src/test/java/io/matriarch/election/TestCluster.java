@@ -2,7 +2,6 @@ package io.matriarch.election;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.matriarch.faults.NetworkCluster;
 import io.matriarch.faults.OldPlugin;
@@ -11,6 +10,7 @@ import io.matriarch.lab.ClusterPicture;
 import io.matriarch.lab.Lab;
 import io.matriarch.lab.LabException;
 import io.matriarch.lab.LabPlan;
+import io.matriarch.lab.MemberRest;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -174,18 +174,9 @@ public final class TestCluster implements AfterEachCallback {
                 });
     }
 
-    /**
-     * The term follows the /sync key by a moment, and a failover needs both. Patroni has no term.
-     */
     static boolean isListedInItsTerm(Node node) throws Exception {
-        JsonNode own =
-                new ObjectMapper()
-                        .readTree(node.request("GET", "/patroni", "").body())
-                        .path("matriarch");
-        return own.isMissingNode()
-                || own.at("/election/term/sync/standbys")
-                        .toString()
-                        .contains('"' + node.name() + '"');
+        return MemberRest.isSynchronousInItsTerm(
+                node.name(), node.request("GET", "/patroni", "").body());
     }
 
     /** Waits until the standbys have flushed all WAL that the primary has now. */
