@@ -141,7 +141,7 @@ class DemoNeedsTest {
         copy("dev/provision");
         Ended ended = run("dev/provision", "--check", "servers");
         assertThat(ended.calls())
-                .containsExactly("dev/kube-apiserver --check", "dev/consul --check debian");
+                .containsExactly("dev/kube-apiserver --check", "dev/consul --check old");
         assertThat(ended.code()).isEqualTo(1);
         assertThat(ended.said()).contains("missing:", "etcd-server", "etcd-client", "gcc");
     }

@@ -80,7 +80,7 @@ final class SecuredServer implements AutoCloseable {
                 found.isPresent(),
                 "no Consul is there, so this test was not run; dev/consul makes one");
         String program = found.orElseThrow().toString();
-        boolean old = Programs.run(List.of(program, "version")).contains("Consul v1.8.");
+        boolean old = Programs.run(List.of(program, "version")).matches("(?s)Consul v1\\.\\d\\..*");
         List<Integer> ports = LoopbackPorts.free(3);
         return new SecuredServer(
                 "consul",

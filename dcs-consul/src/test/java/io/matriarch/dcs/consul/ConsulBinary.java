@@ -11,8 +11,8 @@ import java.util.Optional;
 enum ConsulBinary {
     /** The one on the PATH, or else the pinned one. */
     CURRENT("consul-v1.22.5", true),
-    /** What Debian 11 ships. */
-    DEBIAN("consul-1.8.7", false);
+    /** The version that conda-forge has. */
+    OLD("consul-1.7.3", false);
 
     private final String file;
     private final boolean onPath;
@@ -24,7 +24,7 @@ enum ConsulBinary {
 
     /** The current one, which takes long to make, or else the other. */
     static ConsulBinary newest() {
-        return CURRENT.find().isPresent() ? CURRENT : DEBIAN;
+        return CURRENT.find().isPresent() ? CURRENT : OLD;
     }
 
     /** Skips the test unless this server is at hand. */

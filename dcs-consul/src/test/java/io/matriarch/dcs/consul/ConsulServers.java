@@ -173,7 +173,7 @@ final class ConsulServers implements AutoCloseable {
         return Integer.parseInt(version.group(2)) >= NEW_CONFIGURATION;
     }
 
-    /** Such as {@code Consul 1.8.7}. */
+    /** Such as {@code Consul 1.7.3}. */
     String version() {
         return "Consul " + version.group(1);
     }

@@ -70,7 +70,7 @@ class ConsulServiceTlsTest {
         ListAppender<ILoggingEvent> heard = new ListAppender<>();
         heard.start();
         logger.addAppender(heard);
-        try (ConsulServers consul = ConsulServers.start(ConsulBinary.DEBIAN, 1)) {
+        try (ConsulServers consul = ConsulServers.start(ConsulBinary.OLD, 1)) {
             registered(consul, api, "pg.example.org");
             assertThat(heard.list)
                     .singleElement()

@@ -4,14 +4,14 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 
-/** The contract on one real server of the release that Debian 11 ships. */
+/** The contract on one real server of the oldest tested release. */
 @Tag("long")
 class OldConsulConformanceTest extends ConsulKit {
     private static Stores stores;
 
     @BeforeAll
     static void start() {
-        stores = Stores.start(ConsulBinary.DEBIAN, 1);
+        stores = Stores.start(ConsulBinary.OLD, 1);
     }
 
     @AfterAll
@@ -21,7 +21,7 @@ class OldConsulConformanceTest extends ConsulKit {
 
     @Override
     protected String reportName() {
-        return "consul-1.8";
+        return "consul-1.7";
     }
 
     @Override
