@@ -15,7 +15,7 @@ jobs:
     outputs:
       suites: ${{ steps.list.outputs.suites || '[""]' }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - id: list
         if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
         shell: bash
@@ -41,16 +41,17 @@ jobs:
     steps:
       - name: Install git
         run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           # Some tests build earlier releases.
           fetch-depth: 0
-      - uses: mamba-org/setup-micromamba@v2
+      # Consul, kube-apiserver and other PostgreSQL versions come from conda-forge.
+      - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
       # dev/etcd builds the current etcd.
       - if: matrix.suite != ''
-        uses: actions/setup-go@v5
+        uses: actions/setup-go@v7
         with:
           go-version-file: dev/etcd.module/go.mod
           cache: false
@@ -64,7 +65,7 @@ jobs:
         if: always() && matrix.suite != ''
         run: grep -e '^| Suite |' -e '^|---' -e "^| $SUITE |" dev/tests/long-results.md >>"$GITHUB_STEP_SUMMARY"
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: logs-${{ matrix.suite || 'test' }}
           path: |

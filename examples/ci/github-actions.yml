@@ -16,8 +16,8 @@ jobs:
       # Run few random histories on a push, and many in the nightly run.
       HISTORIES: ${{ github.event_name == 'schedule' && '500' || '40' }}
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-java@v4
+      - uses: actions/checkout@v7
+      - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: '17'
@@ -39,7 +39,7 @@ jobs:
           target/matriarch/bin/matriarch run --validate-config member.yml
       - name: Upload the report
         if: always()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: conformance
           path: target/conformance/
