@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The kit on Consul in a container: {@code -Dconformance.image.consul=IMAGE}. */
+@Tag("docker")
 @Tag("real")
 class ConsulInContainerTest extends DcsConformance {
     @RegisterExtension

@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The kit on etcd in a container: {@code -Dconformance.image.etcd=IMAGE}. */
+@Tag("docker")
 @Tag("real")
 class EtcdInContainerTest extends DcsConformance {
     @RegisterExtension
