@@ -36,20 +36,29 @@ final class Bench implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Bench.class);
     private static final Duration CLEAN_UP = Duration.ofSeconds(10);
 
-    /** The durations that the author of the plug-in chose; see {@link DcsConformance}. */
+    /**
+     * The durations that the author of the plug-in chose; see {@link DcsConformance}.
+     *
+     * @param margin added to the time limits on a busy machine; zero by default
+     */
     record Timing(
             Duration ttl,
             Duration slack,
             Duration loopWait,
             Duration timeout,
-            Duration shortTimeout) {
+            Duration shortTimeout,
+            Duration margin) {
+        /** The time limit of a call that is expected to succeed. */
+        Duration callLimit() {
+            return timeout.plus(margin);
+        }
 
         DcsSettings settings() {
             return settings(ttl);
         }
 
         DcsSettings settings(Duration otherTtl) {
-            return new DcsSettings(otherTtl, loopWait, timeout);
+            return new DcsSettings(otherTtl, loopWait, callLimit());
         }
     }
 
@@ -135,7 +144,9 @@ final class Bench implements AutoCloseable {
         return section;
     }
 
-    /** Another bench for the same store, in a namespace of its own, with another ttl. */
+    /**
+     * Another bench for the same store, in a namespace of its own, with another ttl and no margin.
+     */
     Bench another(Duration ttl) {
         Timing other =
                 new Timing(
@@ -143,7 +154,8 @@ final class Bench implements AutoCloseable {
                         timing.slack(),
                         timing.loopWait(),
                         timing.timeout(),
-                        timing.shortTimeout());
+                        timing.shortTimeout(),
+                        Duration.ZERO);
         return new Bench(provider, section, control, other, limits);
     }
 
@@ -216,7 +228,7 @@ final class Bench implements AutoCloseable {
     }
 
     private Client open(Optional<String> member, Scope scope, Section from) {
-        Hints hints = new Hints();
+        Hints hints = new Hints(timing.margin());
         DcsConfig config = config(member, scope, from);
         Client client = new Client(provider.open(config, hints), config, hints, this);
         synchronized (this) {
@@ -269,7 +281,7 @@ final class Bench implements AutoCloseable {
     }
 
     Deadline soon() {
-        return Deadline.after(Ticker.system(), timing.timeout());
+        return Deadline.after(Ticker.system(), timing.callLimit());
     }
 
     Deadline shortly() {

@@ -4,12 +4,14 @@ import io.matriarch.spi.DcsProvider;
 import io.matriarch.spi.DcsTraits;
 import io.matriarch.spi.Section;
 import io.matriarch.spi.Value;
+import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayNameGeneration;
 import org.junit.jupiter.api.DisplayNameGenerator;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
@@ -181,9 +183,8 @@ public abstract class DcsConformance
     }
 
     @BeforeEach
-    final void openBench() {
-        Bench.Timing timing =
-                new Bench.Timing(ttl(), slack(), loopWait(), timeout(), shortTimeout());
+    final void openBench(TestInfo test) {
+        Bench.Timing timing = timing(test.getTestMethod().orElseThrow());
         Bench.Limits limits =
                 new Bench.Limits(
                         namespace(),
@@ -193,6 +194,16 @@ public abstract class DcsConformance
                         memberRecordsEarlier(),
                         ttlMayBeLimited());
         bench = new Bench(provider(), section(), control(), timing, limits);
+    }
+
+    /** Slow rules test upper bounds on time, so they get no margin. */
+    private Bench.Timing timing(Method test) {
+        Duration margin =
+                test.isAnnotationPresent(SlowRule.class)
+                        ? Duration.ZERO
+                        : Duration.ofSeconds(Integer.getInteger("conformance.margin", 0));
+        Duration ttl = test.isAnnotationPresent(WaitsForExpiry.class) ? ttl() : ttl().plus(margin);
+        return new Bench.Timing(ttl, slack(), loopWait(), timeout(), shortTimeout(), margin);
     }
 
     /** Undoes faults first, because cleaning up needs the store; so does asking its version. */

@@ -102,6 +102,7 @@ interface DeadlineRules extends Rules {
 
     /** A late acquire is bound to its session, so it ends with it. */
     @Test
+    @SlowRule
     default void D2_aLateAcquireOfADeadProcessEndsWithItsSession() {
         Link link = bench().link();
         Client client = bench().member("a", link);

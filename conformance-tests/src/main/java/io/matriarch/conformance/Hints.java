@@ -11,7 +11,12 @@ final class Hints implements DcsListener {
     /** One for all: many listeners wait at a time. */
     private static final Pulse PULSE = Pulse.start();
 
+    private final Duration margin;
     private long count;
+
+    Hints(Duration margin) {
+        this.margin = margin;
+    }
 
     @Override
     public synchronized void changed(Set<EntryKind> hint) {
@@ -29,7 +34,7 @@ final class Hints implements DcsListener {
      */
     boolean awaitBeyond(long seen, Duration patience) {
         try {
-            return awaitBeyond(seen, patience, System.nanoTime());
+            return awaitBeyond(seen, patience.plus(margin), System.nanoTime());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;

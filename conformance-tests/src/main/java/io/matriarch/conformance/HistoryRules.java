@@ -63,6 +63,7 @@ interface HistoryRules extends Rules {
     }
 
     @Test
+    @SlowRule
     default void N4_histories_noWakeUpIsLost() {
         histories().assertSoundUnderFaults(HistoryCheck.NO_LOST_WAKE_UP);
     }
@@ -78,11 +79,13 @@ interface HistoryRules extends Rules {
     }
 
     @Test
+    @SlowRule
     default void D1_histories_deadlinesAreKept() {
         histories().assertSoundUnderFaults(HistoryCheck.DEADLINES_KEPT);
     }
 
     @Test
+    @SlowRule
     default void D4_histories_callsSucceedAgainWhenFaultsAreOver() {
         histories().assertSoundUnderFaults(HistoryCheck.RECOVERY);
     }

@@ -10,11 +10,14 @@ import org.junit.jupiter.api.Test;
 /** L: when a lease ends. These tests let leases run out, and cost about a ttl each. */
 interface LeaseEndRules extends Rules {
     @Test
+    @WaitsForExpiry
     default void L2_nobodyElseAcquiresBeforeValidUntil() {
         Client holder = bench().member("a");
         Client rival = bench().member("b");
         Lease lease = holder.take();
-        assertThat(lease.validUntil() - System.nanoTime()).as("validity left").isPositive();
+        assertThat(lease.validUntil() - System.nanoTime())
+                .as("validity left")
+                .isGreaterThan(-bench().timing().margin().toNanos());
         long taken = Leases.takenBy(rival, Leases.bound(holder, bench()));
         assertThat(Duration.ofNanos(taken - lease.validUntil()))
                 .as("time from validUntil until another member acquired the lease")
@@ -37,6 +40,7 @@ interface LeaseEndRules extends Rules {
 
     /** Fails for a validity that is counted from the reply. */
     @Test
+    @SlowRule
     default void L2_aSlowReplyDoesNotLengthenTheValidity() {
         Link link = bench().link();
         Client holder = bench().member("a", link);
@@ -145,6 +149,7 @@ interface LeaseEndRules extends Rules {
     }
 
     @Test
+    @WaitsForExpiry
     default void L13_anAbandonedLeaseEndsWithinItsBound() {
         Client holder = bench().member("a");
         Client reader = bench().reader();

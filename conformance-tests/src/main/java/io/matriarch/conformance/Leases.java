@@ -13,7 +13,11 @@ final class Leases {
 
     /** How long after the last renewal a lease may live at most (L13). */
     static Duration bound(Client client, Bench bench) {
-        return client.dcs().traits().effectiveTtl().plus(bench.timing().slack());
+        return client.dcs()
+                .traits()
+                .effectiveTtl()
+                .plus(bench.timing().slack())
+                .plus(bench.timing().margin());
     }
 
     static Lease of(Ending ending) {

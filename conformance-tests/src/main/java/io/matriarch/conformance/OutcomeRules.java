@@ -62,6 +62,7 @@ interface OutcomeRules extends Rules {
      * Fails for a plug-in that repeats a write, sees its own first one, and reports a lost race.
      */
     @Test
+    @SlowRule
     default void O4_aGuardedWriteWhoseReplyWasLostIsNotReportedAsRefused() {
         Link link = bench().link();
         Client direct = bench().reader();
@@ -133,7 +134,7 @@ interface OutcomeRules extends Rules {
 
     private boolean arrives(Client reader, String text) {
         return RealTime.await(
-                bench().timing().timeout(),
+                bench().timing().callLimit(),
                 () -> reader.read(EntryKind.CONFIG).orElseThrow().text().equals(text));
     }
 
@@ -168,6 +169,7 @@ interface OutcomeRules extends Rules {
     }
 
     @Test
+    @SlowRule
     default void O5_repeatingReleaseAfterALostReplyDoesNotHarmTheNextHolder() {
         Link link = bench().link();
         Client client = bench().member("a", link);

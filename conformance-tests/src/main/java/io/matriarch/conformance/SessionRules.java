@@ -179,7 +179,8 @@ interface SessionRules extends Rules {
         Client reader = bench().reader();
         reader.read();
         holder.take();
-        assertThat(RealTime.spent(holder::close)).isLessThanOrEqualTo(CLOSE);
+        assertThat(RealTime.spent(holder::close))
+                .isLessThanOrEqualTo(CLOSE.plus(bench().timing().margin()));
         assertThat(reader.leader()).contains("a");
         reader.close();
         Set<String> left =
@@ -191,6 +192,7 @@ interface SessionRules extends Rules {
     }
 
     @Test
+    @SlowRule
     default void S5_closeIsQuickWhileTheStoreIsFrozen() {
         Client holder = bench().member("a");
         holder.take();
@@ -199,6 +201,7 @@ interface SessionRules extends Rules {
     }
 
     @Test
+    @SlowRule
     default void S5_closeIsQuickInABlackHole() {
         Link link = bench().link();
         Client holder = bench().member("a", link);

@@ -165,7 +165,7 @@ interface WatchRules extends Rules {
     private void awaitAnswer(Client client) {
         boolean answered =
                 RealTime.await(
-                        bench().timing().timeout().multipliedBy(2),
+                        bench().timing().callLimit().multipliedBy(2),
                         () -> Call.read(client).by(bench().shortly()).answer().isPresent());
         assertThat(answered).as("the DCS responds again").isTrue();
     }

@@ -46,7 +46,7 @@ class BenchTest {
                         return unhealable();
                     }
                 },
-                new Bench.Timing(second, second, second, second, second),
+                new Bench.Timing(second, second, second, second, second, Duration.ZERO),
                 new Bench.Limits("/bench", Value.of("x"), false, false, false, false));
     }
 
