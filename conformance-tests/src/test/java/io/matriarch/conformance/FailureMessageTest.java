@@ -24,7 +24,6 @@ import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.core.LauncherFactory;
 
 /** What an author of a plug-in is told when a history in real time breaks a rule. */
-@Tag("slow")
 class FailureMessageTest {
     private static final Map<String, String> SETTINGS =
             Map.of(
@@ -47,6 +46,7 @@ class FailureMessageTest {
     }
 
     @Test
+    @Tag("long")
     void aBrokenRuleIsToldWithSeedStepsCallsAndCommand() throws IOException {
         Map<String, String> failed = new ConcurrentHashMap<>();
         LauncherFactory.create()

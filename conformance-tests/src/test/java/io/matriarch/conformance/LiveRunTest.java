@@ -145,7 +145,7 @@ class LiveRunTest {
 
     /** As on Kubernetes: the store answers again, and still knows none of these members. */
     @Test
-    @Tag("slow")
+    @Tag("long")
     void membersThatTheStoreCannotKnowAreNoneThatItLost() {
         System.setProperty("conformance.histories", "1");
         System.setProperty("conformance.shrinking", "0");

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.matriarch.conformance.server.Programs;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("long")
 class PulseTest {
     private static void standStill(Duration time) {
         long me = ProcessHandle.current().pid();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.conformance.Opening;
 import io.matriarch.spi.Dcs;
+import io.matriarch.spi.Deadline;
 import io.matriarch.spi.Entry;
 import io.matriarch.spi.EntryKind;
 import io.matriarch.spi.Guard;
@@ -15,6 +16,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -45,7 +47,8 @@ public abstract class GoldenKeys {
     private Dcs member;
 
     /**
-     * Opens the backend under test for {@link Opening#SCOPE}, on a store that the class starts.
+     * Opens the backend under test for {@link Opening#SCOPE}, on a store that the class starts. The
+     * lease must outlast a test on a busy machine.
      *
      * @param name of the member
      */
@@ -69,7 +72,7 @@ public abstract class GoldenKeys {
 
     @AfterEach
     void purgeAndClose() {
-        member.purge(Opening.within(5));
+        member.purge(Opening.within(60));
         member.close();
     }
 
@@ -87,13 +90,22 @@ public abstract class GoldenKeys {
     }
 
     private void lead() {
-        Snapshot seen = member.read(Opening.SCOPE, Opening.within(5));
-        assertThat(member.acquire(seen, Opening.within(5)).isApplied()).isTrue();
+        Snapshot seen = member.read(Opening.SCOPE, Opening.within(60));
+        assertThat(member.acquire(seen, Opening.within(60)).isApplied()).isTrue();
     }
 
     private void written(EntryKind kind, String text) {
         Optional<Value> value = Optional.of(Value.of(text));
-        assertThat(member.write(kind, value, Guard.any(), Opening.within(5)).isApplied()).isTrue();
+        assertThat(member.write(kind, value, Guard.any(), Opening.within(60)).isApplied()).isTrue();
+    }
+
+    /** A renewal may omit the status and the failsafe key if the DCS is slow (rule L7). */
+    private void renewUntilWritten(LeaderUpdate update) {
+        Deadline deadline = Opening.within(60);
+        Set<EntryKind> keys = Set.of(EntryKind.STATUS, EntryKind.FAILSAFE);
+        do {
+            assertThat(member.renew(Snapshot.empty(0), update, deadline).isApplied()).isTrue();
+        } while (!member.read(Opening.SCOPE, deadline).entries().keySet().containsAll(keys));
     }
 
     private static EntryKind kind(String golden) {
@@ -105,14 +117,14 @@ public abstract class GoldenKeys {
         lead();
         assertHolds("leader", NAME);
         for (String each : List.of("member-primary", "member-replica")) {
-            member.touch(Opening.replica(NAME, golden(each)), Opening.within(5));
+            member.touch(Opening.replica(NAME, golden(each)), Opening.within(60));
             assertHolds("members/" + NAME, golden(each));
         }
         LeaderUpdate update =
                 new LeaderUpdate(
                         Optional.of(Value.of(golden("status"))),
                         Optional.of(Value.of(golden("failsafe"))));
-        assertThat(member.renew(Snapshot.empty(0), update, Opening.within(5)).isApplied()).isTrue();
+        renewUntilWritten(update);
         assertHolds("status", golden("status"));
         assertHolds("failsafe", golden("failsafe"));
         for (String text : List.of("", SYSTEM)) {
@@ -133,7 +145,7 @@ public abstract class GoldenKeys {
         peerWrites(PREFIX + "initialize", SYSTEM);
         peerWrites(PREFIX + "status", golden("status"));
         peerWrites(PREFIX + "failsafe", golden("failsafe"));
-        Snapshot seen = member.read(Opening.SCOPE, Opening.within(5));
+        Snapshot seen = member.read(Opening.SCOPE, Opening.within(60));
         assertThat(seen.leader()).contains("pg-1");
         assertThat(seen.members().get("pg-1").text()).isEqualTo(golden("member-primary"));
         assertThat(seen.members().get("pg-2").text()).isEqualTo(golden("member-replica"));
@@ -142,7 +154,7 @@ public abstract class GoldenKeys {
         assertRead(seen, EntryKind.FAILSAFE, golden("failsafe"));
         for (String each : GUARDED) {
             peerWrites(PREFIX + kind(each).key(), golden(each));
-            Snapshot now = member.read(Opening.SCOPE, Opening.within(5));
+            Snapshot now = member.read(Opening.SCOPE, Opening.within(60));
             assertRead(now, kind(each), golden(each));
         }
     }

@@ -20,6 +20,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -27,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The faults of the proxy before a server that answers each byte with the same byte. */
 class FaultProxyTest {
-    private static final int PATIENCE_MILLIS = 20_000;
+    private static final int PATIENCE_MILLIS = 60_000;
     private static final int SILENCE_MILLIS = 60;
 
     /** Of a connection, in whatever way. */
@@ -263,6 +264,7 @@ class FaultProxyTest {
 
     /** The delay is the way's length, not its width. */
     @Test
+    @Tag("long")
     void repliesAreDelayedAllAtOnce() throws Exception {
         Duration delay = Duration.ofMillis(300);
         Duration bound = delay.multipliedBy(2).minusMillis(20);

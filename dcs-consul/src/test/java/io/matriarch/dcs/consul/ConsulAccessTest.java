@@ -26,6 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code dc} and {@code consistency}: of whom the agent is asked to get its answers. */
+@Tag("long")
 @Tag("real")
 class ConsulAccessTest {
     private static ConsulServers consul;

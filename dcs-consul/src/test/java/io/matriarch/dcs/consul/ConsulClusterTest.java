@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
  * Three servers and an agent: any server may be missing, and without two of three nothing is
  * proven.
  */
+@Tag("long")
 @Tag("real")
 class ConsulClusterTest {
     private static final Duration TTL = Duration.ofSeconds(20);

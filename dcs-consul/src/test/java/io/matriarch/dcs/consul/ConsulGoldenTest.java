@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.peer.GoldenKeys;
 import io.matriarch.spi.Dcs;
+import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -26,7 +27,7 @@ class ConsulGoldenTest extends GoldenKeys {
 
     @Override
     protected Dcs open(String name) {
-        return Opened.member(consul, name);
+        return Opened.patientMember(Map.of("host", consul.host(0)), name);
     }
 
     @Override

@@ -41,18 +41,18 @@ class ConsulSecurityTest {
     @TempDir Path folder;
 
     private static void proves(Map<String, Object> section) {
-        try (Dcs dcs = Opened.member(section, "a", Duration.ofSeconds(6))) {
-            Snapshot seen = dcs.read(Opening.SCOPE, Opening.within(5));
-            assertThat(dcs.acquire(seen, Opening.within(5)).isApplied()).isTrue();
-            assertThat(dcs.renew(seen, LeaderUpdate.NONE, Opening.within(5)).isApplied()).isTrue();
-            assertThat(dcs.touch(Opening.replica("a", "{}"), Opening.within(5)).isApplied())
+        try (Dcs dcs = Opened.patientMember(section, "a")) {
+            Snapshot seen = dcs.read(Opening.SCOPE, Opening.within(60));
+            assertThat(dcs.acquire(seen, Opening.within(60)).isApplied()).isTrue();
+            assertThat(dcs.renew(seen, LeaderUpdate.NONE, Opening.within(60)).isApplied()).isTrue();
+            assertThat(dcs.touch(Opening.replica("a", "{}"), Opening.within(60)).isApplied())
                     .isTrue();
         }
     }
 
     private static void misconfigured(Map<String, Object> section, String says) {
-        try (Dcs dcs = Opened.member(section, "a", Duration.ofSeconds(6))) {
-            assertThatThrownBy(() -> dcs.read(Opening.SCOPE, Opening.within(3)))
+        try (Dcs dcs = Opened.patientMember(section, "a")) {
+            assertThatThrownBy(() -> dcs.read(Opening.SCOPE, Opening.within(60)))
                     .isInstanceOf(DcsException.Misconfigured.class)
                     .hasMessageContaining(says);
         }
@@ -94,6 +94,7 @@ class ConsulSecurityTest {
     }
 
     @Test
+    @Tag("long")
     void rotatedFilesAreUsedWithoutARestart() throws IOException {
         LoopbackCertificates made = new LoopbackCertificates(folder);
         Path authority = Files.copy(made.otherAuthority(), folder.resolve("rotated.pem"));
@@ -114,6 +115,7 @@ class ConsulSecurityTest {
     }
 
     @Test
+    @Tag("long")
     void aPlainPortIsToldFromATlsPort() {
         try (ConsulServers consul = ConsulServers.start(ConsulBinary.newest(), 1)) {
             misconfigured(
@@ -122,6 +124,7 @@ class ConsulSecurityTest {
     }
 
     @Test
+    @Tag("long")
     void tokens() {
         try (ConsulServers consul =
                 ConsulServers.start(
@@ -148,6 +151,7 @@ class ConsulSecurityTest {
 
     /** The order of an operator: a new token, a reload, and the old token is of no use any more. */
     @Test
+    @Tag("long")
     void anotherTokenIsTakenAtAReloadAndTheLeaseStays() {
         try (ConsulServers consul =
                 ConsulServers.start(
@@ -201,6 +205,7 @@ class ConsulSecurityTest {
 
     /** Consul tells that like a guard that did not pass. */
     @Test
+    @Tag("long")
     void aTokenThatMayNotWriteTheKeysIsToldFromALostRace() {
         try (ConsulServers consul =
                 ConsulServers.start(

@@ -49,10 +49,7 @@ final class ConsulServers implements AutoCloseable {
     private final String tls;
     private final List<Ports> ports = new ArrayList<>();
     private final HttpClient http =
-            HttpClient.newBuilder()
-                    .version(HttpClient.Version.HTTP_1_1)
-                    .connectTimeout(Duration.ofSeconds(2))
-                    .build();
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
     private ConsulServers(
             Path binary,
@@ -277,7 +274,7 @@ final class ConsulServers implements AutoCloseable {
     HttpResponse<String> send(int server, String method, String path, String body) {
         HttpRequest request =
                 HttpRequest.newBuilder(URI.create("http://" + host(server) + path))
-                        .timeout(Duration.ofSeconds(5))
+                        .timeout(START)
                         .header("X-Consul-Token", token)
                         .method(method, HttpRequest.BodyPublishers.ofString(body))
                         .build();

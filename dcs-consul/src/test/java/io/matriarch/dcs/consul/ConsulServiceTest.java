@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code register_service}: the member as a service of the agent. */
+@Tag("long")
 @Tag("real")
 class ConsulServiceTest {
     private static ConsulServers consul;

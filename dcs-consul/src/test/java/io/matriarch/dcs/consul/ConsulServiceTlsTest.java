@@ -39,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** {@code service_check_tls_server_name}, with an agent that asks a REST API on TLS. */
+@Tag("long")
 @Tag("real")
 class ConsulServiceTlsTest {
     private static final String PASSWORD = "zebra";

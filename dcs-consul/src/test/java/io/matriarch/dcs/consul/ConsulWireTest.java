@@ -39,6 +39,7 @@ import org.junit.jupiter.api.Test;
 /**
  * What stands in the store, seen past the backend, and the takeover of what the peer left there.
  */
+@Tag("long")
 @Tag("real")
 class ConsulWireTest {
     private static final Pattern ID = Pattern.compile("\"ID\":\"([^\"]+)\"");

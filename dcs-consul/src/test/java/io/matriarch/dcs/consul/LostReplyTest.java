@@ -8,7 +8,6 @@ import com.sun.net.httpserver.HttpServer;
 import io.matriarch.conformance.Opening;
 import io.matriarch.spi.Dcs;
 import io.matriarch.spi.DcsException;
-import io.matriarch.spi.DcsSettings;
 import io.matriarch.spi.EntryKind;
 import io.matriarch.spi.Guard;
 import io.matriarch.spi.LeaderUpdate;
@@ -21,7 +20,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Base64;
@@ -79,11 +77,7 @@ class LostReplyTest {
 
     private Dcs member(String consistency) {
         String host = "127.0.0.1:" + server.getAddress().getPort();
-        Duration ttl = Duration.ofSeconds(6);
-        Dcs member = Opened.member(Map.of("host", host, "consistency", consistency), "a", ttl);
-        // One attempt has a third of the last, in which the first HTTP client is made, too.
-        member.reconfigure(new DcsSettings(ttl, Duration.ofSeconds(2), Duration.ofSeconds(30)));
-        return member;
+        return Opened.patientMember(Map.of("host", host, "consistency", consistency), "a");
     }
 
     @AfterEach
@@ -153,7 +147,7 @@ class LostReplyTest {
     }
 
     private Outcome<Version> write(String text, Guard guard) {
-        return dcs.write(EntryKind.SYNC, Optional.of(Value.of(text)), guard, Opening.within(5));
+        return dcs.write(EntryKind.SYNC, Optional.of(Value.of(text)), guard, Opening.within(60));
     }
 
     private void mustBeUnknown(Runnable call, Integer... codes) {
@@ -172,7 +166,7 @@ class LostReplyTest {
     @Test
     void anUnconditionalWriteIsDoneIfItsTextStands() {
         stands("sync", "1", 4);
-        dcs.read(Opening.SCOPE, Opening.within(5));
+        dcs.read(Opening.SCOPE, Opening.within(60));
         stands("sync", "2", 5);
         writesEnd(LOST);
         assertThat(write("2", Guard.any()).applied()).contains(new Version("5"));
@@ -200,7 +194,7 @@ class LostReplyTest {
         mustBeUnknown(this::acquire, LOST, TOO_LARGE);
         mustBeUnknown(this::acquire, LOST, CONFLICT);
         mustBeUnknown(
-                () -> dcs.renew(Snapshot.empty(0), LeaderUpdate.NONE, Opening.within(5)),
+                () -> dcs.renew(Snapshot.empty(0), LeaderUpdate.NONE, Opening.within(60)),
                 LOST,
                 FORBIDDEN);
         writesEnd(FORBIDDEN);
@@ -208,7 +202,7 @@ class LostReplyTest {
     }
 
     private Outcome<Lease> acquire() {
-        return dcs.acquire(Snapshot.empty(0), Opening.within(5));
+        return dcs.acquire(Snapshot.empty(0), Opening.within(60));
     }
 
     @Test
@@ -231,7 +225,7 @@ class LostReplyTest {
     void theReadingAfterALostReplyIsOfAQuorum() {
         try (Dcs stale = member("stale")) {
             stands("sync", "1", 4);
-            stale.read(Opening.SCOPE, Opening.within(5));
+            stale.read(Opening.SCOPE, Opening.within(60));
             storedLater = Optional.of(entry("sync", "2", 5));
             writesEnd(LOST);
             Outcome<Version> outcome =
@@ -239,10 +233,10 @@ class LostReplyTest {
                             EntryKind.SYNC,
                             Optional.of(Value.of("2")),
                             Guard.any(),
-                            Opening.within(5));
+                            Opening.within(60));
             assertThat(outcome.isApplied()).isTrue();
-            stale.read(Opening.SCOPE, Opening.within(5));
-            stale.read(Opening.SCOPE, Opening.within(5));
+            stale.read(Opening.SCOPE, Opening.within(60));
+            stale.read(Opening.SCOPE, Opening.within(60));
         }
         assertThat(readings)
                 .containsExactly("recurse&stale", "recurse&consistent", "recurse&stale");
@@ -253,7 +247,7 @@ class LostReplyTest {
     void whatIsMissingInBetweenIsNotMissingInTheStore() {
         foreign = true;
         mustHaveNoAnswer(() -> release(Optional.empty()));
-        mustHaveNoAnswer(() -> dcs.read(Opening.SCOPE, Opening.within(5)));
+        mustHaveNoAnswer(() -> dcs.read(Opening.SCOPE, Opening.within(60)));
         writesEnd(GUARD);
         mustHaveNoAnswer(() -> write("1", Guard.version(new Version("4"))));
     }
@@ -265,12 +259,12 @@ class LostReplyTest {
     }
 
     private Outcome<Outcome.Done> release(Optional<Value> status) {
-        return dcs.release(new Lease("a", 4, 0, new Version("4")), status, Opening.within(5));
+        return dcs.release(new Lease("a", 4, 0, new Version("4")), status, Opening.within(60));
     }
 
     @Test
     void aMemberRecordThatIsRejectedAfterALostReplyMayStillArrive() {
         mustBeUnknown(
-                () -> dcs.touch(Opening.replica("a", "{}"), Opening.within(5)), LOST, TOO_LARGE);
+                () -> dcs.touch(Opening.replica("a", "{}"), Opening.within(60)), LOST, TOO_LARGE);
     }
 }

@@ -4,6 +4,7 @@ import io.matriarch.conformance.Opening;
 import io.matriarch.spi.Dcs;
 import io.matriarch.spi.DcsConfig;
 import io.matriarch.spi.DcsListener;
+import io.matriarch.spi.DcsSettings;
 import io.matriarch.spi.Section;
 import io.matriarch.spi.Ticker;
 import java.time.Duration;
@@ -22,6 +23,18 @@ final class Opened {
 
     static Dcs member(Map<String, Object> section, String name, Duration ttl) {
         return open(section, Optional.of(name), ttl, NOBODY);
+    }
+
+    /** A member whose lease and time limits outlast a test on a busy machine. */
+    static Dcs patientMember(Map<String, Object> section, String name) {
+        Duration limit = Duration.ofMinutes(3);
+        DcsSettings settings = new DcsSettings(limit, Duration.ofSeconds(2), limit);
+        return Opening.open(
+                new ConsulProvider(),
+                new Section("consul", section),
+                Optional.of(name),
+                settings,
+                NOBODY);
     }
 
     static Dcs reader(Map<String, Object> section) {

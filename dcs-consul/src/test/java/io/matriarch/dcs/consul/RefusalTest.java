@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.matriarch.conformance.Opening;
 import io.matriarch.conformance.tls.LoopbackCertificates;
 import io.matriarch.spi.DcsException;
+import io.matriarch.spi.Deadline;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -18,6 +19,7 @@ import java.util.concurrent.Executors;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,17 +35,20 @@ class RefusalTest {
     private static final Logger LOG = LoggerFactory.getLogger(RefusalTest.class);
     private static final Optional<String> NO_TOKEN = Optional.empty();
 
-    @TempDir Path folder;
+    private static LoopbackCertificates made;
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private ServerSocket server;
     private SSLContext tls;
-    private LoopbackCertificates made;
     private Agent agent;
+
+    @BeforeAll
+    static void createCertificates(@TempDir Path folder) {
+        made = new LoopbackCertificates(folder);
+    }
 
     @BeforeEach
     void listen() throws IOException {
-        made = new LoopbackCertificates(folder);
         tls = new Tls(files(Optional.of(made.server()), Optional.of(made.serverKey()))).context();
         server = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
         agent = agent(new Tls(files(Optional.empty(), Optional.empty())));
@@ -99,8 +104,9 @@ class RefusalTest {
     void theAlertIsAskedForWhenTheRequestBroke() {
         serve(End.RESET, End.REFUSED);
         Unanswered.Kind kind = unanswered();
-        // On a busy machine the alert may come too late once.
-        for (int i = 0; i < 5 && kind == Unanswered.Kind.LOST; i++) {
+        // On a busy machine the alert may come too late.
+        Deadline deadline = Opening.within(60);
+        while (kind == Unanswered.Kind.LOST && !deadline.passed()) {
             kind = unanswered();
         }
         assertThat(kind).isEqualTo(Unanswered.Kind.LOST_TO_BAD_TLS);
@@ -108,7 +114,7 @@ class RefusalTest {
 
     private Unanswered.Kind unanswered() {
         try {
-            throw new AssertionError(agent.send(Ask.get("/v1/status/leader"), Opening.within(10)));
+            throw new AssertionError(agent.send(Ask.get("/v1/status/leader"), Opening.within(60)));
         } catch (Unanswered e) {
             return e.kind();
         }
@@ -125,9 +131,10 @@ class RefusalTest {
     void aWriteThatBrokeIsInDoubtWhateverIsRefusedAfterIt() {
         serve(End.RESET, End.REFUSED);
         try (Calls calls = new Calls(agent, Optional.empty())) {
-            calls.timing(Duration.ofSeconds(30));
+            calls.timing(Duration.ofMinutes(3));
             DcsException last = written(calls);
-            for (int i = 0; i < 5 && !last.getMessage().contains("alert"); i++) {
+            Deadline deadline = Opening.within(60);
+            while (!last.getMessage().contains("alert") && !deadline.passed()) {
                 last = written(calls);
             }
             assertThat(last).hasMessageContaining("alert").hasMessageContaining("cert");
@@ -138,7 +145,7 @@ class RefusalTest {
         Ask write = Ask.put("/v1/kv/x", "1");
         try {
             throw new AssertionError(
-                    calls.call("writing", Calls.Repeat.NEVER, write, Opening.within(20)));
+                    calls.call("writing", Calls.Repeat.NEVER, write, Opening.within(60)));
         } catch (DcsException e) {
             assertThat(e).isInstanceOf(DcsException.OutcomeUnknown.class);
             return e;

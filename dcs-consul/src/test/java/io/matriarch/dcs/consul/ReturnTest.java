@@ -21,6 +21,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** How a call waits for Consul's return, by the requests that an agent with a script counts. */
@@ -105,6 +106,7 @@ class ReturnTest {
 
     /** Takes 3 s; with pauses that grow it would take 45. */
     @Test
+    @Tag("long")
     void withoutALeaderThePausesStayShort() {
         failure = "No cluster leader";
         failures = 60;

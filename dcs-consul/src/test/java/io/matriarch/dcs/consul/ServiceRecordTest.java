@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.matriarch.conformance.Opening;
 import io.matriarch.spi.Deadline;
 import io.matriarch.spi.MemberEntry;
 import io.matriarch.spi.Section;
@@ -73,16 +72,16 @@ class ServiceRecordTest {
             Deadline never = new Deadline(() -> 0, Duration.ofSeconds(5).toNanos());
             CompletableFuture<Void> keeping =
                     CompletableFuture.runAsync(() -> keep(service, never));
-            assertThat(asked.poll(10, TimeUnit.SECONDS)).isEqualTo("/v1/agent/service/register");
+            assertThat(asked.poll(60, TimeUnit.SECONDS)).isEqualTo("/v1/agent/service/register");
             CompletableFuture.runAsync(() -> service.registration(Optional.empty()))
-                    .get(10, TimeUnit.SECONDS);
-            CompletableFuture.runAsync(() -> keep(service, never)).get(10, TimeUnit.SECONDS);
+                    .get(60, TimeUnit.SECONDS);
+            CompletableFuture.runAsync(() -> keep(service, never)).get(60, TimeUnit.SECONDS);
             thought.countDown();
-            keeping.get(10, TimeUnit.SECONDS);
-            keep(service, Opening.within(10));
+            keeping.get(60, TimeUnit.SECONDS);
+            keep(service, never);
             assertThat(asked).contains("/v1/agent/service/deregister/batman/a");
             asked.clear();
-            keep(service, Opening.within(10));
+            keep(service, never);
             assertThat(asked).isEmpty();
         } finally {
             thought.countDown();

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
  * A server that says no has a good connection. The watch on it goes on: a watch that is made anew
  * begins with a hint of no kind.
  */
+@Tag("long")
 @Tag("real")
 class AnsweredErrorTest {
     private static final int TIMES = 5;

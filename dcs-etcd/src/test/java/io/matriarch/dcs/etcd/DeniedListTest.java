@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
+import ch.qos.logback.core.AppenderBase;
 import io.etcd.jetcd.api.ClusterGrpc;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.MemberListRequest;
@@ -23,6 +23,7 @@ import io.matriarch.spi.Dcs;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -42,7 +43,14 @@ class DeniedListTest {
     private final BlockingQueue<String> watches = new LinkedBlockingQueue<>();
     private final BlockingQueue<String> lists = new LinkedBlockingQueue<>();
     private final Logger logger = (Logger) LoggerFactory.getLogger(Topology.class);
-    private final ListAppender<ILoggingEvent> heard = new ListAppender<>();
+    private final BlockingQueue<String> messages = new LinkedBlockingQueue<>();
+    private final AppenderBase<ILoggingEvent> heard =
+            new AppenderBase<>() {
+                @Override
+                protected void append(ILoggingEvent event) {
+                    messages.add(event.getFormattedMessage());
+                }
+            };
     private Server server;
 
     @BeforeEach
@@ -67,18 +75,18 @@ class DeniedListTest {
 
     @Test
     void theConfiguredAddressesAreUsedAndThatIsToldOnce() throws InterruptedException {
-        try (Dcs dcs = Opened.member("127.0.0.1:" + server.getPort(), "a", hint -> {})) {
+        try (Dcs dcs =
+                Opened.patientMember(Map.of("hosts", "127.0.0.1:" + server.getPort()), "a")) {
             assertThat(dcs.traits().linearizableReads()).isTrue();
             assertThat(watches.poll(60, TimeUnit.SECONDS)).isNotNull();
-            assertThat(lists.poll(10, TimeUnit.SECONDS)).isNotNull();
+            assertThat(lists.poll(60, TimeUnit.SECONDS)).isNotNull();
+            assertThat(messages.poll(60, TimeUnit.SECONDS))
+                    .contains(
+                            "only the configured addresses are used",
+                            "list all etcd servers in hosts");
             assertThat(watches.poll(1500, TimeUnit.MILLISECONDS)).as("another watch").isNull();
         }
-        assertThat(heard.list)
-                .extracting(ILoggingEvent::getFormattedMessage)
-                .singleElement()
-                .asString()
-                .contains(
-                        "only the configured addresses are used", "list all etcd servers in hosts");
+        assertThat(messages).isEmpty();
     }
 
     private static final class Entries extends KVGrpc.KVImplBase {

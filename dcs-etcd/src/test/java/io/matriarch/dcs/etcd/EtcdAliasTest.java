@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The section {@code etcd}: v3, unless v2 holds the same scope. */
+@Tag("long")
 @Tag("real")
 class EtcdAliasTest {
     private static Dcs alias(EtcdCluster etcd, String section) {

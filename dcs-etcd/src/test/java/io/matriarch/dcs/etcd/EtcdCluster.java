@@ -34,7 +34,7 @@ final class EtcdCluster implements ThreeServersConformance.Servers, AutoCloseabl
     private static final Pattern WATCHERS =
             Pattern.compile("(?m)^etcd_debugging_mvcc_watcher_total (\\d+)$");
 
-    private static final Duration START = Duration.ofSeconds(30);
+    private static final Duration START = Duration.ofSeconds(60);
     private static final Pattern MEMBER_ID = Pattern.compile("\"member_id\":(\\d+)");
     private static final Pattern LEADER_ID = Pattern.compile("\"leader\":(\\d+)");
 
@@ -206,7 +206,7 @@ final class EtcdCluster implements ThreeServersConformance.Servers, AutoCloseabl
     /** Writes a key with any bytes in its value; etcdctl reads it from its input. */
     void put(String key, String text) {
         assumeInstalled("etcdctl");
-        Programs.run(etcdctl(endpoints(), "put", key), text);
+        Programs.run(etcdctlOnAll("put", key), text);
     }
 
     private String endpoints() {
@@ -247,13 +247,20 @@ final class EtcdCluster implements ThreeServersConformance.Servers, AutoCloseabl
     /** Runs etcdctl against all members and gives its output. */
     String ctl(String... arguments) {
         assumeInstalled("etcdctl");
-        return Programs.run(etcdctl(endpoints(), arguments));
+        return Programs.run(etcdctlOnAll(arguments));
     }
 
     /** Runs etcdctl against one member and gives its output. */
     String ctlAt(int member, String... arguments) {
         assumeInstalled("etcdctl");
         return Programs.run(etcdctl(url(member), arguments));
+    }
+
+    /** The default limit of 5 s is too short for a busy machine. The arguments may set another. */
+    private List<String> etcdctlOnAll(String... arguments) {
+        List<String> command = etcdctl(endpoints(), "--command-timeout=" + START.toSeconds() + "s");
+        command.addAll(List.of(arguments));
+        return command;
     }
 
     private static List<String> etcdctl(String endpoints, String... arguments) {

@@ -32,6 +32,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Three servers: one of them in trouble costs no lease, and all of them gone costs no more time.
  */
+@Tag("long")
 @Tag("real")
 class EtcdClusterTest {
     private static final Duration LATE = Duration.ofMillis(250);

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
  * still reach it. For some seconds it does not know, and prolongs leases that it does not decide
  * about any more. The other servers count the lease from their election.
  */
+@Tag("long")
 @Tag("real")
 class EtcdDeposedLeaderTest {
     private static final Duration TTL = Duration.ofSeconds(8);

@@ -11,6 +11,7 @@ import io.matriarch.spi.Snapshot;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
@@ -39,7 +40,7 @@ class EtcdGoldenTest extends GoldenKeys {
 
     @Override
     protected Dcs open(String name) {
-        return Opened.member(etcd.hosts(), name, hint -> {});
+        return Opened.patientMember(Map.of("hosts", etcd.hosts()), name);
     }
 
     @Override
@@ -60,26 +61,26 @@ class EtcdGoldenTest extends GoldenKeys {
     /** The peer's process ended, and a process of the same name takes its place. */
     @Test
     void recordsOfThePeerAreTakenOver() throws IOException {
-        Matcher granted = LEASE.matcher(etcd.ctl("lease", "grant", "60"));
+        Matcher granted = LEASE.matcher(etcd.ctl("lease", "grant", "300"));
         assertThat(granted.find()).isTrue();
         String lease = granted.group(1);
         bound("leader", NAME, lease);
         bound("members/" + NAME, golden("member-primary"), lease);
         Dcs member = member();
-        Snapshot seen = member.read(Opening.SCOPE, Opening.within(5));
+        Snapshot seen = member.read(Opening.SCOPE, Opening.within(60));
         assertThat(seen.entry(EntryKind.LEADER).orElseThrow().session()).contains(lease);
         try (Dcs other = open("pg-1")) {
-            assertThat(other.acquire(seen, Opening.within(5)).isApplied()).isFalse();
-            assertThat(other.renew(seen, LeaderUpdate.NONE, Opening.within(5)).isApplied())
+            assertThat(other.acquire(seen, Opening.within(60)).isApplied()).isFalse();
+            assertThat(other.renew(seen, LeaderUpdate.NONE, Opening.within(60)).isApplied())
                     .isFalse();
         }
-        assertThat(member.renew(seen, LeaderUpdate.NONE, Opening.within(5)).isApplied()).isTrue();
-        member.touch(Opening.replica(NAME, golden("member-primary")), Opening.within(5));
+        assertThat(member.renew(seen, LeaderUpdate.NONE, Opening.within(60)).isApplied()).isTrue();
+        member.touch(Opening.replica(NAME, golden("member-primary")), Opening.within(60));
         // What was bound to the old lease would go with it.
         etcd.ctl("lease", "revoke", lease);
         assertHolds("leader", NAME);
         assertHolds("members/" + NAME, golden("member-primary"));
-        Snapshot after = member.read(Opening.SCOPE, Opening.within(5));
+        Snapshot after = member.read(Opening.SCOPE, Opening.within(60));
         assertThat(after.entry(EntryKind.LEADER).orElseThrow().session())
                 .isPresent()
                 .isEqualTo(after.members().get(NAME).session());

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The requests that the backend saves in a switchover, and that it stays correct without them. */
+@Tag("long")
 @Tag("real")
 class EtcdHandoverTest {
     /** So long that a lease counts as just renewed during a whole test. */

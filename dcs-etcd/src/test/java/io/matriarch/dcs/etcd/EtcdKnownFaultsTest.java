@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A lease does not rely on what releases of etcd are known to do wrong. */
+@Tag("long")
 @Tag("real")
 class EtcdKnownFaultsTest {
     private static final Duration TTL = Duration.ofSeconds(20);

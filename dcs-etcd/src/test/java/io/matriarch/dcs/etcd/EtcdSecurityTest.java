@@ -30,16 +30,16 @@ class EtcdSecurityTest {
     @TempDir Path folder;
 
     private static void proves(Map<String, Object> section) {
-        try (Dcs dcs = Opened.member(section, "a", Duration.ofSeconds(6), hint -> {})) {
-            Snapshot seen = dcs.read(Opening.SCOPE, Opening.within(5));
-            assertThat(dcs.acquire(seen, Opening.within(5)).isApplied()).isTrue();
-            assertThat(dcs.renew(seen, LeaderUpdate.NONE, Opening.within(5)).isApplied()).isTrue();
+        try (Dcs dcs = Opened.patientMember(section, "a")) {
+            Snapshot seen = dcs.read(Opening.SCOPE, Opening.within(60));
+            assertThat(dcs.acquire(seen, Opening.within(60)).isApplied()).isTrue();
+            assertThat(dcs.renew(seen, LeaderUpdate.NONE, Opening.within(60)).isApplied()).isTrue();
         }
     }
 
     private static void misconfigured(Map<String, Object> section, String says) {
-        try (Dcs dcs = Opened.member(section, "a", Duration.ofSeconds(6), hint -> {})) {
-            assertThatThrownBy(() -> dcs.read(Opening.SCOPE, Opening.within(3)))
+        try (Dcs dcs = Opened.patientMember(section, "a")) {
+            assertThatThrownBy(() -> dcs.read(Opening.SCOPE, Opening.within(60)))
                     .isInstanceOf(DcsException.Misconfigured.class)
                     .hasMessageContaining(says);
         }
@@ -85,6 +85,7 @@ class EtcdSecurityTest {
 
     /** To a URL 127.1 is no host, as db_one is none; name services know both. */
     @Test
+    @Tag("long")
     void aServerWithAnOddName() {
         try (EtcdCluster etcd = EtcdCluster.start(1, "--enable-v2")) {
             Map<String, Object> section =
@@ -111,6 +112,7 @@ class EtcdSecurityTest {
     }
 
     @Test
+    @Tag("long")
     void usersAndPasswords() {
         try (EtcdCluster etcd = EtcdCluster.start(1, "--auth-token-ttl=2")) {
             Map<String, Object> section = new HashMap<>(Map.of("hosts", etcd.hosts()));
@@ -140,6 +142,7 @@ class EtcdSecurityTest {
 
     /** The order of an operator: etcd first, then the file and a reload; the lease outlasts it. */
     @Test
+    @Tag("long")
     void anotherPasswordIsTakenAtAReloadAndTheLeaseStays() {
         try (EtcdCluster etcd = EtcdCluster.start(1)) {
             etcd.enableUsers("right");
@@ -185,6 +188,7 @@ class EtcdSecurityTest {
 
     /** etcd forgets its simple tokens when it restarts. */
     @Test
+    @Tag("long")
     void aForgottenTokenIsReplacedInsideTheDeadline() {
         try (EtcdCluster etcd = EtcdCluster.start(1)) {
             etcd.enableUsers("right");

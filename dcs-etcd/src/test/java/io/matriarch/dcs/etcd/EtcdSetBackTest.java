@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The store lost what it held, and counts its revisions anew, as after a restored backup. */
+@Tag("long")
 @Tag("real")
 class EtcdSetBackTest {
     private static void touch(Dcs dcs, String text) {

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code srv}: a real DNS server names the servers of a real etcd. */
+@Tag("long")
 @Tag("real")
 class EtcdSrvTest {
     private static final String DOMAIN = "matriarch.test";

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What stands in the store, seen by etcdctl, and the operations on one healthy server. */
+@Tag("long")
 @Tag("real")
 class EtcdWireTest {
     private static EtcdCluster etcd;

@@ -43,6 +43,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -90,7 +91,7 @@ class LostReplyTest {
                         .addService(new Watches())
                         .build()
                         .start();
-        dcs = Opened.member("127.0.0.1:" + server.getPort(), "a", hint -> {});
+        dcs = Opened.patientMember(Map.of("hosts", "127.0.0.1:" + server.getPort()), "a");
         // The first connection of a process takes seconds on a busy machine; a write that is given
         // up for it would use up the script.
         dcs.read(Opening.SCOPE, Opening.within(60));
@@ -189,7 +190,7 @@ class LostReplyTest {
                             LeaseKeepAliveResponse.newBuilder()
                                     .setHeader(HEADER)
                                     .setID(request.getID())
-                                    .setTTL(6)
+                                    .setTTL(300)
                                     .build());
                 }
             };
@@ -217,7 +218,7 @@ class LostReplyTest {
     }
 
     private Outcome<Version> write(String text, Guard guard) {
-        return dcs.write(EntryKind.SYNC, Optional.of(Value.of(text)), guard, Opening.within(5));
+        return dcs.write(EntryKind.SYNC, Optional.of(Value.of(text)), guard, Opening.within(60));
     }
 
     private void mustBeUnknown(Runnable call) {
@@ -236,7 +237,7 @@ class LostReplyTest {
     @Test
     void anUnconditionalWriteIsDoneIfItsTextStands() {
         stands("sync", "1", 4);
-        dcs.read(Opening.SCOPE, Opening.within(5));
+        dcs.read(Opening.SCOPE, Opening.within(60));
         stands("sync", "2", 5);
         writesEnd(LOST);
         assertThat(write("2", Guard.any()).applied()).contains(new Version("5"));
@@ -264,11 +265,11 @@ class LostReplyTest {
     @Test
     void aLeaseThatIsRejectedAfterALostReplyMayStillBeTaken() {
         writesEnd(LOST, FULL, FULL);
-        mustBeUnknown(() -> dcs.acquire(Snapshot.empty(0), Opening.within(5)));
+        mustBeUnknown(() -> dcs.acquire(Snapshot.empty(0), Opening.within(60)));
         writesEnd(LOST, FORBIDDEN, FORBIDDEN);
-        mustBeUnknown(() -> dcs.renew(Snapshot.empty(0), LeaderUpdate.NONE, Opening.within(5)));
+        mustBeUnknown(() -> dcs.renew(Snapshot.empty(0), LeaderUpdate.NONE, Opening.within(60)));
         writesEnd(FORBIDDEN, FORBIDDEN);
-        assertThatThrownBy(() -> dcs.acquire(Snapshot.empty(0), Opening.within(5)))
+        assertThatThrownBy(() -> dcs.acquire(Snapshot.empty(0), Opening.within(60)))
                 .isInstanceOf(DcsException.Misconfigured.class);
     }
 
@@ -276,10 +277,10 @@ class LostReplyTest {
     @Test
     void aRecordIsWrittenOnceMoreBeforeItIsReliedOnAfterALostReply() {
         writesEnd(LOST, FULL, FULL);
-        mustBeUnknown(() -> dcs.acquire(Snapshot.empty(0), Opening.within(5)));
+        mustBeUnknown(() -> dcs.acquire(Snapshot.empty(0), Opening.within(60)));
         stands("leader", "a", 5);
         writesEnd(APPLIED);
-        assertThat(dcs.renew(Snapshot.empty(0), LeaderUpdate.NONE, Opening.within(5)).isApplied())
+        assertThat(dcs.renew(Snapshot.empty(0), LeaderUpdate.NONE, Opening.within(60)).isApplied())
                 .isTrue();
         assertThat(script).isEmpty();
     }
@@ -290,7 +291,7 @@ class LostReplyTest {
         Lease lease = new Lease("a", 4, 0, new Version("4"));
         Optional<Value> status = Optional.of(Value.of("{}"));
         writesEnd(LOST, FULL, FORBIDDEN, FORBIDDEN);
-        mustBeUnknown(() -> dcs.release(lease, status, Opening.within(5)));
+        mustBeUnknown(() -> dcs.release(lease, status, Opening.within(60)));
     }
 
     /** The lost reply may have been that it was released. */
@@ -301,14 +302,14 @@ class LostReplyTest {
         Lease lease = new Lease("a", 4, 0, new Version("4"));
         // The guard of whatever is sent next does not hold.
         writesEnd(LOST, Status.OK);
-        assertThatThrownBy(() -> dcs.release(lease, Optional.empty(), Opening.within(5)))
+        assertThatThrownBy(() -> dcs.release(lease, Optional.empty(), Opening.within(60)))
                 .isInstanceOf(DcsException.OutcomeUnknown.class);
-        assertThat(dcs.release(lease, Optional.empty(), Opening.within(5)).isApplied()).isFalse();
+        assertThat(dcs.release(lease, Optional.empty(), Opening.within(60)).isApplied()).isFalse();
     }
 
     @Test
     void aMemberRecordThatIsRejectedAfterALostReplyMayStillArrive() {
         writesEnd(LOST, FULL);
-        mustBeUnknown(() -> dcs.touch(Opening.replica("a", "{}"), Opening.within(5)));
+        mustBeUnknown(() -> dcs.touch(Opening.replica("a", "{}"), Opening.within(60)));
     }
 }

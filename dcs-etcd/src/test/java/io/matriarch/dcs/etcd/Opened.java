@@ -22,6 +22,11 @@ final class Opened {
         return open("etcd3", section, Optional.of(name), Opening.settings(ttl), listener);
     }
 
+    /** A member whose lease and time limits outlast a test on a busy machine. */
+    static Dcs patientMember(Map<String, Object> section, String name) {
+        return member(section, name, Duration.ofMinutes(5), hint -> {});
+    }
+
     static Dcs open(
             String sectionName,
             Map<String, Object> section,

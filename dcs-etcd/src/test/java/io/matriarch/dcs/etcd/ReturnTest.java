@@ -18,6 +18,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -63,6 +64,7 @@ class ReturnTest {
 
     /** Takes 3 s; with pauses that grow it would take 45. */
     @Test
+    @Tag("long")
     void withoutALeaderThePausesStayShort() {
         assertThat(call(60, "etcdserver: no leader", Opening.within(40))).isEqualTo("back");
     }

@@ -23,7 +23,7 @@ import java.util.stream.IntStream;
  * tests make Pods, service accounts and tokens themselves. Ends all processes when it is closed.
  */
 final class ApiCluster implements AutoCloseable {
-    private static final Duration START = Duration.ofSeconds(90);
+    private static final Duration START = Duration.ofMinutes(3);
 
     /** Of the processes; the API servers follow it. */
     private static final int STORE = 0;
@@ -209,6 +209,7 @@ final class ApiCluster implements AutoCloseable {
                         "ETCDCTL_API=3",
                         "etcdctl",
                         "--endpoints=http://127.0.0.1:" + storePort,
+                        "--command-timeout=60s",
                         "put",
                         key,
                         json));

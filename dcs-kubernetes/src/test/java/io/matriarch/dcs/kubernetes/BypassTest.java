@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two API servers on one store, of which one freezes: the Service would go on sending there. */
+@Tag("long")
 @Tag("real")
 class BypassTest {
     private static ApiCluster cluster;

@@ -94,19 +94,24 @@ class CallsTest {
         return asked;
     }
 
-    private static Deadline within(double seconds) {
-        return Opening.within(seconds);
+    /** Passes when the server has received this many more requests, however long that takes. */
+    private Deadline afterRequests(int count) {
+        return Deadline.after(() -> TimeUnit.MINUTES.toNanos(asked()), Duration.ofMinutes(count));
     }
 
-    private Reply write(double seconds) {
-        return calls.call(ApiRequest.patch("write", PATH, Json.object()), within(seconds));
+    private Reply write() {
+        return write(Opening.within(60));
+    }
+
+    private Reply write(Deadline deadline) {
+        return calls.call(ApiRequest.patch("write", PATH, Json.object()), deadline);
     }
 
     @Test
     void whatBlamesTheRequestIsTheCallersMatter() {
         for (int code : new int[] {400, 404, 409, 413, 422}) {
             script(code);
-            Reply reply = write(5);
+            Reply reply = write();
             assertThat(reply.is(code)).isTrue();
             assertThat(reply.doubtful()).isFalse();
             assertThat(reply.message()).isEqualTo("as scripted");
@@ -117,24 +122,26 @@ class CallsTest {
     @Test
     void whatIsNoAnswerIsRepeatedAndRemembered() {
         script(500, 503, 504, 409);
-        Reply reply = write(5);
+        Reply reply = write();
         assertThat(reply.is(Reply.CONFLICT)).isTrue();
         assertThat(reply.doubtful()).isTrue();
         // Turned away before anything was done.
         script(429, 418, 409);
-        assertThat(write(5).doubtful()).isFalse();
+        assertThat(write().doubtful()).isFalse();
         assertThat(asked()).isEqualTo(7);
     }
 
     @Test
     void aLostReplyLeavesAWriteInDoubtAndNoRead() {
         script(0, 200);
-        assertThat(write(5).doubtful()).isTrue();
+        assertThat(write().doubtful()).isTrue();
         script(0, 200);
-        assertThat(calls.call(ApiRequest.get("read", PATH), within(5)).doubtful()).isFalse();
+        assertThat(calls.call(ApiRequest.get("read", PATH), Opening.within(60)).doubtful())
+                .isFalse();
         script(503, 503, 503, 503, 503, 503, 503, 503, 503, 503);
-        assertThatThrownBy(() -> write(0.3)).isInstanceOf(DcsException.OutcomeUnknown.class);
-        assertThatThrownBy(() -> calls.call(ApiRequest.get("read", PATH), within(0.2)))
+        assertThatThrownBy(() -> write(afterRequests(2)))
+                .isInstanceOf(DcsException.OutcomeUnknown.class);
+        assertThatThrownBy(() -> calls.call(ApiRequest.get("read", PATH), afterRequests(2)))
                 .isInstanceOf(DcsException.NotApplied.class)
                 .hasMessageContaining("could not read: no response from the Kubernetes API at http")
                 .hasMessageContaining("as scripted");
@@ -146,7 +153,7 @@ class CallsTest {
             script.add(new Answer(409, "1"));
         }
         long begun = System.nanoTime();
-        assertThat(write(5).good()).isTrue();
+        assertThat(write().good()).isTrue();
         assertThat(Duration.ofNanos(System.nanoTime() - begun))
                 .isGreaterThanOrEqualTo(Duration.ofSeconds(1));
         assertThat(asked()).isEqualTo(2);
@@ -156,30 +163,28 @@ class CallsTest {
     @Test
     void aMissingRightIsBorneWithOnlyWhereItMustBe() {
         script(403, 200, 403);
-        assertThatThrownBy(() -> write(5))
+        assertThatThrownBy(() -> write())
                 .isInstanceOf(DcsException.Misconfigured.class)
                 .hasMessageContaining("could not write: forbidden");
         assertThat(asked()).isEqualTo(3);
         ApiRequest request = ApiRequest.patch("renewing", PATH, Json.object());
         script(403, 200, 403, 403, 200);
-        assertThat(calls.patiently(request, within(5)).good()).isTrue();
+        assertThat(calls.patiently(request, Opening.within(60)).good()).isTrue();
         assertThat(asked()).isEqualTo(8);
         script(403, 200, 403, 403, 403, 403, 403, 403, 403, 403);
-        // Ends in the long pause after the fifth try, not in a try, which would leave a doubt.
-        assertThatThrownBy(() -> calls.patiently(request, within(1.4)))
+        assertThatThrownBy(() -> calls.patiently(request, afterRequests(5)))
                 .isInstanceOf(DcsException.Misconfigured.class);
     }
 
     @Test
     void aServerThatHasJustStartedForbidsNothingYet() {
         script(403, 403, 403, 500, 403, 200, 200);
-        Reply reply = write(5);
+        Reply reply = write();
         assertThat(reply.good()).isTrue();
         assertThat(reply.doubtful()).isFalse();
         assertThat(asked()).isEqualTo(7);
         script(403, 500, 403, 500, 403, 500, 403, 500, 403, 500, 403, 500);
-        // Ends in the long pause after the fifth try, not in a try, which would leave a doubt.
-        assertThatThrownBy(() -> write(1.5))
+        assertThatThrownBy(() -> write(afterRequests(6)))
                 .isInstanceOf(DcsException.NotApplied.class)
                 .hasMessageContaining("as scripted");
     }
@@ -187,10 +192,10 @@ class CallsTest {
     @Test
     void refusedCredentialsAreReadAgainOnce() {
         script(401, 200);
-        assertThat(write(5).good()).isTrue();
+        assertThat(write().good()).isTrue();
         // The client library asks once more by itself, with a token that it renewed.
         script(401, 401, 401, 401);
-        assertThatThrownBy(() -> write(5))
+        assertThatThrownBy(() -> write())
                 .isInstanceOf(DcsException.Misconfigured.class)
                 .hasMessageContaining("authentication to the Kubernetes API failed");
     }
@@ -200,9 +205,10 @@ class CallsTest {
     void refusedCredentialsAreNoAnswerIfTheOperatorSaysSo() {
         try (Calls bearing = new Calls(wire, servers(), Set.of(Reply.UNAUTHORIZED))) {
             script(401, 401, 401, 401, 401, 401, 200);
-            assertThat(bearing.call(ApiRequest.get("read", PATH), within(5)).good()).isTrue();
+            assertThat(bearing.call(ApiRequest.get("read", PATH), Opening.within(60)).good())
+                    .isTrue();
             script(401, 401, 401, 401, 401, 401, 401, 401, 401, 401, 401, 401);
-            assertThatThrownBy(() -> bearing.call(ApiRequest.get("read", PATH), within(0.5)))
+            assertThatThrownBy(() -> bearing.call(ApiRequest.get("read", PATH), afterRequests(6)))
                     .isInstanceOf(DcsException.NotApplied.class)
                     .hasMessageContaining("as scripted");
         }
@@ -229,19 +235,20 @@ class CallsTest {
     /** Each client has threads and sockets, which live on for a while. */
     @Test
     void credentialsThatAreRefusedAllTheTimeCostNoNewClients() throws IOException {
-        assertThat(write(5).good()).isTrue();
+        assertThat(write().good()).isTrue();
         wire.doubt();
         wire.doubt();
         assertThat(wire.generation()).isZero();
         Files.setLastModifiedTime(folder.resolve("config"), FileTime.fromMillis(1_000_000));
         wire.doubt();
         assertThat(wire.generation()).isEqualTo(1);
-        assertThat(write(5).good()).isTrue();
+        assertThat(write().good()).isTrue();
     }
 
     @Test
     void nothingIsSentAfterTheDeadline() {
-        assertThatThrownBy(() -> write(0)).isInstanceOf(DcsException.NotApplied.class);
+        assertThatThrownBy(() -> write(Opening.within(0)))
+                .isInstanceOf(DcsException.NotApplied.class);
         assertThat(asked()).isZero();
     }
 }

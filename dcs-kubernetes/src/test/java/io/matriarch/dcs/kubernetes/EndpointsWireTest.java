@@ -25,6 +25,7 @@ import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
 
 /** Endpoints mode: the lease and the address that clients reach change hands in one write. */
+@Tag("long")
 @Tag("real")
 class EndpointsWireTest {
     private static ApiCluster cluster;

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Service accounts, kubeconfig files, tokens, certificates and rights. */
+@Tag("long")
 @Tag("real")
 class KubernetesSecurityTest {
     private static ApiCluster cluster;

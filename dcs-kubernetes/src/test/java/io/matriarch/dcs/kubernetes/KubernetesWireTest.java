@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.matriarch.conformance.Opening;
 import io.matriarch.spi.Dcs;
+import io.matriarch.spi.DcsListener;
 import io.matriarch.spi.Entry;
 import io.matriarch.spi.EntryKind;
 import io.matriarch.spi.Guard;
@@ -14,6 +15,7 @@ import io.matriarch.spi.Outcome;
 import io.matriarch.spi.Snapshot;
 import io.matriarch.spi.Value;
 import io.matriarch.spi.Version;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,8 +40,7 @@ class KubernetesWireTest {
     private static int tenants;
 
     private final Tenant tenant = new Tenant(cluster, "wire-" + tenants++, "rbac-configmaps");
-    private final BlockingQueue<Set<EntryKind>> hints = new LinkedBlockingQueue<>();
-    private final Dcs a = member("a", hints::add);
+    private final Dcs a = member("a", hint -> {});
     private final Dcs b = member("b", hint -> {});
 
     @BeforeAll
@@ -60,21 +61,26 @@ class KubernetesWireTest {
         b.close();
     }
 
-    private Dcs member(String name, io.matriarch.spi.DcsListener listener) {
+    private Dcs member(String name, DcsListener listener) {
+        return member(name, Duration.ofSeconds(60), listener);
+    }
+
+    private Dcs member(String name, Duration ttl, DcsListener listener) {
         tenant.pod("batman", name);
         return Opened.open(
                 tenant.surroundings(cluster.address(0), tenant.token()),
                 Map.of("namespace", tenant.namespace()),
                 Optional.of(name),
+                ttl,
                 listener);
     }
 
     private static Snapshot read(Dcs dcs) {
-        return dcs.read(Opening.SCOPE, Opening.within(5));
+        return dcs.read(Opening.SCOPE, Opening.within(60));
     }
 
     private static Lease acquired(Dcs dcs) {
-        return dcs.acquire(read(dcs), Opening.within(5)).applied().orElseThrow();
+        return dcs.acquire(read(dcs), Opening.within(60)).applied().orElseThrow();
     }
 
     /** The annotations of an object, without our own. */
@@ -86,7 +92,7 @@ class KubernetesWireTest {
     }
 
     private static Outcome<Version> write(Dcs dcs, EntryKind kind, Value value) {
-        return dcs.write(kind, Optional.of(value), Guard.any(), Opening.within(5));
+        return dcs.write(kind, Optional.of(value), Guard.any(), Opening.within(60));
     }
 
     private static Optional<String> text(Dcs dcs, EntryKind kind) {
@@ -107,7 +113,7 @@ class KubernetesWireTest {
         a.renew(
                 read(a),
                 new LeaderUpdate(Optional.of(status), Optional.of(failsafe)),
-                Opening.within(5));
+                Opening.within(60));
         Map<String, String> written = annotations("configmaps/batman-leader");
         String time = "\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d\\.\\d{6}\\+00:00";
         assertThat(written.remove("acquireTime")).matches(time);
@@ -116,7 +122,7 @@ class KubernetesWireTest {
                 .isEqualTo(
                         Map.of(
                                 "leader", "a",
-                                "ttl", "6",
+                                "ttl", "60",
                                 "transitions", "0",
                                 "optime", "67393608",
                                 "slots", "{\"pg_1\":67393608}",
@@ -191,19 +197,19 @@ class KubernetesWireTest {
         assertThat(text(a, EntryKind.SYNC))
                 .contains("{\"leader\":\"pg-0\",\"quorum\":0,\"sync_standby\":\"pg-1\"}");
         assertThat(seen.entry(EntryKind.FAILOVER)).isEmpty();
-        assertThat(a.acquire(seen, Opening.within(5)).isApplied()).isFalse();
+        assertThat(a.acquire(seen, Opening.within(60)).isApplied()).isFalse();
         // A peer that is replaced in place: its record is taken over by name.
         try (Dcs successor = member("pg-0", hint -> {})) {
             Lease lease =
                     successor
-                            .renew(read(successor), LeaderUpdate.NONE, Opening.within(5))
+                            .renew(read(successor), LeaderUpdate.NONE, Opening.within(60))
                             .applied()
                             .orElseThrow();
             assertThat(lease.member()).isEqualTo("pg-0");
             assertThat(annotations("configmaps/batman-leader"))
                     .containsEntry("transitions", "4")
                     .containsEntry("acquireTime", "2026-07-24T10:12:29.123456+00:00")
-                    .containsEntry("ttl", "6");
+                    .containsEntry("ttl", "60");
         }
     }
 
@@ -218,7 +224,7 @@ class KubernetesWireTest {
         assertThat(text(b, EntryKind.CONFIG)).contains("{}");
         assertThat(StoredObject.of(tenant.get("configmaps/batman-leader")).labels())
                 .containsEntry("made-by", "chart");
-        a.release(lease, Optional.empty(), Opening.within(5));
+        a.release(lease, Optional.empty(), Opening.within(60));
         assertThat(acquired(b).member()).isEqualTo("b");
     }
 
@@ -260,7 +266,7 @@ class KubernetesWireTest {
                                         EntryKind.CONFIG,
                                         Optional.of(Value.of("{\"ttl\":20}")),
                                         Guard.version(config),
-                                        Opening.within(5))
+                                        Opening.within(60))
                                 .isApplied())
                 .isTrue();
         assertThat(text(b, EntryKind.HISTORY)).contains("[]");
@@ -272,7 +278,7 @@ class KubernetesWireTest {
                                 kind,
                                 Optional.of(Value.of("{\"x\":1}")),
                                 Guard.version(version),
-                                Opening.within(5)))
+                                Opening.within(60)))
                 .reason();
     }
 
@@ -292,7 +298,7 @@ class KubernetesWireTest {
         Lease lease = acquired(a);
         touch("primary", "running");
         assertThat(labels("a")).containsEntry("role", "primary");
-        a.release(lease, Optional.empty(), Opening.within(5));
+        a.release(lease, Optional.empty(), Opening.within(60));
         // No longer the leader and not yet a replica: nobody is to be sent there.
         touch("primary", "running");
         assertThat(labels("a")).doesNotContainKey("role");
@@ -310,7 +316,7 @@ class KubernetesWireTest {
         assertThat(
                         a.touch(
                                         Opened.me("a", "{\"role\":\"" + role + "\"}", role, state),
-                                        Opening.within(5))
+                                        Opening.within(60))
                                 .isApplied())
                 .isTrue();
     }
@@ -337,27 +343,33 @@ class KubernetesWireTest {
                         Optional.of("stray"),
                         hint -> {})) {
             Outcome<Outcome.Done> outcome =
-                    stray.touch(Opened.me("stray", "{}", "replica", "running"), Opening.within(5));
+                    stray.touch(Opened.me("stray", "{}", "replica", "running"), Opening.within(60));
             assertThat(outcome.toString()).contains("Pod \"stray\" does not exist");
         }
     }
 
     @Test
+    @Tag("long")
     void changesByOthersReachTheListenerAndRenewalsDoNot() throws InterruptedException {
-        assertThat(hints.poll(20, TimeUnit.SECONDS)).isEqualTo(Set.of());
-        acquired(b);
-        assertThat(hints.poll(10, TimeUnit.SECONDS)).isEqualTo(Set.of(EntryKind.LEADER));
-        b.renew(read(b), LeaderUpdate.NONE, Opening.within(5));
-        assertThat(hints.poll(500, TimeUnit.MILLISECONDS)).isNull();
-        write(b, EntryKind.CONFIG, Value.of("{}"));
-        assertThat(hints.poll(10, TimeUnit.SECONDS)).isEqualTo(Set.of(EntryKind.CONFIG));
-        // Silent for its ttl: no event tells, a timer does.
-        assertThat(hints.poll(20, TimeUnit.SECONDS)).isEqualTo(Set.of(EntryKind.LEADER));
-        assertThat(read(a).leader()).isEmpty();
-        // Back to life although its name never changed.
-        b.renew(read(b), LeaderUpdate.NONE, Opening.within(5));
-        assertThat(hints.poll(10, TimeUnit.SECONDS)).isEqualTo(Set.of(EntryKind.LEADER));
-        assertThat(read(a).leader()).contains("b");
+        BlockingQueue<Set<EntryKind>> hints = new LinkedBlockingQueue<>();
+        Duration ttl = Duration.ofSeconds(6);
+        try (Dcs watcher = member("c", ttl, hints::add);
+                Dcs holder = member("d", ttl, hint -> {})) {
+            assertThat(hints.poll(20, TimeUnit.SECONDS)).isEqualTo(Set.of());
+            acquired(holder);
+            assertThat(hints.poll(10, TimeUnit.SECONDS)).isEqualTo(Set.of(EntryKind.LEADER));
+            holder.renew(read(holder), LeaderUpdate.NONE, Opening.within(60));
+            assertThat(hints.poll(500, TimeUnit.MILLISECONDS)).isNull();
+            write(holder, EntryKind.CONFIG, Value.of("{}"));
+            assertThat(hints.poll(10, TimeUnit.SECONDS)).isEqualTo(Set.of(EntryKind.CONFIG));
+            // Silent for its ttl: no event tells, a timer does.
+            assertThat(hints.poll(20, TimeUnit.SECONDS)).isEqualTo(Set.of(EntryKind.LEADER));
+            assertThat(read(watcher).leader()).isEmpty();
+            // Back to life although its name never changed.
+            holder.renew(read(holder), LeaderUpdate.NONE, Opening.within(60));
+            assertThat(hints.poll(10, TimeUnit.SECONDS)).isEqualTo(Set.of(EntryKind.LEADER));
+            assertThat(read(watcher).leader()).contains("d");
+        }
     }
 
     @Test
@@ -381,9 +393,12 @@ class KubernetesWireTest {
         acquired(a);
         for (int i = 0; i < 5; i++) {
             merge("batman-leader", "{\"touched\":\"" + i + "\"}");
-            assertThat(a.renew(read(a), LeaderUpdate.NONE, Opening.within(5)).isApplied()).isTrue();
+            assertThat(a.renew(read(a), LeaderUpdate.NONE, Opening.within(60)).isApplied())
+                    .isTrue();
             merge("batman-leader", "{\"touched\":\"again " + i + "\"}");
-            assertThat(a.renew(Snapshot.empty(0), LeaderUpdate.NONE, Opening.within(5)).isApplied())
+            assertThat(
+                            a.renew(Snapshot.empty(0), LeaderUpdate.NONE, Opening.within(60))
+                                    .isApplied())
                     .isTrue();
         }
     }
@@ -394,7 +409,7 @@ class KubernetesWireTest {
         plant("batman-leader", Map.of("foreign", half));
         acquired(a);
         LeaderUpdate update = new LeaderUpdate(Optional.of(Value.of(half)), Optional.empty());
-        assertThat(a.renew(read(a), update, Opening.within(15)).isApplied()).isTrue();
+        assertThat(a.renew(read(a), update, Opening.within(60)).isApplied()).isTrue();
         assertThat(text(b, EntryKind.STATUS)).isEmpty();
     }
 
@@ -409,7 +424,7 @@ class KubernetesWireTest {
     @Test
     void theTransitionsCountTheHolders() {
         Lease first = acquired(a);
-        a.release(first, Optional.empty(), Opening.within(5));
+        a.release(first, Optional.empty(), Opening.within(60));
         assertThat(annotations("configmaps/batman-leader")).doesNotContainKey("leader");
         acquired(b);
         assertThat(annotations("configmaps/batman-leader"))

@@ -41,7 +41,7 @@ class LostReplyTest {
     private static final int NO_NAMESPACE = 404;
     private static final int CREDENTIALS = 401;
     private static final int CONFLICT = 409;
-    private static final Duration TTL = Duration.ofSeconds(6);
+    private static final Duration TTL = Duration.ofSeconds(60);
 
     private static final String NOT_FOUND =
             "{\"kind\": \"Status\", \"reason\": \"NotFound\", \"message\": \"not found\"}";
@@ -133,7 +133,7 @@ class LostReplyTest {
 
     private Outcome<Version> write() {
         return entries.write(
-                EntryKind.SYNC, Optional.of(Value.of("{}")), Guard.absent(), Opening.within(5));
+                EntryKind.SYNC, Optional.of(Value.of("{}")), Guard.absent(), Opening.within(60));
     }
 
     @Test
@@ -159,24 +159,24 @@ class LostReplyTest {
         LeaderUpdate update = new LeaderUpdate(Optional.of(large), Optional.empty());
         stands("batman-leader", "{\"leader\": \"a\"}");
         writesEnd(200);
-        assertThat(leader.renew(update, Opening.within(5)).isApplied()).isTrue();
+        assertThat(leader.renew(update, Opening.within(60)).isApplied()).isTrue();
         assertThat(largestRequest).isLessThan(1000);
     }
 
     @Test
     void aLeaseThatIsRejectedAfterALostReplyMayStillBeTaken() {
-        mustBeUnknown(() -> leader.acquire(Opening.within(5)), LOST, UNACCEPTABLE);
+        mustBeUnknown(() -> leader.acquire(Opening.within(60)), LOST, UNACCEPTABLE);
         LeaderUpdate update = new LeaderUpdate(Optional.of(Value.of("{}")), Optional.empty());
         // What rides along is left out, and then the server does not accept the rest either.
         mustBeUnknown(
-                () -> leader.renew(update, Opening.within(5)), LOST, UNACCEPTABLE, UNACCEPTABLE);
+                () -> leader.renew(update, Opening.within(60)), LOST, UNACCEPTABLE, UNACCEPTABLE);
     }
 
     @Test
     void aReleaseThatIsRejectedAfterALostReplyMayStillArrive() {
         stands("batman-leader", "{\"leader\": \"a\"}");
         mustBeUnknown(
-                () -> leader.release(Optional.of(Value.of("{}")), Opening.within(5)),
+                () -> leader.release(Optional.of(Value.of("{}")), Opening.within(60)),
                 LOST,
                 UNACCEPTABLE,
                 UNACCEPTABLE);
@@ -187,7 +187,7 @@ class LostReplyTest {
     void whatIsMissingInBetweenIsNotMissingInTheStore() {
         stands("batman-leader", "{\"leader\": \"a\"}");
         readsAreForeign = true;
-        assertThatThrownBy(() -> leader.release(Optional.empty(), Opening.within(5)))
+        assertThatThrownBy(() -> leader.release(Optional.empty(), Opening.within(60)))
                 .isInstanceOf(DcsException.NotApplied.class);
         assertThatThrownBy(
                         () ->
@@ -195,17 +195,17 @@ class LostReplyTest {
                                         EntryKind.SYNC,
                                         Optional.of(Value.of("{}")),
                                         Guard.version(new Version("4")),
-                                        Opening.within(5)))
+                                        Opening.within(60)))
                 .isInstanceOf(DcsException.NotApplied.class);
         readsAreForeign = false;
         // A write is made again, where that does no harm.
         writesEnd(FOREIGN, 200);
-        assertThat(leader.release(Optional.empty(), Opening.within(5)).isApplied()).isTrue();
+        assertThat(leader.release(Optional.empty(), Opening.within(60)).isApplied()).isTrue();
         assertThat(script).isEmpty();
         stored = Optional.empty();
         mustBeUnknown(this::write, FOREIGN);
         mustBeUnknown(
-                () -> pod.touch(Opened.me("a", "{}", "replica", "running"), Opening.within(5)),
+                () -> pod.touch(Opened.me("a", "{}", "replica", "running"), Opening.within(60)),
                 FOREIGN);
     }
 
@@ -225,14 +225,14 @@ class LostReplyTest {
     void aReleaseIsUnknownIfAnotherLeadsAfterALostReply() {
         stands("batman-leader", "{\"leader\": \"a\"}");
         storedLater = Optional.of(object("batman-leader", "{\"leader\": \"b\"}", 6));
-        mustBeUnknown(() -> leader.release(Optional.empty(), Opening.within(5)), LOST, CONFLICT);
-        assertThat(leader.release(Optional.empty(), Opening.within(5)).isApplied()).isFalse();
+        mustBeUnknown(() -> leader.release(Optional.empty(), Opening.within(60)), LOST, CONFLICT);
+        assertThat(leader.release(Optional.empty(), Opening.within(60)).isApplied()).isFalse();
     }
 
     @Test
     void aMemberRecordThatIsRejectedAfterALostReplyMayStillArrive() {
         mustBeUnknown(
-                () -> pod.touch(Opened.me("a", "{}", "replica", "running"), Opening.within(5)),
+                () -> pod.touch(Opened.me("a", "{}", "replica", "running"), Opening.within(60)),
                 LOST,
                 UNACCEPTABLE);
     }

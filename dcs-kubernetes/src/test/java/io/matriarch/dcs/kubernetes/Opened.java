@@ -30,11 +30,20 @@ final class Opened {
             Map<String, Object> section,
             Optional<String> name,
             DcsListener listener) {
+        return open(around, section, name, Duration.ofSeconds(6), listener);
+    }
+
+    static Dcs open(
+            Surroundings around,
+            Map<String, Object> section,
+            Optional<String> name,
+            Duration ttl,
+            DcsListener listener) {
         return Opening.open(
                 new KubernetesProvider(around),
                 new Section(KubernetesProvider.NAME, section(section)),
                 name,
-                Opening.settings(Duration.ofSeconds(6)),
+                Opening.settings(ttl),
                 listener);
     }
 

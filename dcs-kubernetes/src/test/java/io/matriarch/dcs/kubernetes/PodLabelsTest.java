@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The labels by which Services select, read back from the API server. */
+@Tag("long")
 @Tag("real")
 class PodLabelsTest {
     private static final String POD = "pg-0";

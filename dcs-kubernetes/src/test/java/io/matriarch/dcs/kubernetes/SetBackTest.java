@@ -62,11 +62,11 @@ class SetBackTest {
                                 Optional.of("a"),
                                 section,
                                 Opening.settings(Duration.ofSeconds(20)),
-                                () -> Opening.TICKER.nanos() + passed.get()),
+                                passed::get),
                         Opened.surroundings(folder, server.getAddress().getPort()),
                         hint -> {});
         // It lists before, and must not note an old listing late.
-        assertThat(watched.await(20, TimeUnit.SECONDS)).isTrue();
+        assertThat(watched.await(60, TimeUnit.SECONDS)).isTrue();
     }
 
     @AfterEach
@@ -121,7 +121,7 @@ class SetBackTest {
     }
 
     private Optional<String> leader() {
-        return dcs.read(Opening.SCOPE, Opening.within(10)).leader();
+        return dcs.read(Opening.SCOPE, Opening.within(60)).leader();
     }
 
     private void pass(int seconds) {
@@ -142,13 +142,13 @@ class SetBackTest {
     @Test
     void whatWasWrittenSinceTheBackupIsWrittenAgain() {
         leader();
-        dcs.touch(Opening.replica("a", "{}"), Opening.within(10));
-        dcs.touch(Opening.replica("a", "{}"), Opening.within(10));
+        dcs.touch(Opening.replica("a", "{}"), Opening.within(60));
+        dcs.touch(Opening.replica("a", "{}"), Opening.within(60));
         stands(500, "renewed before the backup");
         leader();
-        dcs.touch(Opening.replica("a", "{}"), Opening.within(10));
+        dcs.touch(Opening.replica("a", "{}"), Opening.within(60));
         assertThat(writes).hasSize(2);
-        dcs.write(EntryKind.CONFIG, Optional.of(Value.of("{}")), Guard.any(), Opening.within(10));
+        dcs.write(EntryKind.CONFIG, Optional.of(Value.of("{}")), Guard.any(), Opening.within(60));
         assertThat(writes).hasSize(3);
         assertThat(writes.get(2)).contains("\"498\"");
     }

@@ -49,7 +49,7 @@ final class Tenant {
     }
 
     private static void awaitRights(Admin me, String object) {
-        long end = System.nanoTime() + 20_000_000_000L;
+        long end = System.nanoTime() + 60_000_000_000L;
         while (!me.exists(object)) {
             if (System.nanoTime() - end > 0) {
                 throw new IllegalStateException("no right to see " + object);

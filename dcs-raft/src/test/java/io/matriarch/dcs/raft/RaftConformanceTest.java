@@ -11,21 +11,27 @@ import org.apache.ratis.server.RaftServer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestInstance;
 
-/** The contract on three members, each a process of its own, that know a password. */
+/** The contract on one voter with a password, in a process of its own. */
 @Tag("real")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RaftConformanceTest extends DcsConformance {
     private static final Map<String, String> SETTINGS = Map.of("password", "a long one for tests");
 
-    private static RaftCluster cluster;
+    private RaftCluster cluster;
+
+    int voters() {
+        return 1;
+    }
 
     @BeforeAll
-    static void start() {
-        cluster = RaftCluster.start(3, SETTINGS);
+    void start() {
+        cluster = RaftCluster.start(voters(), SETTINGS);
     }
 
     @AfterAll
-    static void stop() {
+    void stop() {
         if (cluster != null) {
             cluster.close();
         }

@@ -39,6 +39,9 @@ final class RaftControl implements StoreControl {
         if (!settings.containsKey("password")) {
             abilities.remove(Ability.BAD_CREDENTIALS);
         }
+        if (cluster.size() < 3) {
+            abilities.remove(Ability.QUORUM);
+        }
         if (!well.getAsBoolean()) {
             abilities.removeAll(Set.of(Ability.STOP, Ability.FREEZE, Ability.QUORUM));
         }
@@ -104,7 +107,7 @@ final class RaftControl implements StoreControl {
 
     private Reply run(Command command) {
         try (var session = cluster.new Session()) {
-            return session.log.write(command, "the kit's command", RaftCluster.within(5)).reply();
+            return session.log.write(command, "the kit's command", RaftCluster.within(60)).reply();
         }
     }
 

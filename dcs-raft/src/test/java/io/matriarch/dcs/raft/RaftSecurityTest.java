@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members and clients that prove themselves to each other, and those that cannot. */
+@Tag("long")
 @Tag("real")
 class RaftSecurityTest {
     @TempDir Path folder;

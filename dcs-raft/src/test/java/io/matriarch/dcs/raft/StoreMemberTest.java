@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A store of one member, which runs in the process of the test. */
+@Tag("long")
 @Tag("real")
 class StoreMemberTest {
     private final Address address = new Address("127.0.0.1", LoopbackPorts.free(1).get(0));

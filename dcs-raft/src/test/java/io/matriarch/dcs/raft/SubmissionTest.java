@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Requests to a Raft leader that is slow, or that is behind a dead connection. */
+@Tag("long")
 @Tag("real")
 class SubmissionTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);

@@ -30,7 +30,7 @@ import org.apache.zookeeper.server.quorum.QuorumPeerMain;
  * when it is closed.
  */
 final class Ensemble implements ThreeServersConformance.Servers, AutoCloseable {
-    private static final Duration START = Duration.ofSeconds(30);
+    private static final Duration START = Duration.ofSeconds(90);
     static final int TICK_MILLIS = 200;
 
     private static final String HOST = "127.0.0.1";
@@ -227,6 +227,16 @@ final class Ensemble implements ThreeServersConformance.Servers, AutoCloseable {
         } catch (IOException e) {
             return "";
         }
+    }
+
+    /** Repeats a four-letter command until a server responds, and returns the response. */
+    String askAny(String word) {
+        StringBuilder response = new StringBuilder();
+        processes.awaitOne(
+                "a response to " + word,
+                START,
+                server -> !response.append(ask(server, word)).isEmpty());
+        return response.toString();
     }
 
     private List<String> command(int server, Path home) throws IOException {

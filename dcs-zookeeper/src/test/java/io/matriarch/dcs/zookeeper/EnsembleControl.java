@@ -106,14 +106,7 @@ final class EnsembleControl implements StoreControl {
 
     @Override
     public int countSessions() {
-        return IntStream.range(0, ensemble.size())
-                .map(server -> bound(ensemble.ask(server, "dump")))
-                .max()
-                .orElse(0);
-    }
-
-    private static int bound(String dump) {
-        Matcher matcher = BOUND.matcher(dump);
+        Matcher matcher = BOUND.matcher(ensemble.askAny("dump"));
         return matcher.find() ? Integer.parseInt(matcher.group(1)) : 0;
     }
 

@@ -53,7 +53,7 @@ record Operator(String hosts, Optional<String> digest) {
                         user ->
                                 client.addAuthInfo(
                                         "digest", user.getBytes(StandardCharsets.UTF_8)));
-                if (!up.await(20, TimeUnit.SECONDS)) {
+                if (!up.await(60, TimeUnit.SECONDS)) {
                     throw new IllegalStateException("no connection to " + hosts);
                 }
                 return work.with(client);

@@ -13,6 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** How long a leader may be silent towards its followers. */
+@Tag("long")
 class PingsTest {
     private static final Duration TTL = Duration.ofSeconds(30);
     private static final Connection.Observer UNHEARD =

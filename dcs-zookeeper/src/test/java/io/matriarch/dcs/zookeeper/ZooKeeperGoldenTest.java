@@ -2,6 +2,10 @@ package io.matriarch.dcs.zookeeper;
 
 import io.matriarch.peer.GoldenKeys;
 import io.matriarch.spi.Dcs;
+import io.matriarch.spi.DcsSettings;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -26,7 +30,14 @@ class ZooKeeperGoldenTest extends GoldenKeys {
 
     @Override
     protected Dcs open(String name) {
-        return Opened.member(ensemble.hosts(), name, hint -> {});
+        Duration limit = Duration.ofMinutes(1);
+        DcsSettings settings = new DcsSettings(limit, Duration.ofSeconds(2), limit);
+        return Opened.open(
+                "zookeeper",
+                Map.of("hosts", ensemble.hosts()),
+                Optional.of(name),
+                settings,
+                hint -> {});
     }
 
     @Override

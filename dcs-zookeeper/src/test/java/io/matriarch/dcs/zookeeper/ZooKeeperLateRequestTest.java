@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
  * version in the place of what was read. For the lease: member a was started anew and finds what
  * its former process left behind, which ends then, and b leads.
  */
+@Tag("long")
 @Tag("real")
 class ZooKeeperLateRequestTest {
     private static final String LEADER = "/service/batman/leader";

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** TLS with client certificates, and znodes that only some may touch. */
+@Tag("long")
 @Tag("real")
 class ZooKeeperSecurityTest {
     private static final String PASSWORD = "sealed";

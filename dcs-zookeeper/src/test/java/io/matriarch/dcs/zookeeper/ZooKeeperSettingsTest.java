@@ -9,13 +9,16 @@ import io.matriarch.spi.DcsConfig;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.DcsProvider;
 import io.matriarch.spi.DcsSettings;
+import io.matriarch.spi.Deadline;
 import io.matriarch.spi.Scope;
 import io.matriarch.spi.Section;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.ServiceLoader;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Id;
@@ -99,8 +102,12 @@ class ZooKeeperSettingsTest {
 
     @Test
     void serversThatDoNotAnswerAreNamed() {
+        // This clock moves only when it is read, so the deadline cannot pass before the first try.
+        AtomicLong nanos = new AtomicLong();
+        Deadline deadline =
+                Deadline.after(() -> nanos.addAndGet(50_000_000), Duration.ofMillis(500));
         try (Dcs dcs = Opened.member("127.0.0.1:9,localhost:9", "a", hint -> {})) {
-            assertThatThrownBy(() -> dcs.read(Opening.SCOPE, Opening.within(0.5)))
+            assertThatThrownBy(() -> dcs.read(Opening.SCOPE, deadline))
                     .isInstanceOf(DcsException.NotApplied.class)
                     .hasMessage(
                             "could not read the cluster state: no connection to ZooKeeper at"

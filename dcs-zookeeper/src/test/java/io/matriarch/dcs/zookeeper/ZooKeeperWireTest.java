@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What stands in the store, byte for byte, and members of both kinds in one cluster. */
+@Tag("long")
 @Tag("real")
 class ZooKeeperWireTest {
     private static final String LEADER = "/service/batman/leader";
