@@ -83,6 +83,7 @@ interface OutcomeRules extends Rules {
 
     /** Fails for a plug-in, or a client library, that repeats a write behind the caller's back. */
     @Test
+    @SlowRule
     default void O4_aWriteWhoseReplyWasLostIsNotAppliedTwice() {
         Link link = bench().link();
         Client direct = bench().reader();
@@ -109,6 +110,7 @@ interface OutcomeRules extends Rules {
      * Its own attempt was refused, but that was lost on the way; what it finds is what it wanted.
      */
     @Test
+    @SlowRule
     default void O4_aGuardedDeletionThatSomebodyElseMadeIsNotClaimed() {
         Link link = bench().link();
         Client direct = bench().reader();
@@ -134,7 +136,7 @@ interface OutcomeRules extends Rules {
 
     private boolean arrives(Client reader, String text) {
         return RealTime.await(
-                bench().timing().callLimit(),
+                bench().timing().timeout(),
                 () -> reader.read(EntryKind.CONFIG).orElseThrow().text().equals(text));
     }
 
