@@ -156,12 +156,6 @@ abstract class ProcedureSimulation {
 
     /** A procedure with a planted bug. */
     static DaemonProcedure altered(DaemonProcedure real, UnaryOperator<Directive> bug) {
-        return altered(real, UnaryOperator.identity(), bug);
-    }
-
-    /** A procedure with a planted bug in its input or its output. */
-    static DaemonProcedure altered(
-            DaemonProcedure real, UnaryOperator<RunFacts> input, UnaryOperator<Directive> output) {
         return new DaemonProcedure() {
             @Override
             public String name() {
@@ -175,7 +169,7 @@ abstract class ProcedureSimulation {
 
             @Override
             public Directive next(RunFacts facts) {
-                return output.apply(real.next(input.apply(facts)));
+                return bug.apply(real.next(facts));
             }
         };
     }

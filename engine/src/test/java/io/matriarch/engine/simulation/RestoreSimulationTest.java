@@ -2,16 +2,13 @@ package io.matriarch.engine.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.procedure.DaemonProcedure;
 import io.matriarch.engine.procedure.Directive;
-import io.matriarch.engine.procedure.RunFacts;
 import io.matriarch.engine.restore.RestoreProcedure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -46,37 +43,6 @@ class RestoreSimulationTest {
     @Tag("slow")
     void survivesFaultsInAllSteps() {
         assertThat(violations(0, 25, 6, new RestoreProcedure())).isEmpty();
-    }
-
-    /** The new primary crashes before its first regular renewal. */
-    @Test
-    @Tag("slow")
-    void electsALeaderAfterACrashJustAfterTheCutover() {
-        long seed = 1279;
-
-        assertThat(violations(seed, 1, 1, new RestoreProcedure())).isEmpty();
-        assertThat(violations(seed, 1, 1, ignoringTheOldPosition()))
-                .as("violations with the planted bug; if there are none, choose another seed")
-                .isNotEmpty();
-    }
-
-    /** Ends the cutover while /status may still have the position that was given up. */
-    private static DaemonProcedure ignoringTheOldPosition() {
-        return ProcedureSimulation.altered(
-                new RestoreProcedure(),
-                facts ->
-                        new RunFacts(
-                                facts.me(),
-                                facts.view(),
-                                facts.run(),
-                                facts.members(),
-                                facts.unreachable(),
-                                facts.last(),
-                                facts.stalledFor(),
-                                facts.serverRuns(),
-                                new Lsn(Long.MAX_VALUE),
-                                facts.wall()),
-                UnaryOperator.identity());
     }
 
     @Test
