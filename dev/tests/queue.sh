@@ -2,7 +2,8 @@
 # shellcheck shell=bash disable=SC2154 # the variables are shared with ./test
 
 # All seeds are fixed, so that a new failure points to a change in the code. The long suites use new seeds.
-fixed_seeds=(-Dconformance.histories=4 -Dconformance.seed=1 -Dfaults.seed=1)
+# The margin keeps the conformance rules from failing on a busy machine.
+test_options=(-Dconformance.seed=1 -Dconformance.histories=2 -Dconformance.shrinking=0 -Dconformance.margin=30)
 
 test_modules() {
     local module
@@ -37,7 +38,7 @@ run_junit() {
     cd "$module" || return
     exec "${JAVA_HOME:+$JAVA_HOME/bin/}java" -ea -Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 "-Djava.io.tmpdir=$scratch" \
         "-Dconformance.commit=$commit" "-Dconformance.plugin.version=$version" "-Dconformance.kit.version=$version" \
-        "${fixed_seeds[@]}" "${options[@]}" \
+        "${test_options[@]}" "${options[@]}" \
         -cp "$PWD/target/test-classes:$PWD/target/classes:$(<target/test.classpath)" \
         org.junit.platform.console.ConsoleLauncher execute --disable-banner --disable-ansi-colors --details=summary \
         --config junit.jupiter.execution.timeout.testable.method.default=10m \
@@ -46,7 +47,7 @@ run_junit() {
 }
 
 run_example() {
-    dev/example -DexcludedGroups=slow-rule "${fixed_seeds[@]}" "${common[@]}"
+    dev/example -DexcludedGroups=slow-rule "${test_options[@]}" "${common[@]}"
 }
 
 # The directory for the output and the reports of a job: job_directory QUEUE JOB

@@ -37,6 +37,7 @@ class BadInputTest {
 
     @Test
     @DisplayName("a misspelt key is warned of with the key that was meant, and the daemon goes on")
+    @Tag("long")
     void misspeltKey() throws Exception {
         Daemon daemon = bench.run(misspelt());
         daemon.awaitLine("; starting without it, and retrying");
@@ -48,6 +49,7 @@ class BadInputTest {
 
     @Test
     @DisplayName("with --strict a misspelt key ends the daemon")
+    @Tag("long")
     void misspeltKeyStrict() throws Exception {
         Daemon daemon = bench.run(misspelt(), "--strict");
         assertThat(daemon.exitCode()).isEqualTo(1);
@@ -56,6 +58,7 @@ class BadInputTest {
 
     @Test
     @DisplayName("without a store the daemon says so, goes on trying, and ends when it is told to")
+    @Tag("long")
     void unreachableStore() throws Exception {
         Daemon daemon = bench.run(bench.yaml());
         daemon.awaitLine("; starting without it, and retrying");
@@ -70,6 +73,7 @@ class BadInputTest {
 
     @Test
     @DisplayName("a wrong password of the store ends the daemon")
+    @Tag("long")
     void wrongStorePassword() throws Exception {
         bench.startEtcd();
         bench.protectEtcd();
@@ -87,6 +91,7 @@ class BadInputTest {
 
     @Test
     @DisplayName("a busy port of the REST API ends the daemon")
+    @Tag("long")
     void busyRestPort() throws Exception {
         bench.startEtcd();
         int port = bench.member().restPort();
@@ -101,6 +106,7 @@ class BadInputTest {
 
     @Test
     @DisplayName("a busy port of PostgreSQL is named, and existing data stays as it is")
+    @Tag("long")
     void busyPostgresPort() throws Exception {
         bench.startEtcd();
         int port = bench.member().postgresPort();
@@ -114,6 +120,7 @@ class BadInputTest {
 
     @Test
     @DisplayName("a superuser's password that existing data do not know is named")
+    @Tag("long")
     void wrongSuperuserPassword() throws Exception {
         bench.startEtcd();
         bench.initdb();
@@ -145,6 +152,7 @@ class BadInputTest {
     @Test
     @DisplayName(
             "a running primary that no member ever ran is left alone by a daemon of another cluster")
+    @Tag("long")
     void foreignServer() throws Exception {
         bench.startEtcd();
         bench.put("initialize", "7000000000000000001");
@@ -158,6 +166,7 @@ class BadInputTest {
 
     @Test
     @DisplayName("a daemon that cannot start says that a running server goes on without it")
+    @Tag("long")
     void serverWithoutDaemon() throws Exception {
         bench.startEtcd();
         bench.initdb();
@@ -175,6 +184,7 @@ class BadInputTest {
 
     @Test
     @DisplayName("root is refused")
+    @Tag("long")
     void rootUser() throws Exception {
         assumeTrue(
                 "root".equals(System.getProperty("user.name")),
@@ -187,6 +197,7 @@ class BadInputTest {
 
     @Test
     @DisplayName("a PostgreSQL that is too old is refused")
+    @Tag("long")
     void unsupportedVersion() throws Exception {
         bench.startEtcd();
         Path bin = bench.dataDirectory().resolveSibling("bin");
@@ -207,6 +218,7 @@ class BadInputTest {
 
     @Test
     @DisplayName("a file that cannot be read ends the daemon")
+    @Tag("long")
     void unreadableFile() throws Exception {
         Path file = bench.scratch().write("node1.yml", bench.yaml(), "---------");
         Daemon daemon = bench.run(file);
@@ -216,6 +228,7 @@ class BadInputTest {
 
     @Test
     @DisplayName("a missing file ends the daemon")
+    @Tag("long")
     void missingFile() throws Exception {
         Path file = bench.scratch().file("nowhere.yml");
         Daemon daemon = bench.run(file);

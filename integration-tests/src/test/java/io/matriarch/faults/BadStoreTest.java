@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
  * daemon ends with one clear sentence and touches nothing.
  */
 @Tag("real")
+@Tag("long")
 class BadStoreTest {
     private static final String STORE = "store: {hosts: 'store1:7000'}\n";
 

@@ -61,6 +61,7 @@ class ConformanceCommandTest {
 
     @Test
     @DisplayName("a store that cannot be reached is one sentence, and nothing counts as tested")
+    @Tag("long")
     void unreachable() throws Exception {
         int port = Ports.free(1).get(0);
         Ended ended = run("etcd3: {hosts: '127.0.0.1:" + port + "'}");

@@ -107,6 +107,7 @@ class WitnessTest {
     }
 
     @Test
+    @Tag("long")
     void mistakesEndItWithOneSentence() throws Exception {
         refused("etcd3: {host: '127.0.0.1:1'}\n", "configured DCS is etcd3", "raft section");
         refused("raft: {partner_addrs: ['127.0.0.1:1']}\n", "raft.self_addr is not set");
@@ -129,6 +130,7 @@ class WitnessTest {
     }
 
     @Test
+    @Tag("long")
     void theCommandLine() throws Exception {
         Daemon help = matriarch("witness", "--help");
         assertThat(help.exitCode()).isZero();

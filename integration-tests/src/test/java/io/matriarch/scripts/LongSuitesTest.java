@@ -29,8 +29,14 @@ class LongSuitesTest {
 
     /** A line "tests = Class" or "tests = Class#method", and the modules of its suite. */
     private record Entry(String selector, List<String> modules) {
-        String withoutPackage() {
-            return selector.substring(selector.lastIndexOf('.') + 1);
+        /** Whether it selects all of this class or method, given with its package. */
+        boolean covers(String test) {
+            return ("." + test + "#").contains("." + selector + "#");
+        }
+
+        /** Whether it selects one method of this class. */
+        boolean isPartOf(String test) {
+            return selector.contains("#") && ("." + test).endsWith("." + selector.split("#")[0]);
         }
     }
 
@@ -69,12 +75,15 @@ class LongSuitesTest {
                         .toList();
         List<Entry> entries = entries();
 
-        assertThat(longTests).contains("PackageTest", "FaultRoundsTest#manyRounds");
+        assertThat(longTests)
+                .contains(
+                        "io.matriarch.endtoend.PackageTest",
+                        "io.matriarch.faults.FaultRoundsTest#manyRounds");
         for (String test : longTests) {
-            assertThat(entries.stream().filter(entry -> overlap(entry.withoutPackage(), test)))
+            assertThat(entries.stream().filter(entry -> entry.covers(test) || entry.isPartOf(test)))
                     .as("entries for %s in long-suites.ini", test)
                     .hasSize(1)
-                    .allMatch(entry -> (test + "#").startsWith(entry.withoutPackage() + "#"));
+                    .allMatch(entry -> entry.covers(test));
         }
     }
 
@@ -136,18 +145,14 @@ class LongSuitesTest {
         return line.substring(line.indexOf('=') + 1).strip();
     }
 
-    private static boolean overlap(String one, String other) {
-        return one.equals(other) || one.startsWith(other + "#") || other.startsWith(one + "#");
-    }
-
     /** The class if it is tagged as a whole, otherwise its tagged methods. */
     private static Stream<String> longTests(JavaClass type) {
         if (type.getClassHierarchy().stream().anyMatch(LongSuitesTest::isLong)) {
-            return Stream.of(type.getSimpleName());
+            return Stream.of(type.getName());
         }
         return type.getAllMethods().stream()
                 .filter(LongSuitesTest::isLong)
-                .map(method -> type.getSimpleName() + "#" + method.getName());
+                .map(method -> type.getName() + "#" + method.getName());
     }
 
     private static boolean isLong(HasAnnotations<?> element) {
