@@ -4,13 +4,18 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Assumptions;
 
 /** An authority, a server and a client, made with openssl in a folder of the test. */
 final class Certificates {
+    /** The contents by file name. Three RSA keys take seconds of CPU time, so tests share them. */
+    private static final Map<String, String> CACHED_FILES = new HashMap<>();
+
     private final Path dir;
 
     private Certificates(Path dir) {
@@ -21,11 +26,25 @@ final class Certificates {
         Assumptions.assumeTrue(
                 Files.isExecutable(Path.of("/usr/bin/openssl")), "openssl is not installed");
         Certificates certificates = new Certificates(dir);
-        certificates.openssl(
-                "req -x509 -newkey rsa:2048 -nodes -keyout ca.key -out ca.pem -days 2 -subj /CN=ca");
-        certificates.issue("server", "server");
-        certificates.issue("client", "client");
+        if (CACHED_FILES.isEmpty()) {
+            certificates.createAndCache();
+        }
+        for (Map.Entry<String, String> file : CACHED_FILES.entrySet()) {
+            Files.writeString(dir.resolve(file.getKey()), file.getValue());
+        }
         return certificates;
+    }
+
+    private void createAndCache() throws Exception {
+        openssl(
+                "req -x509 -newkey rsa:2048 -nodes -keyout ca.key -out ca.pem -days 2 -subj /CN=ca");
+        issue("server", "server");
+        issue("client", "client");
+        for (String name : List.of("ca", "server", "client")) {
+            for (String file : List.of(name + ".key", name + ".pem")) {
+                CACHED_FILES.put(file, Files.readString(file(file)));
+            }
+        }
     }
 
     /** A key and a certificate NAME.key, NAME.pem with that common name. */
