@@ -43,11 +43,14 @@ run_junit() {
         org.junit.platform.console.ConsoleLauncher execute --disable-banner --disable-ansi-colors --details=summary \
         --config junit.jupiter.execution.timeout.testable.method.default=10m \
         --config junit.jupiter.extensions.autodetection.enabled=true \
-        --scan-classpath "$PWD/target/test-classes" "${selection[@]}" --include-tag "$2" --reports-dir "$3"
+        --include-engine junit-jupiter --scan-classpath "$PWD/target/test-classes" "${selection[@]}" --include-tag "$2" --reports-dir "$3"
 }
 
-run_example() {
-    dev/example -DexcludedGroups=slow-rule "${test_options[@]}" "${common[@]}"
+# Prints the module of the job $1, and its first class.
+job_name() {
+    local module class more
+    read -r module class more <<<"$1"
+    echo "$module${class:+ $class}${more:+ and others}"
 }
 
 # The directory for the output and the reports of a job: job_directory QUEUE JOB
@@ -57,29 +60,14 @@ job_directory() {
     echo "$logs/$1/${module//\//-}${class:+-$class}"
 }
 
-# start_queued_job QUEUE TAGS JOB: sets $job, as start_job does.
-start_queued_job() {
-    local directory words
-    directory=$(job_directory "$1" "$3")
-    read -r -a words <<<"$3"
-    mkdir -p "$directory"
-    if [ "$3" = dev/example ]; then
-        start_job "$directory/output.log" run_example
-    else
-        start_job "$directory/output.log" run_junit "$1" "$2" "$directory" "${words[@]}"
-    fi
-}
-
 # report_job QUEUE JOB EXIT_CODE SECONDS: prints the result. A job that ends without reporting its tests is a problem.
 report_job() {
-    local directory reports passed failed skipped
+    local directory passed failed skipped
     directory=$(job_directory "$1" "$2")
-    reports=$directory
-    [ "$2" != dev/example ] || reports=target/example
-    read -r passed failed skipped < <(totals "$reports")
+    read -r passed failed skipped < <(totals "$directory")
     if [ "$failed" -gt 0 ]; then
         say "$2: $failed of $((passed + failed)) tests FAILED, $4 s"
-    elif [ "$3" -ne 0 ] || [ -z "$(report_files "$reports" | tr -d '\0')" ]; then
+    elif [ "$3" -ne 0 ] || [ -z "$(report_files "$directory" | tr -d '\0')" ]; then
         say "$2: FAILED with exit code $3 after $4 s"
         problems+=("$2 did not complete; see $directory/output.log")
     elif [ $((passed + skipped)) -gt 0 ]; then
@@ -89,15 +77,18 @@ report_job() {
 
 # run_queue QUEUE SLOTS TAGS: runs the tests that match the JUnit tag expression, in this many JVMs at a time.
 run_queue() {
-    local waiting pid code limit=${MATRIARCH_TEST_JOB_SECONDS:-1200}
+    local waiting directory words pid code limit=${MATRIARCH_TEST_JOB_SECONDS:-1200}
     local -A running=() started=()
     mapfile -t waiting < <(queue_jobs "$1")
     while [ $((${#waiting[@]} + ${#running[@]})) -gt 0 ]; do
         while [ ${#waiting[@]} -gt 0 ] && [ ${#running[@]} -lt "$2" ]; do
-            start_queued_job "$1" "$3" "${waiting[0]}"
-            running[$job]=${waiting[0]} started[$job]=$SECONDS waiting=("${waiting[@]:1}")
+            directory=$(job_directory "$1" "${waiting[0]}")
+            mkdir -p "$directory"
+            read -r -a words <<<"${waiting[0]}"
+            start_job "$directory/output.log" run_junit "$1" "$3" "$directory" "${words[@]}"
+            running[$job]=$(job_name "${waiting[0]}") started[$job]=$SECONDS waiting=("${waiting[@]:1}")
         done
-        sleep 0.2
+        sleep 0.5
         for pid in "${!running[@]}"; do
             if kill -0 "$pid" 2>/dev/null; then
                 [ $((SECONDS - ${started[$pid]})) -ge "$limit" ] || continue

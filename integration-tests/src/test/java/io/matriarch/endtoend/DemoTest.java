@@ -47,15 +47,28 @@ class DemoTest {
 
     @TempDir private Path logs;
 
+    /** Only on Consul is the demo's lease long enough for a busy machine. */
     @Test
+    void theDemoRunsOnConsul() throws Exception {
+        runsOn(LabPlan.Store.CONSUL);
+    }
+
+    @Test
+    @Tag("long")
     void theDemoNeedsNoStoreBesideItsMembers() throws Exception {
         runsAndLeavesNothing();
     }
 
     @ParameterizedTest
-    @EnumSource(value = LabPlan.Store.class, mode = EnumSource.Mode.EXCLUDE, names = "RAFT")
+    @EnumSource(
+            mode = EnumSource.Mode.EXCLUDE,
+            names = {"RAFT", "CONSUL"})
     @Tag("long")
     void theDemoRunsOnEachOtherStore(LabPlan.Store store) throws Exception {
+        runsOn(store);
+    }
+
+    private void runsOn(LabPlan.Store store) throws Exception {
         Course.assumePostgres();
         assumeServersOf(store);
         runsAndLeavesNothing("--dcs", store.name().toLowerCase(Locale.ROOT));

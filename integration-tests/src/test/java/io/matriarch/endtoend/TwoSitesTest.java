@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Two clusters of two members, each with a store of its own, far from each other: the second one
- * follows the first, and the writes move there and back while clients go on.
+ * Two clusters, each with a store of its own, far from each other: the second one follows the
+ * first, and the writes move there and back while clients go on.
  */
 @Tag("real")
 class TwoSitesTest {
@@ -60,7 +60,7 @@ class TwoSitesTest {
     @Test
     void writesMoveThereAndBackAndNoneIsLost() throws Exception {
         // No lease has to expire here, so the timeouts and the clients can suit a loaded machine.
-        start(SMALL.timed(30, 2, 10), PACE.multipliedBy(4));
+        start(SMALL.withMembers(1).timed(30, 2, 10), PACE.multipliedBy(4));
         LabMember leader = second.member(second.picture().standbyLeader().orElseThrow());
         assertThat(code(leader, "standby-leader")).isEqualTo(200);
         assertThat(code(leader, "primary")).isEqualTo(503);

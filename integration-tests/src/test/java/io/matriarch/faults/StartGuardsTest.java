@@ -62,6 +62,7 @@ class StartGuardsTest {
 
     @Test
     @DisplayName("a daemon that cannot start does not stop a server that ran under no lease")
+    @Tag("long")
     void failedStart() throws Exception {
         bench.initdb();
         Path data = bench.dataDirectory();
@@ -84,6 +85,7 @@ class StartGuardsTest {
 
     @Test
     @DisplayName("a data directory of another user is named, left alone, and led when it is back")
+    @Tag("long")
     void foreignOwner() throws Exception {
         assumeTrue(
                 "root".equals(System.getProperty("user.name")), "only root can give it to another");

@@ -23,8 +23,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 class FailoverTest {
     @RegisterExtension final TestCluster cluster = new TestCluster();
 
+    /** {@link OperationsTest} and {@link SynchronousFailoverTest} do the same on etcd. */
     @ParameterizedTest
-    @EnumSource(LabPlan.Store.class)
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "ETCD3")
     void aReplicaTakesOverInASwitchoverAndFromALostNode(LabPlan.Store dcs) throws Exception {
         // Embedded Raft needs a majority after the loss. Consul has no shorter lease than 20 s.
         Node first =

@@ -78,7 +78,6 @@ class TestRunnerTest {
         tree.script("bin/mvn", MAVEN);
         tree.script("bin/java", JUNIT);
         tree.script("bin/report", REPORT);
-        tree.script("dev/example", "exit 1");
         tree.script("dev/stage", "");
         tree.write("pom.xml", "  <module>postgres</module>\n  <module>without-tests</module>\n");
         tree.write("postgres/src/test/OneTest.java", "");
@@ -182,12 +181,10 @@ class TestRunnerTest {
     }
 
     @Test
-    void failedJobsCountAsFailures() throws Exception {
-        tree.write(QUEUES, "[cpu]\n[servers]\ndev/example\n");
-
-        assertThat(tree.run("LINT_CODE=1 ./test").output())
-                .contains("FAILED: format or linters", "FAILED: dev/example did not complete")
-                .endsWith("4 passed, 2 failed, 0 skipped\n");
+    void aFindingOfALinterCountsAsAFailure() throws Exception {
+        assertThat(tree.run("LINT_CODE=1 ./test quick").output())
+                .contains("FAILED: format or linters")
+                .endsWith("2 passed, 1 failed, 0 skipped\n");
     }
 
     @Test

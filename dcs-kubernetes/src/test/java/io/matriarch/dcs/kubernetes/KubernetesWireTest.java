@@ -33,6 +33,7 @@ import tools.jackson.databind.JsonNode;
 
 /** What stands in the API server, seen past the backend, and what the peer leaves there. */
 @Tag("real")
+@Tag("long")
 class KubernetesWireTest {
     private static final String STAMPS = "matriarch.io/";
 
@@ -349,7 +350,6 @@ class KubernetesWireTest {
     }
 
     @Test
-    @Tag("long")
     void changesByOthersReachTheListenerAndRenewalsDoNot() throws InterruptedException {
         BlockingQueue<Set<EntryKind>> hints = new LinkedBlockingQueue<>();
         Duration ttl = Duration.ofSeconds(6);
