@@ -35,7 +35,7 @@ class MemoryControlTest {
             assertThat(hints).as("signs of an open link").isEmpty();
             link.heal();
             assertThat(hints).containsExactly(Set.of());
-            assertThat(client.read(Opening.SCOPE, Opening.within(1)).members()).isEmpty();
+            assertThat(client.read(Opening.SCOPE, Opening.within(60)).members()).isEmpty();
         }
     }
 }

@@ -3,6 +3,7 @@ package io.matriarch.daemon.http;
 import static io.matriarch.daemon.Waits.LIMIT;
 import static io.matriarch.daemon.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertTimeout;
 
 import io.matriarch.engine.port.MemberControl.Reply;
 import java.io.IOException;
@@ -129,6 +130,17 @@ class IdleClientsTest {
             socket.getOutputStream().write(sent.getBytes(StandardCharsets.US_ASCII));
             assertThat(drip(socket)).isTrue();
         }
+    }
+
+    /** The time limit is shorter than each of the default limits. */
+    @Test
+    @Tag("long")
+    void clientsAreCutOffAtTheConfiguredLimits() {
+        Duration limit = Duration.ofMillis(4500);
+        for (String sent : List.of("", "GET", BEGUN, BODYLESS)) {
+            assertTimeout(limit, () -> aSilentClientIsCutOff(sent));
+        }
+        assertTimeout(limit, () -> aClientThatDripsIsCutOff("GET /primary HTTP/1.1\r\nX-Long: "));
     }
 
     /** Sends a byte every 50 ms (the pause is what is tested); true when the server hung up. */

@@ -2,6 +2,7 @@ package io.matriarch.engine.rest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertTimeout;
 
 import io.matriarch.engine.config.CtlConfig;
 import io.matriarch.engine.model.Member;
@@ -21,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -74,6 +76,15 @@ class RestClientTest {
                                     + peer.port()
                                     + " is not reachable: no response within 300 ms");
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "HTTP/1.0 200 OK\r\n\r\nhalf an ans"})
+    @Tag("long")
+    void silenceEndsSoonAfterTheBudget(String begun) throws IOException {
+        silenceEndsWithTheBudget(begun); // Loads the classes.
+
+        assertTimeout(Duration.ofSeconds(1), () -> silenceEndsWithTheBudget(begun));
     }
 
     @Test

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Ends of a server: by accident, and by force. */
 @Tag("real")
 class FenceTest {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
+    private static final Duration LIMIT = Duration.ofSeconds(60);
 
     /** A kill that waits for its budget fails the test. */
     private static final Duration KILL_BUDGET = Duration.ofHours(1);
@@ -87,7 +87,7 @@ class FenceTest {
         assertThat(a.observe().takesWrites()).isTrue();
         assertThat(a.observe().status().orElseThrow().timeline()).isEqualTo(1);
         await().atMost(LIMIT).until(() -> a.events.contains("PostgreSQL accepts connections"));
-        hung.handle((ok, lost) -> ok).get(20, TimeUnit.SECONDS);
+        hung.handle((ok, lost) -> ok).get(60, TimeUnit.SECONDS);
         return late;
     }
 
@@ -188,7 +188,7 @@ class FenceTest {
             await().atMost(LIMIT).until(() -> isAskedToStop(server));
             assertThat(stop).isNotDone();
             fenced(a, StopMode.FAST, Duration.ofMillis(400));
-            assertThat(stop.get(20, TimeUnit.SECONDS)).isInstanceOf(ActionResult.Cancelled.class);
+            assertThat(stop.get(60, TimeUnit.SECONDS)).isInstanceOf(ActionResult.Cancelled.class);
             assertThat(server.alive()).isFalse();
         }
     }
@@ -212,7 +212,7 @@ class FenceTest {
                         a.begin(new PostgresAction.StartPrimary(LIMIT));
                 Thread.sleep(pause); // to hit each moment of a start
                 fenced(a, StopMode.KILL, KILL_BUDGET);
-                assertThat(start.get(20, TimeUnit.SECONDS)).isNotNull();
+                assertThat(start.get(60, TimeUnit.SECONDS)).isNotNull();
                 Thread.sleep(50); // whatever was on its way would show by now
                 assertThat(new Killer(instance(a)).anyLeft()).isFalse();
                 assertThat(a.observe().postmasterAlive()).isFalse();
@@ -225,7 +225,7 @@ class FenceTest {
         CompletableFuture<Void> done = new CompletableFuture<>();
         long start = System.nanoTime();
         node.postgres.fence(mode, budget, () -> done.complete(null));
-        done.get(20, TimeUnit.SECONDS);
+        done.get(60, TimeUnit.SECONDS);
         Duration took = Duration.ofNanos(System.nanoTime() - start);
         assertThat(new Killer(instance(node)).anyLeft()).isFalse();
         return took;

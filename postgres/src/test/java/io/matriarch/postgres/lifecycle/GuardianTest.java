@@ -44,15 +44,21 @@ class GuardianTest {
         return end;
     }
 
-    /** Leaves the guardian with a short lease and without a daemon. It must stop the server. */
-    private static void assertGuardianStops(Node node, ServerProcess server) {
+    /**
+     * Leaves the guardian with a short lease and without a daemon. It must stop the server.
+     *
+     * @param tolerance how long the server may outlive the lease
+     */
+    private static void assertGuardianStops(Node node, ServerProcess server, Duration tolerance) {
         node.postgres.relieve();
         eventually().until(() -> node.postgres.guardianProtects().isEmpty());
-        prove(node, SHORT);
+        long latest = prove(node, SHORT) + tolerance.toNanos();
         node.postgres.disarm();
         eventually().until(() -> node.postgres.guardianProtects().orElse(false) || !server.alive());
         loseDaemon(node);
-        eventually().until(() -> !server.alive() && guardians(node).isEmpty());
+        eventually().until(() -> !server.alive() || System.nanoTime() - latest > 0);
+        assertThat(server.alive()).as("the server runs after its lease").isFalse();
+        eventually().until(() -> guardians(node).isEmpty());
         node.open();
     }
 
@@ -99,6 +105,16 @@ class GuardianTest {
     /** Also one that was started, promoted or found before. */
     @Test
     void theNextDaemonGuardsOn() throws Exception {
+        restartTheDaemon(LIMIT);
+    }
+
+    @Test
+    @Tag("long")
+    void theNextDaemonGuardsOnInTime() throws Exception {
+        restartTheDaemon(Duration.ZERO);
+    }
+
+    private void restartTheDaemon(Duration tolerance) throws Exception {
         try (Node a = primary()) {
             ServerProcess server = a.postmaster();
             prove(a, AMPLE);
@@ -113,7 +129,7 @@ class GuardianTest {
             awaitArmed(a);
             eventually().until(() -> first.stream().noneMatch(ServerProcess::alive));
             assertThat(server.alive()).as("its first guardian is gone").isTrue();
-            assertGuardianStops(a, server);
+            assertGuardianStops(a, server, tolerance);
         }
     }
 
@@ -121,7 +137,7 @@ class GuardianTest {
     void theEndOfMaintenanceModeArmsTheGuardianOfAPrimaryThatIsBeingStopped() throws Exception {
         try (Node a = primary()) {
             Path begun = a.data().resolveSibling("before-stop");
-            a.beforeStop = Optional.of("sh -c 'touch %s; exec sleep 60'".formatted(begun));
+            a.beforeStop = Optional.of("sh -c 'touch %s; exec sleep 600'".formatted(begun));
             a.reopen();
             a.observe();
             ServerProcess server = a.postmaster();
@@ -196,6 +212,16 @@ class GuardianTest {
 
     @Test
     void aGuardianThatIsKilledOrFrozenIsReplaced() throws Exception {
+        killAndFreezeTheGuardian(LIMIT);
+    }
+
+    @Test
+    @Tag("long")
+    void aGuardianThatIsKilledOrFrozenIsReplacedInTime() throws Exception {
+        killAndFreezeTheGuardian(Duration.ZERO);
+    }
+
+    private void killAndFreezeTheGuardian(Duration tolerance) throws Exception {
         try (Node a = primary()) {
             ServerProcess server = a.postmaster();
             prove(a, AMPLE);
@@ -212,7 +238,7 @@ class GuardianTest {
                                 prove(a, AMPLE);
                                 return !second.alive();
                             });
-            assertGuardianStops(a, server);
+            assertGuardianStops(a, server, tolerance);
         }
     }
 

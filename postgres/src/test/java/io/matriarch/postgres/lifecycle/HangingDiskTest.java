@@ -44,6 +44,16 @@ class HangingDiskTest {
      */
     @Test
     void theDeadlineOfALeaseReadsNoFileOfTheDataDirectory() throws Exception {
+        expireWithAHangingPidFile(LIMIT);
+    }
+
+    @Test
+    @Tag("long")
+    void theDeadlineIsKeptWithAHangingPidFile() throws Exception {
+        expireWithAHangingPidFile(LEASE.plusSeconds(2));
+    }
+
+    private void expireWithAHangingPidFile(Duration limit) throws Exception {
         try (Node a = new Node(base, "a")) {
             a.bootstrap();
             a.observe();
@@ -54,7 +64,9 @@ class HangingDiskTest {
             try {
                 long now = System.nanoTime();
                 a.postgres.arm(now, now + LEASE.toNanos());
-                eventually().until(() -> server.stream().noneMatch(ServerProcess::alive));
+                eventually()
+                        .atMost(limit)
+                        .until(() -> server.stream().noneMatch(ServerProcess::alive));
                 kill(a);
             } finally {
                 // Whoever still waits for it reads that it is empty.
@@ -110,6 +122,16 @@ class HangingDiskTest {
 
     @Test
     void aGentleFenceWithMoreTimeDoesNotHoldUpTheDeadline() throws Exception {
+        expireDuringAGentleFence(LIMIT);
+    }
+
+    @Test
+    @Tag("long")
+    void theDeadlineIsKeptDuringAGentleFence() throws Exception {
+        expireDuringAGentleFence(LEASE.plusSeconds(1));
+    }
+
+    private void expireDuringAGentleFence(Duration limit) throws Exception {
         try (Node a = new Node(base, "a")) {
             a.bootstrap();
             List<ServerProcess> server = processes(a);
@@ -117,7 +139,7 @@ class HangingDiskTest {
             a.postgres.fence(StopMode.FAST, HOUR, () -> {});
             long now = System.nanoTime();
             a.postgres.arm(now, now + LEASE.toNanos());
-            eventually().until(() -> server.stream().noneMatch(ServerProcess::alive));
+            eventually().atMost(limit).until(() -> server.stream().noneMatch(ServerProcess::alive));
         }
     }
 
