@@ -60,7 +60,7 @@
     <checkstyle.version>12.3.1</checkstyle.version>
     <!-- With a commit, Spotless looks only at the files that differ from it. -->
     <format.since>NONE</format.since>
-    <!-- Tags of JUnit tests: quick = no tag; "slow" takes a minute; "real" needs servers; "slow-rule" and "long" belong to a suite of ./test long. -->
+    <!-- Tags of JUnit tests: quick = no tag; "slow" takes a minute; "real" needs servers; "slow-rule" and "long" belong to a suite of ./test long; "docker" needs an image. -->
     <tests.groups/>
     <tests.excluded>slow,real,long</tests.excluded>
     <!-- A test that hangs fails by its name long before the run is ended from outside. -->

@@ -102,4 +102,5 @@ run_queue() {
         done
         [ ${#running[@]} -eq 0 ] || say_if_quiet "${running[@]}"
     done
+    [ "$(totals "$logs/$1")" != '0 0 0' ] || problems+=("no test of the queue \"$1\" ran")
 }

@@ -9,7 +9,10 @@ import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
-/** Signals that the JDK cannot send. */
+/**
+ * Signals that the JDK cannot send. Freezing works as in the conformance suite's {@code
+ * ProcessFreezer}, which is not on the demo's class path.
+ */
 public final class Signals {
     private static final Duration FREEZE_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(2);

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Tags;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
 
 /** Checks {@code dev/tests/long-suites.ini} against the compiled tests of all modules. */
 @Tag("slow")
@@ -119,6 +120,23 @@ class LongSuitesTest {
                         .contains(parts[1]);
             }
         }
+    }
+
+    /** {@code ./test} and the checks above find test classes by their names. */
+    @Test
+    void theNameOfEveryTestClassEndsInTest() {
+        assertThat(classes)
+                .filteredOn(
+                        type ->
+                                type.getAllMethods().stream()
+                                        .anyMatch(
+                                                method ->
+                                                        method.isAnnotatedWith(Test.class)
+                                                                || method.isAnnotatedWith(
+                                                                        ParameterizedTest.class)))
+                .map(JavaClass::getName)
+                .isNotEmpty()
+                .allMatch(name -> name.endsWith("Test"));
     }
 
     @Test

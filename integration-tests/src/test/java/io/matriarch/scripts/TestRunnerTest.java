@@ -146,7 +146,7 @@ class TestRunnerTest {
     @ValueSource(ints = {0, 137})
     void aJvmThatExitsWithoutAReportFailsTheRun(int code) throws Exception {
         assertThat(tree.run("CRASH=" + code + " ./test quick").output())
-                .contains("FAILED: postgres did not complete");
+                .contains("FAILED: postgres did not complete", "no test of the queue \"cpu\" ran");
     }
 
     @Test
