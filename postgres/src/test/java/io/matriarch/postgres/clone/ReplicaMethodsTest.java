@@ -178,7 +178,7 @@ class ReplicaMethodsTest {
             // It goes on in a session of its own, as after the death of the daemon that ran it.
             Path pid = b.home.resolve("pid");
             String leaves =
-                    "test -f %1$s && grep -q sleep /proc/$(cat %1$s)/cmdline && exit 6\n"
+                    "test -f %1$s && grep -qs sleep /proc/$(cat %1$s)/cmdline && exit 6\n"
                                     .formatted(pid)
                             + "mkdir -p %s; echo half > %s/half\n".formatted(b.data(), b.data())
                             + "setsid sleep 600 > /dev/null 2>&1 &\necho $! > %s; exit 5"
