@@ -25,6 +25,7 @@ import java.util.stream.Stream;
 /** A store and three members in a scratch directory, started and ended by the lab. */
 public final class Lab implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final int CTL_ATTEMPTS = 5;
     private static final int LOG_LINES = 15;
 
     private final Binaries binaries;
@@ -343,9 +344,25 @@ public final class Lab implements AutoCloseable {
         return all;
     }
 
-    /** Runs such a command line to its end. */
+    /**
+     * Runs such a command line to its end. On a busy machine, matriarchctl can exceed its fixed
+     * timeout for the DCS before it has done anything. It is then run again, unless the DCS is
+     * really down.
+     */
     public ToolRun run(List<String> tool, String input) throws LabException, InterruptedException {
-        return ToolRun.of(tool, scratch.directory(), store.environmentOfTool(), input);
+        for (int attempt = 1; ; attempt++) {
+            ToolRun run = ToolRun.of(tool, scratch.directory(), store.environmentOfTool(), input);
+            if (attempt == CTL_ATTEMPTS
+                    || !run.output().startsWith(ToolRun.DCS_UNAVAILABLE)
+                    || !runsExternalDcs()) {
+                return run;
+            }
+        }
+    }
+
+    private boolean runsExternalDcs() {
+        List<Process> servers = store.servers();
+        return !servers.isEmpty() && servers.stream().noneMatch(it -> Signals.hasStopped(it.pid()));
     }
 
     /** The programs that the lab runs. */

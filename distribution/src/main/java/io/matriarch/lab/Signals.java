@@ -50,6 +50,11 @@ public final class Signals {
         }
     }
 
+    /** Whether the process is frozen or has exited. */
+    static boolean hasStopped(long pid) {
+        return allThreadsAreIn(STOPPED, pid);
+    }
+
     private static boolean allThreadsAreIn(String states, long pid) {
         File[] threads = new File("/proc/" + pid + "/task").listFiles();
         return threads == null || Stream.of(threads).allMatch(t -> isIn(states, t.toPath()));

@@ -15,6 +15,9 @@ import java.util.concurrent.TimeUnit;
  * @param output both of its streams, in the order written
  */
 public record ToolRun(int code, String output) {
+    /** How the output begins if matriarchctl could not read the DCS, and has changed nothing. */
+    public static final String DCS_UNAVAILABLE = "Error: The DCS is unavailable";
+
     private static final int PATIENCE_SECONDS = 120;
 
     /** Runs the command to its end; {@code input} is all that its standard input holds. */

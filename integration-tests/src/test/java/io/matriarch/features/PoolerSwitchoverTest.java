@@ -10,8 +10,10 @@ import io.matriarch.endtoend.PoolerHosts;
 import io.matriarch.endtoend.PoolerLoad;
 import io.matriarch.lab.Lab;
 import io.matriarch.lab.LabPlan;
+import io.matriarch.lab.ToolRun;
 import java.sql.Connection;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -35,14 +37,13 @@ class PoolerSwitchoverTest {
         try (PoolerLoad pgbench = clients.load(0);
                 Connection open = clients.transaction(0)) {
             awaitPgbench(primary);
-            Process switchover =
-                    lab.startBeside(
-                            lab.toolOf(LabPlan.Product.MATRIARCH, "switchover", "demo", "--force"),
-                            "switchover.log");
-            cluster.await("the pause", () -> pooler.isPaused(0) || !switchover.isAlive());
+            FutureTask<ToolRun> switchover =
+                    new FutureTask<>(() -> lab.tool("", "switchover", "demo", "--force"));
+            new Thread(switchover, "switchover").start();
+            cluster.await("the pause", () -> pooler.isPaused(0) || switchover.isDone());
 
             assertThatCode(open::commit).as("an open transaction").doesNotThrowAnyException();
-            assertThat(switchover.waitFor()).as("exit code of the switchover").isZero();
+            assertThat(switchover.get().code()).as(switchover.get().output()).isZero();
             assertThat(cluster.awaitHealthy()).isSameAs(replica);
             awaitPgbench(replica);
             pgbench.finish();

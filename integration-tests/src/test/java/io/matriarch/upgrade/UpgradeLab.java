@@ -9,6 +9,7 @@ import io.matriarch.election.TestCluster;
 import io.matriarch.engine.codec.Json;
 import io.matriarch.lab.LabException;
 import io.matriarch.lab.LabPlan;
+import io.matriarch.lab.ToolRun;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -327,7 +328,7 @@ public final class UpgradeLab implements AfterEachCallback {
                     .atMost(Duration.ofMinutes(10))
                     .pollInterval(Duration.ofMillis(20))
                     .until(() -> !command.process().isAlive() || Files.size(command.log()) > 0);
-            if (attempt == 20 || !command.output().startsWith("Error: The DCS is unavailable")) {
+            if (attempt == 20 || !command.output().startsWith(ToolRun.DCS_UNAVAILABLE)) {
                 return command;
             }
         }
