@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -250,13 +251,14 @@ final class SampleStates {
                         2,
                         0,
                         "a",
-                        new Term.Timelines(BRANCH, 2, Optional.of(BRANCH)),
+                        new Term.Timelines(BRANCH, 2, Optional.of(BRANCH), Optional.empty()),
                         new SyncState(Optional.of("a"), List.of("b"), 0),
                         new TreeSet<>(List.of("a", "b")),
                         new TreeMap<>(Map.of("a", identity)),
                         Optional.of("/service/demo"),
                         Duration.ofSeconds(30),
-                        Optional.of(Lsn.ZERO));
+                        Optional.of(Lsn.ZERO),
+                        Set.of());
         return new ElectionReport(
                 "id",
                 Optional.of(term),

@@ -40,7 +40,8 @@ enum Layout {
             "matriarch_followed_site",
             "matriarch_released_term",
             "matriarch_logical_slots",
-            "matriarch_floor"),
+            "matriarch_floor",
+            "matriarch_unfenced"),
     FAILOVER(EntryKind.FAILOVER, "leader", "member", "site", "scheduled_at"),
     SYNC(EntryKind.SYNC, "leader", "quorum", "sync_standby", "cross_site_mode");
 

@@ -54,6 +54,9 @@ public final class ClusterCodec {
     /** Likewise; see {@link io.matriarch.engine.model.Floor}. */
     static final String FLOOR = "matriarch_floor";
 
+    /** A field of {@code /status}: see {@link ClusterStatus.Unfenced}. */
+    static final String UNFENCED = "matriarch_unfenced";
+
     private static final Parsed<Map.Entry<String, String>, Member> MEMBERS =
             new Parsed<>(61, named -> MemberCodec.read(named.getKey(), named.getValue()));
     private static final Parsed<String, ClusterStatus> STATUSES =
@@ -197,6 +200,13 @@ public final class ClusterCodec {
             Map<String, Object> floor = TermCodec.values(status.floor().get());
             fields.put(FLOOR, floor);
             flat.put(FLOOR, Json.compact(floor));
+        }
+        if (status.unfenced().isPresent()) {
+            Map<String, Object> unfenced = new LinkedHashMap<>();
+            unfenced.put("term", status.unfenced().get().term());
+            unfenced.put("leader", status.unfenced().get().leader());
+            fields.put(UNFENCED, unfenced);
+            flat.put(UNFENCED, Json.compact(unfenced));
         }
         LogicalSlotsCodec.write(status.logicalSlots(), fields, flat);
         return new Value(Json.compact(fields), flat);

@@ -62,6 +62,7 @@ public final class TermCodec {
         values.put("branch", values(term.timelines().current()));
         values.put("highest_timeline", term.timelines().highest());
         term.timelines().inDcs().ifPresent(tip -> values.put("history_key", values(tip)));
+        term.timelines().electedAt().ifPresent(at -> values.put("elected_at", at.bytes()));
         if (!term.sync().isEmpty()) {
             values.put("sync", values(term.sync()));
         }
@@ -76,6 +77,9 @@ public final class TermCodec {
             values.put("lease_ms", term.lease().toMillis());
         }
         term.floor().ifPresent(floor -> values.put("floor", floor.bytes()));
+        if (!term.unfenced().isEmpty()) {
+            values.put("unfenced", List.copyOf(term.unfenced()));
+        }
         return values;
     }
 
@@ -86,6 +90,11 @@ public final class TermCodec {
         values.put("branch", values(floor.position().branch()));
         values.put("lsn", floor.position().end().bytes());
         values.put("listed_lsn", floor.listed().bytes());
+        if (!floor.flushed().isEmpty()) {
+            Map<String, Object> flushed = new LinkedHashMap<>();
+            floor.flushed().forEach((name, lsn) -> flushed.put(name, lsn.bytes()));
+            values.put("flushed", flushed);
+        }
         floor.end().ifPresent(end -> values.put("final_lsn", end.position().bytes()));
         floor.end().ifPresent(end -> values.put("final_sync_version", end.syncVersion().token()));
         return values;
@@ -161,13 +170,15 @@ public final class TermCodec {
                         new Term.Timelines(
                                 branch.get(),
                                 fields.integer("highest_timeline"),
-                                fields.object("history_key").flatMap(TermCodec::branch)),
+                                fields.object("history_key").flatMap(TermCodec::branch),
+                                lsn(fields, "elected_at")),
                         fields.object("sync").map(TermCodec::sync).orElse(SyncState.NONE),
                         new TreeSet<>(names(fields, "failsafe")),
                         members(fields.object("members").orElse(Fields.NONE)),
                         fields.text("path"),
                         Duration.ofMillis(fields.integer("lease_ms")),
-                        lsn(fields, "floor")));
+                        lsn(fields, "floor"),
+                        new TreeSet<>(names(fields, "unfenced"))));
     }
 
     static Optional<Floor> floor(Fields fields) {
@@ -188,12 +199,21 @@ public final class TermCodec {
                         term.get(),
                         new WalPosition(branch.get(), lsn.get()),
                         lsn(fields, "listed_lsn").orElse(Lsn.ZERO),
+                        positions(fields.object("flushed").orElse(Fields.NONE)),
                         end));
     }
 
     /** A floor is zero until the leader has observed its standbys. */
     private static Optional<Lsn> lsn(Fields fields, String key) {
         return fields.number(key).filter(bytes -> bytes >= 0).map(Lsn::new);
+    }
+
+    private static Map<String, Lsn> positions(Fields fields) {
+        Map<String, Lsn> positions = new TreeMap<>();
+        for (String name : fields.values().keySet()) {
+            lsn(fields, name).ifPresent(lsn -> positions.put(name, lsn));
+        }
+        return positions;
     }
 
     private static Optional<Branch> branch(Fields fields) {

@@ -2,7 +2,6 @@ package io.matriarch.engine.codec;
 
 import io.matriarch.engine.model.ClusterStatus;
 import io.matriarch.engine.model.FailoverRequest;
-import io.matriarch.engine.model.Floor;
 import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.SyncState;
@@ -86,16 +85,26 @@ final class ValueReader {
                                         fields.text(ClusterCodec.FOLLOWED_SITE)
                                                 .filter(url -> url.startsWith("postgres://")),
                                         fields.number(ClusterCodec.RELEASED_TERM).orElse(0L),
-                                        floor(fields),
+                                        object(fields, ClusterCodec.FLOOR)
+                                                .flatMap(TermCodec::floor),
                                         fields.text("current_site"),
-                                        LogicalSlotsCodec.read(fields)))
+                                        LogicalSlotsCodec.read(fields),
+                                        object(fields, ClusterCodec.UNFENCED)
+                                                .flatMap(ValueReader::unfenced)))
                 .orElse(ClusterStatus.NONE);
     }
 
-    private static Optional<Floor> floor(Fields status) {
-        return status.object(ClusterCodec.FLOOR)
-                .or(() -> status.text(ClusterCodec.FLOOR).flatMap(Fields::parse))
-                .flatMap(TermCodec::floor);
+    /** Kubernetes holds an object as JSON text inside a string. */
+    private static Optional<Fields> object(Fields status, String key) {
+        return status.object(key).or(() -> status.text(key).flatMap(Fields::parse));
+    }
+
+    private static Optional<ClusterStatus.Unfenced> unfenced(Fields fields) {
+        return fields.text("leader")
+                .flatMap(
+                        leader ->
+                                fields.number("term")
+                                        .map(term -> new ClusterStatus.Unfenced(term, leader)));
     }
 
     private static Lsn position(long bytes) {

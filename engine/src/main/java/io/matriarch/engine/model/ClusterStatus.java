@@ -18,6 +18,7 @@ import java.util.TreeMap;
  * @param floor published in synchronous mode
  * @param currentSite the site of the last leader that had one
  * @param logicalSlots what a successor needs for the logical consumers
+ * @param unfenced a copy from the term, for members that never read the key of that leader
  */
 public record ClusterStatus(
         Lsn optime,
@@ -27,7 +28,12 @@ public record ClusterStatus(
         long releasedTerm,
         Optional<Floor> floor,
         Optional<String> currentSite,
-        LogicalSlots logicalSlots) {
+        LogicalSlots logicalSlots,
+        Optional<Unfenced> unfenced) {
+
+    /** The leader of this term has turned its fencing off for maintenance mode. */
+    public record Unfenced(long term, String leader) {}
+
     public static final ClusterStatus NONE = new ClusterStatus(Lsn.ZERO, Map.of(), List.of());
 
     public ClusterStatus {
@@ -45,12 +51,21 @@ public record ClusterStatus(
                 0,
                 Optional.empty(),
                 Optional.empty(),
-                LogicalSlots.NONE);
+                LogicalSlots.NONE,
+                Optional.empty());
     }
 
     public ClusterStatus withRetainSlots(List<String> names) {
         return new ClusterStatus(
-                optime, slots, names, followedSite, releasedTerm, floor, currentSite, logicalSlots);
+                optime,
+                slots,
+                names,
+                followedSite,
+                releasedTerm,
+                floor,
+                currentSite,
+                logicalSlots,
+                unfenced);
     }
 
     /** The same with these, where they are newer. */
@@ -65,7 +80,8 @@ public record ClusterStatus(
                 releasedTerm,
                 floor,
                 currentSite,
-                logicalSlots);
+                logicalSlots,
+                unfenced);
     }
 
     public ClusterStatus withOptime(Lsn position) {
@@ -77,13 +93,22 @@ public record ClusterStatus(
                 releasedTerm,
                 floor,
                 currentSite,
-                logicalSlots);
+                logicalSlots,
+                unfenced);
     }
 
     /** The status that a leader leaves behind in a clean handover. */
     public ClusterStatus releasedIn(long term) {
         return new ClusterStatus(
-                optime, slots, retainSlots, followedSite, term, floor, currentSite, logicalSlots);
+                optime,
+                slots,
+                retainSlots,
+                followedSite,
+                term,
+                floor,
+                currentSite,
+                logicalSlots,
+                unfenced);
     }
 
     /** The same status with another floor. */
@@ -96,6 +121,21 @@ public record ClusterStatus(
                 releasedTerm,
                 next,
                 currentSite,
-                logicalSlots);
+                logicalSlots,
+                unfenced);
+    }
+
+    /** The same status after the leader has left maintenance mode. */
+    public ClusterStatus fenced() {
+        return new ClusterStatus(
+                optime,
+                slots,
+                retainSlots,
+                followedSite,
+                releasedTerm,
+                floor,
+                currentSite,
+                logicalSlots,
+                Optional.empty());
     }
 }

@@ -1,7 +1,10 @@
 package io.matriarch.engine.model;
 
 import io.matriarch.spi.Version;
+import java.util.Collections;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * What a leader in synchronous mode publishes in {@code /status} about its acknowledged commits. A
@@ -9,11 +12,17 @@ import java.util.Optional;
  *
  * @param term the number of the leader's term
  * @param position the end of a WAL record that enough standbys have flushed to acknowledge a commit
- * @param listed a position that every listed standby has flushed; at most {@code position}
+ * @param listed a position that every listed standby has flushed. Release 602306fa has only this.
+ * @param flushed how far the leader and each listed standby have flushed; at most {@code position}
  * @param end present after a clean handover
  */
 public record Floor(
-        String systemId, long term, WalPosition position, Lsn listed, Optional<End> end) {
+        String systemId,
+        long term,
+        WalPosition position,
+        Lsn listed,
+        Map<String, Lsn> flushed,
+        Optional<End> end) {
 
     /**
      * The final position of a term. A member that has this much WAL has every commit.
@@ -23,8 +32,17 @@ public record Floor(
      */
     public record End(Lsn position, Version syncVersion) {}
 
+    public Floor {
+        flushed = Collections.unmodifiableMap(new TreeMap<>(flushed));
+    }
+
+    /** How far this listed member is known to have flushed. */
+    public Lsn flushedBy(String member) {
+        return flushed.isEmpty() ? listed : flushed.getOrDefault(member, Lsn.ZERO);
+    }
+
     /** The same floor with or without a final position. */
     public Floor with(Optional<End> next) {
-        return new Floor(systemId, term, position, listed, next);
+        return new Floor(systemId, term, position, listed, flushed, next);
     }
 }

@@ -8,6 +8,6 @@ public enum ServerState {
     STANDBY,
     /** Its host refused the connection. */
     DOWN,
-    /** It did not respond, or responded with an error. */
+    /** It did not respond, responded with an error, or is the primary of another cluster. */
     UNKNOWN
 }

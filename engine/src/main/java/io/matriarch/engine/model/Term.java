@@ -3,6 +3,7 @@ package io.matriarch.engine.model;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -17,12 +18,14 @@ import java.util.TreeSet;
  * @param revision increases with each change within the term
  * @param leader the name of the member that leads in this term
  * @param timelines what is known about the cluster's timelines
- * @param sync the value that the leader last wrote to the {@code /sync} key
+ * @param sync the value that the leader last wrote to the {@code /sync} key, or is about to write
  * @param failsafe the names in the {@code /failsafe} key
  * @param members the members that the leader has seen recently, by name
  * @param path the namespace and scope of the cluster; empty in the term of an older release
  * @param lease how long the leader's lease lasts; zero if unknown
  * @param floor the position of the leader's {@link Floor} on the term's branch, a little while ago
+ * @param unfenced the members that may accept writes without a lease, because they have led in
+ *     maintenance mode
  */
 public record Term(
         String systemId,
@@ -35,7 +38,8 @@ public record Term(
         SortedMap<String, Identity> members,
         Optional<String> path,
         Duration lease,
-        Optional<Lsn> floor) {
+        Optional<Lsn> floor,
+        Set<String> unfenced) {
 
     /**
      * The timelines of a term.
@@ -43,11 +47,18 @@ public record Term(
      * @param current the leader's branch; before its promotion, the branch of the previous leader
      * @param highest the highest timeline number that any member is known to have used
      * @param inDcs the tip of the {@code /history} key as the leader last read it
+     * @param electedAt how much of the branch the leader had when it was elected; empty once its
+     *     promotion is recorded
      */
-    public record Timelines(Branch current, int highest, Optional<Branch> inDcs) {
+    public record Timelines(
+            Branch current, int highest, Optional<Branch> inDcs, Optional<Lsn> electedAt) {
         /** The timelines after the leader has moved to this branch. */
         public Timelines on(Branch branch, Optional<Branch> historyKey) {
-            return new Timelines(branch, Math.max(highest, branch.timeline()), historyKey);
+            return new Timelines(
+                    branch,
+                    Math.max(highest, branch.timeline()),
+                    historyKey,
+                    electedAt.filter(any -> branch.equals(current)));
         }
     }
 
@@ -63,6 +74,7 @@ public record Term(
     public Term {
         failsafe = Collections.unmodifiableSortedSet(new TreeSet<>(failsafe));
         members = Collections.unmodifiableSortedMap(new TreeMap<>(members));
+        unfenced = Collections.unmodifiableSortedSet(new TreeSet<>(unfenced));
     }
 
     /**
@@ -80,7 +92,7 @@ public record Term(
     /** The same term, renumbered so that it is newer than the other one. */
     public Term overtaking(Term other) {
         int highest = Math.max(timelines.highest, other.timelines.highest);
-        return with(new Timelines(timelines.current, highest, timelines.inDcs))
+        return with(new Timelines(timelines.current, highest, timelines.inDcs, timelines.electedAt))
                 .numbered(Math.max(number, other.number) + 1, 0);
     }
 
@@ -88,10 +100,17 @@ public record Term(
     public Term with(Timelines next) {
         return new Term(
                 systemId, number, revision, leader, next, sync, failsafe, members, path, lease,
-                floor);
+                floor, unfenced);
     }
 
-    /** The next revision, after the leader has written the {@code /sync} key. */
+    /** The same revision with other unfenced members. */
+    public Term withUnfenced(Set<String> names) {
+        return new Term(
+                systemId, number, revision, leader, timelines, sync, failsafe, members, path, lease,
+                floor, names);
+    }
+
+    /** The next revision, with this value of the {@code /sync} key. */
     public Term afterWriting(SyncState next) {
         return new Term(
                 systemId,
@@ -104,7 +123,8 @@ public record Term(
                 members,
                 path,
                 lease,
-                floor);
+                floor,
+                unfenced);
     }
 
     /** The same facts under another number and revision. */
@@ -120,7 +140,8 @@ public record Term(
                 members,
                 path,
                 lease,
-                floor);
+                floor,
+                unfenced);
     }
 
     /** The members with their addresses, for a daemon that has not read the DCS. */

@@ -2,6 +2,7 @@ package io.matriarch.engine.shell;
 
 import io.matriarch.engine.codec.ClusterCodec;
 import io.matriarch.engine.decide.rules.ElectionReports;
+import io.matriarch.engine.decide.rules.Maintenance;
 import io.matriarch.engine.decide.rules.SlotRules;
 import io.matriarch.engine.decide.rules.StandbyCluster;
 import io.matriarch.engine.decide.rules.Upkeep;
@@ -75,6 +76,7 @@ final class Bookkeeper {
     private Optional<Long> positionSentIn = Optional.empty();
 
     private LogicalSlots logicalSlotsSent = LogicalSlots.NONE;
+    private Optional<ClusterStatus.Unfenced> unfencedSent = Optional.empty();
 
     private boolean checkpointDone = true;
     private int checkpointFor;
@@ -214,6 +216,7 @@ final class Bookkeeper {
         }
         siteSent = true;
         logicalSlotsSent = SlotRules.current(s);
+        unfencedSent = Maintenance.unfencedInStatus(s);
         positionSentIn = s.term().map(Term::number);
         PostgresStatus local = s.local().status().orElseThrow();
         ClusterStatus status =
@@ -225,7 +228,8 @@ final class Bookkeeper {
                         0,
                         ElectionReports.floor(s),
                         Upkeep.currentSite(s),
-                        logicalSlotsSent);
+                        logicalSlotsSent,
+                        unfencedSent);
         return new LeaderUpdate(Optional.of(ClusterCodec.status(status)), failsafe.update());
     }
 
@@ -237,7 +241,7 @@ final class Bookkeeper {
     boolean owesStatus(Entry entry) {
         Situation s = entry.situation();
         return owesSite(entry)
-                || entry.leading() && owesLogicalSlots(s)
+                || entry.leading() && owesSlotsOrFencing(s)
                 || entry.leading()
                         && (Upkeep.isStatusAhead(s) || Upkeep.hasMovedSite(s))
                         && !positionSentIn.equals(s.term().map(Term::number));
@@ -258,11 +262,12 @@ final class Bookkeeper {
                 && s.view().filter(view -> !view.status().followedSite().equals(site)).isPresent();
     }
 
-    private boolean owesLogicalSlots(Situation s) {
+    private boolean owesSlotsOrFencing(Situation s) {
         return s.primary()
                 && s.hasOwnTerm()
                 && StandbyCluster.runsInLeaderRole(s)
-                && !logicalSlotsSent.equals(SlotRules.current(s));
+                && !(logicalSlotsSent.equals(SlotRules.current(s))
+                        && unfencedSent.equals(Maintenance.unfencedInStatus(s)));
     }
 
     private Map<String, Lsn> slots(PostgresStatus status) {

@@ -117,11 +117,14 @@ final class LeaseGuard implements LeaseKeeper.Surroundings, FailsafeQuestions.Le
                 });
     }
 
-    /** Before the first observation of PostgreSQL, the saved configuration decides. */
+    /** Before the first observation of PostgreSQL, the files of the previous daemon decide. */
     private boolean isFencingAllowed() {
         return loop.situation()
                 .map(s -> Maintenance.allowsFencing(s, inputs.locals.settled()))
-                .orElseGet(() -> !Maintenance.isConfigured(inputs.settings()));
+                .orElseGet(
+                        () ->
+                                !Maintenance.isConfigured(inputs.settings())
+                                        || belief().state() == LeaseBelief.State.INHERITED);
     }
 
     private void suspend() {

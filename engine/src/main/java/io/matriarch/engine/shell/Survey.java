@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
@@ -26,6 +27,9 @@ import java.util.function.Consumer;
 final class Survey {
     /** A member that has not responded after this time counts as unreachable. */
     private static final Duration RESPONSE = Duration.ofSeconds(2);
+
+    /** A member without a member key is usually down, and must not delay each survey for long. */
+    private static final Duration UNREGISTERED = Duration.ofMillis(800);
 
     private static final Duration TIMEOUT = Duration.ofMillis(2500);
 
@@ -56,6 +60,7 @@ final class Survey {
                 .or(() -> known.term().map(Term::addresses))
                 .ifPresent(members::putAll);
         members.remove(known.me().name());
+        askUnregistered(known, members.keySet(), peers);
         Optional<Member> leader =
                 Problems.lastLeader(known)
                         .filter(name -> !name.equals(known.me().name()))
@@ -78,6 +83,24 @@ final class Survey {
                             leaderResponded.run();
                         }
                     });
+        }
+    }
+
+    /** A member without a member key may run a primary on another DCS. No other response counts. */
+    private void askUnregistered(Situation known, Set<String> registered, PeerPort peers) {
+        for (Member member : known.term().map(Term::addresses).orElseGet(TreeMap::new).values()) {
+            if (!registered.contains(member.name()) && !member.name().equals(known.me().name())) {
+                peers.probe(
+                        member,
+                        UNREGISTERED,
+                        await(
+                                status ->
+                                        status.filter(PeerStatus::runningAsPrimary)
+                                                .ifPresent(
+                                                        primary ->
+                                                                responses.put(
+                                                                        member.name(), status))));
+            }
         }
     }
 

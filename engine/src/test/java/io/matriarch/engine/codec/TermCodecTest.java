@@ -56,7 +56,7 @@ class TermCodecTest {
                     5,
                     2,
                     "b",
-                    new Term.Timelines(THIRD, 4, Optional.of(branch(2, 1, 100))),
+                    new Term.Timelines(THIRD, 4, Optional.of(branch(2, 1, 100)), Optional.empty()),
                     sync("b", 1, "a", "c"),
                     new TreeSet<>(Set.of("a", "b")),
                     new TreeMap<>(
@@ -69,7 +69,8 @@ class TermCodecTest {
                                             Optional.empty(), "http://b", "postgres://b"))),
                     Optional.empty(),
                     Duration.ZERO,
-                    Optional.empty());
+                    Optional.empty(),
+                    Set.of());
 
     @Test
     void readsAndWritesTheStoredFormat() {
@@ -80,6 +81,31 @@ class TermCodecTest {
     @Test
     void aTermWithoutOptionalFieldsSurvivesARoundTrip() {
         assertThat(TermCodec.parse(TermCodec.text(term(1, "a")))).contains(term(1, "a"));
+    }
+
+    @Test
+    void theElectedPositionAndTheUnfencedMembersAreStored() {
+        Term term =
+                TERM.with(new Term.Timelines(THIRD, 4, Optional.empty(), Optional.of(new Lsn(700))))
+                        .withUnfenced(Set.of("b"));
+
+        assertThat(TermCodec.text(term)).contains("\"elected_at\":700", "\"unfenced\":[\"b\"]");
+        assertThat(TermCodec.parse(TermCodec.text(term))).contains(term);
+    }
+
+    @Test
+    void theStatusHasTheUnfencedLeaderAndThePositionOfEachStandby() {
+        String text =
+                """
+   {"optime":900,"matriarch_floor":{"system_id":"77","term":5,"branch":{"timeline":1,"switchpoints":[]},\
+   "lsn":900,"listed_lsn":100,"flushed":{"a":100,"b":900}},"matriarch_unfenced":{"term":5,"leader":"b"}}""";
+
+        ClusterStatus status = ValueReader.status(text);
+
+        assertThat(status.unfenced()).contains(new ClusterStatus.Unfenced(5, "b"));
+        assertThat(status.floor().orElseThrow().flushedBy("b")).isEqualTo(new Lsn(900));
+        assertThat(status.floor().orElseThrow().flushedBy("c")).isEqualTo(Lsn.ZERO);
+        assertThat(ClusterCodec.status(status).text()).isEqualTo(text);
     }
 
     @Test

@@ -3,7 +3,9 @@ package io.matriarch.engine.model;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -51,7 +53,8 @@ public final class SampleTerms {
                             "postgres://" + name + ":5432/postgres"));
         }
         Optional<Branch> inDcs = Optional.of(branch.tip()).filter(tip -> tip.timeline() > 1);
-        Term.Timelines timelines = new Term.Timelines(branch, branch.timeline(), inDcs);
+        Term.Timelines timelines =
+                new Term.Timelines(branch, branch.timeline(), inDcs, Optional.empty());
         return new Term(
                 SYSTEM_ID,
                 number,
@@ -63,7 +66,8 @@ public final class SampleTerms {
                 members,
                 Optional.empty(),
                 Duration.ZERO,
-                Optional.empty());
+                Optional.empty(),
+                Set.of());
     }
 
     /** The same term in a cluster with another system identifier. */
@@ -79,7 +83,8 @@ public final class SampleTerms {
                 term.members(),
                 Optional.empty(),
                 Duration.ZERO,
-                Optional.empty());
+                Optional.empty(),
+                Set.of());
     }
 
     /** The same term with the length of its leader's lease, and a floor. */
@@ -95,12 +100,14 @@ public final class SampleTerms {
                 term.members(),
                 Optional.of("/service/demo"),
                 lease,
-                floor);
+                floor,
+                Set.of());
     }
 
     /** A floor on the first timeline. */
     public static Floor floor(long term, long position) {
-        return new Floor(SYSTEM_ID, term, wal(Branch.FIRST, position), Lsn.ZERO, Optional.empty());
+        return new Floor(
+                SYSTEM_ID, term, wal(Branch.FIRST, position), Lsn.ZERO, Map.of(), Optional.empty());
     }
 
     /** The same term with another ID for this member. */
@@ -119,6 +126,7 @@ public final class SampleTerms {
                 members,
                 term.path(),
                 term.lease(),
-                term.floor());
+                term.floor(),
+                Set.of());
     }
 }

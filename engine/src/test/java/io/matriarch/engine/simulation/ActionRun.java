@@ -255,8 +255,7 @@ final class ActionRun {
                                 300,
                                 () -> {
                                     if (server.hasData()) {
-                                        node.observer().wipes(node, action);
-                                        server.wipe();
+                                        wipeFor(again.source());
                                     }
                                     if (again.fromLeader()) {
                                         fill(again.source(), again.follow());
@@ -264,6 +263,14 @@ final class ActionRun {
                                         fillFromBackupOr(again.source(), again.follow());
                                     }
                                 }));
+    }
+
+    private void wipeFor(Member source) {
+        if (!node.isReinitializeOrdered()) {
+            node.fleet().find(source.name()).ifPresent(it -> node.observer().discardsWal(node, it));
+        }
+        node.observer().wipes(node, action);
+        server.wipe();
     }
 
     private Optional<Server> reachable(Member member) {
@@ -526,6 +533,7 @@ final class ActionRun {
                         fail("the connection to " + leaderName + " was lost");
                         return;
                     }
+                    node.observer().discardsWal(node, found.get());
                     server.copyFrom(found.get());
                     finish(SUCCEEDED);
                 });

@@ -59,9 +59,6 @@ final class Aftermath {
             }
             if (node.server().hasFailedRewind()) {
                 verdicts.assumed(Assumption.INTERRUPTED_REWIND);
-            } else if (isOverwritten(node, leader)) {
-                // If the snapshot was older than a floor, S3 has already failed.
-                verdicts.assumed(Assumption.RECENT_SNAPSHOT);
             } else if (leader.server().timeline().isMistakenFor(node.server().timeline())) {
                 verdicts.assumed(Assumption.IDENTICAL_TIMELINES);
             } else if (node.isPeer()
@@ -135,16 +132,6 @@ final class Aftermath {
 
     private static boolean needsOperator(Node node, Node leader) {
         return !node.server().isStreaming()
-                && (isTwin(node, leader)
-                        || isOverwritten(node, leader)
-                        || node.server().hasFailedRewind());
-    }
-
-    /** A primary went on from a snapshot, and only one of the two has the WAL that it lost. */
-    private static boolean isOverwritten(Node node, Node leader) {
-        Timeline mine = node.server().timeline();
-        Timeline theirs = leader.server().timeline();
-        return theirs.overwrites(WalEnd.of(node.server()))
-                || mine.overwrites(WalEnd.of(leader.server()));
+                && (isTwin(node, leader) || node.server().hasFailedRewind());
     }
 }

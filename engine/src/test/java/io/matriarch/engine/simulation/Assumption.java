@@ -2,8 +2,8 @@ package io.matriarch.engine.simulation;
 
 /**
  * A condition of the world, or a choice of the operator, under which a promise does not hold. These
- * are the only exemptions of {@link LedgerChecks}, {@link SplitBrainCheck} and {@link
- * LostMemberCheck}. Never add a weakness of the product here.
+ * are the only exemptions of the promises. {@code docs/election.md} lists each by its name. Never
+ * add a weakness of the product here.
  */
 enum Assumption {
     /** The operator chose asynchronous replication, and no reachable standby had the commit. */
@@ -38,8 +38,8 @@ enum Assumption {
     FROZEN_MACHINE,
     /** Patroni, not Matriarch, manages the member that is responsible. */
     PATRONI_MEMBER,
-    /** A member stays dead, and the operator's settings let no surviving member lead. */
-    NO_ELIGIBLE_SURVIVOR,
+    /** A member that had never known another one found an empty DCS, as at a first start. */
+    UNKNOWN_MEMBERS,
     /** No reachable member with the published slot of the consumer could take over in time. */
     NO_USABLE_SLOT,
     /** pg_rewind was interrupted, so the operator must reinitialize the member. */

@@ -19,12 +19,12 @@ final class Checks {
     /** After its machine thaws, the guardian needs up to this long to stop PostgreSQL. */
     static final long GUARDIAN_REACTION = Duration.ofMillis(100).toNanos();
 
-    private final WriterChecks writers;
+    private final SplitBrainCheck splitBrain;
     private final LedgerChecks ledger;
     private final Verdicts verdicts;
 
-    private Checks(WriterChecks writers, LedgerChecks ledger, Verdicts verdicts) {
-        this.writers = writers;
+    private Checks(SplitBrainCheck splitBrain, LedgerChecks ledger, Verdicts verdicts) {
+        this.splitBrain = splitBrain;
         this.ledger = ledger;
         this.verdicts = verdicts;
     }
@@ -32,61 +32,46 @@ final class Checks {
     static Checks install(Cluster cluster) {
         Verdicts verdicts = new Verdicts();
         Leases leases = new Leases(cluster.store()::failsafe);
-        Elections elections = new Elections(cluster);
-        LedgerChecks ledger = installOracle(cluster, leases, elections, verdicts);
         cluster.store().onBreach(leases::breach);
         cluster.store().onOlderFailsafe(leases::replaced);
-        WriterChecks writers = new WriterChecks(cluster, leases);
-        ActionChecks actions = new ActionChecks(cluster);
-        LossChecks losses = new LossChecks(cluster);
-        SiteChecks sites = new SiteChecks(cluster, elections, verdicts);
-        // The checks of the store judge an operation by the leases as they were before it.
-        cluster.observe(new StoreChecks(cluster, leases));
-        cluster.observe(leases);
-        cluster.observe(writers);
-        cluster.observe(actions);
-        cluster.observe(losses);
-        cluster.observe(sites);
-        cluster.world().watch(writers);
-        cluster.world().watch(actions);
-        cluster.world().watch(losses);
-        cluster.world().watch(sites);
-        cluster.world().watch(new CrossSiteCheck(cluster));
-        cluster.world().watch(new FailsafeChecks(cluster));
-        GuardianChecks guardians = new GuardianChecks(cluster, leases);
-        cluster.observe(guardians);
-        cluster.world().watch(guardians);
-        cluster.observe(new AgreementChecks(cluster));
-        return new Checks(writers, ledger, verdicts);
-    }
-
-    /** The checks whose only exemptions are named assumptions. */
-    private static LedgerChecks installOracle(
-            Cluster cluster, Leases leases, Elections elections, Verdicts verdicts) {
+        Elections elections = new Elections(cluster);
         UnfencedPrimaries unfenced = new UnfencedPrimaries(cluster, leases, elections);
         cluster.observe(elections);
         cluster.observe(unfenced);
         LedgerChecks ledger = new LedgerChecks(cluster, verdicts, elections, unfenced);
         ledger.install();
-        SplitBrainCheck splitBrain = new SplitBrainCheck(cluster, verdicts, unfenced);
-        cluster.observe(splitBrain);
-        cluster.world().watch(splitBrain);
-        return ledger;
+        SplitBrainCheck splitBrain =
+                new SplitBrainCheck(cluster, verdicts, elections, unfenced, leases);
+        watch(cluster, splitBrain);
+        cluster.observe(new StoreChecks(cluster));
+        cluster.observe(leases);
+        watch(cluster, new WriterChecks(cluster, leases, splitBrain));
+        cluster.observe(new ActionChecks(cluster));
+        watch(cluster, new SiteChecks(cluster));
+        cluster.world().watch(new CrossSiteCheck(cluster));
+        watch(cluster, new GuardianChecks(cluster, leases));
+        cluster.observe(new AgreementChecks(cluster));
+        return new Checks(splitBrain, ledger, verdicts);
+    }
+
+    private static <T extends Observer & World.Watcher> void watch(Cluster cluster, T check) {
+        cluster.observe(check);
+        cluster.world().watch(check);
     }
 
     Verdicts verdicts() {
         return verdicts;
     }
 
-    /** Ends what is still being measured. */
+    /** Judges the last primary. */
     void finish() {
-        writers.finish();
+
         ledger.finish();
     }
 
     /** Time in which two nodes took writes because a frozen or dead daemon could not act. */
     long helplessOverlapNanos() {
-        return writers.helplessOverlapNanos();
+        return splitBrain.helplessOverlapNanos();
     }
 
     static boolean helpless(Node node) {

@@ -1,6 +1,5 @@
 package io.matriarch.engine.simulation;
 
-import io.matriarch.engine.decide.rules.Effect;
 import io.matriarch.engine.model.Tags;
 import io.matriarch.engine.port.PeerPort;
 import io.matriarch.engine.port.PoolerPort;
@@ -210,8 +209,13 @@ final class Cluster implements Observer {
     }
 
     @Override
-    public void effect(Node node, Effect effect) {
-        observers.forEach(o -> o.effect(node, effect));
+    public void discardsWal(Node node, Server source) {
+        observers.forEach(o -> o.discardsWal(node, source));
+    }
+
+    @Override
+    public void losesMachine(Node node) {
+        observers.forEach(o -> o.losesMachine(node));
     }
 
     @Override

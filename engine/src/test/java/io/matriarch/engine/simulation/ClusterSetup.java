@@ -15,6 +15,7 @@ import java.util.Optional;
  * @param writeRate bytes of WAL per second that clients write
  * @param clockDrift whether the clocks of the daemons run up to 1 % off
  * @param walArchive whether the members archive their WAL and have a restore_command
+ * @param ctlMembers whether each member has the addresses of the others in {@code ctl.members}
  * @param noise the seed of all latencies and durations
  */
 record ClusterSetup(
@@ -23,6 +24,7 @@ record ClusterSetup(
         long writeRate,
         boolean clockDrift,
         boolean walArchive,
+        boolean ctlMembers,
         long noise,
         List<Member> members) {
     static final long USUAL_WRITE_RATE = 40_000;
@@ -79,6 +81,9 @@ record ClusterSetup(
             }
             cluster.world().after(member.start(), node::startDaemon);
         }
+        if (ctlMembers) {
+            cluster.nodes().forEach(Node::configureMembers);
+        }
     }
 
     List<String> lines() {
@@ -95,6 +100,9 @@ record ClusterSetup(
         lines.add("clock-drift " + (clockDrift ? "on" : "off"));
         if (walArchive) {
             lines.add("wal-archive on");
+        }
+        if (ctlMembers) {
+            lines.add("ctl-members on");
         }
         lines.add("noise " + noise);
         members.forEach(member -> lines.add(member.toString()));

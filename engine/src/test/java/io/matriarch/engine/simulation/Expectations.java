@@ -27,6 +27,13 @@ final class Expectations {
         within(limit, node.name() + " did not become the primary", () -> isWritable(node));
     }
 
+    void readOnly(Node node, Duration limit) {
+        within(
+                limit,
+                node.name() + " did not stop accepting writes",
+                () -> !node.server().takesWrites());
+    }
+
     void commit(Duration limit) {
         Map<Node, Long> first = new HashMap<>();
         Predicate<Node> advanced =
@@ -45,7 +52,7 @@ final class Expectations {
         writableAt = world.nanos();
         pollUntil(
                 () -> {
-                    if (cluster.nodes().stream().anyMatch(this::isWritable)) {
+                    if (cluster.fleet().writers() > 0) {
                         writableAt = world.nanos();
                     }
                     if (downtimeLimit.filter(most -> hasPassed(most, writableAt)).isPresent()) {

@@ -90,6 +90,13 @@ final class FaultGenerator {
         withPrimary(primary -> injectBetween(5_000, 60_000, "power-off", primary));
     }
 
+    /** At most one machine in a seed is lost. */
+    void lose(Node node) {
+        if (cluster.nodes().stream().noneMatch(Node::isLost)) {
+            inject("lose-machine", node);
+        }
+    }
+
     void withPrimary(Consumer<Node> choice) {
         cluster.servingPrimary().ifPresent(choice);
     }

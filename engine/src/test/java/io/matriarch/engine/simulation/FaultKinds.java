@@ -74,6 +74,12 @@ final class FaultKinds {
                 of("restore-dcs-keys BACKUP", c -> c.faults().restoreDcsKeys(c.argument())),
                 of("restore-dcs BACKUP", c -> c.faults().restoreDcs(c.argument())),
                 of("delete-leader-key", c -> c.dcs().deleteLeaderKey()),
+                of("overwrite-leader-key", c -> c.dcs().replaceLeader("elsewhere"))
+                        .endedBy(c -> c.dcs().loseLeader()),
+                onNode(
+                        "use-empty-dcs",
+                        node -> node.useEmptyDcs(true),
+                        node -> node.useEmptyDcs(false)),
                 of("delete-cluster-keys", c -> c.dcs().wipe()),
                 of("replace-dcs-with-empty", c -> c.dcs().replaceWithEmpty()),
                 of("corrupt-initialize-key", c -> c.dcs().put(EntryKind.INITIALIZE, "oops")));
@@ -84,6 +90,7 @@ final class FaultKinds {
                 of("crash-postgres MEMBER", c -> c.server().crash()),
                 flag("fail-start", (tempo, on) -> tempo.failsToStart = on),
                 flag("fail-pre-promote", (tempo, on) -> tempo.prePromoteFails = on),
+                flag("throttle-replication", (tempo, on) -> tempo.throttled = on),
                 flag("slow-queries", (tempo, on) -> tempo.slowQueries = on),
                 slowness("slow-start", (tempo, on) -> tempo.slowStart = on),
                 slowness("slow-stop", (tempo, on) -> tempo.slowStop = on),
@@ -140,6 +147,8 @@ final class FaultKinds {
                 of("take-snapshot MEMBER", c -> c.faults().takeSnapshot(c.node())),
                 of("start-snapshot-elsewhere MEMBER", c -> c.faults().startCopy(c.node()))
                         .endedBy(c -> c.faults().stopCopies()),
+                of("start-standby-copy MEMBER", c -> c.cluster().fleet().startCopyOf(c.server()))
+                        .endedBy(c -> c.cluster().fleet().stopCopyOf(c.server())),
                 of("restore-snapshot MEMBER", c -> c.faults().restoreSnapshot(c.node()))
                         .endedBy(c -> c.node().startDaemon()));
     }
@@ -149,6 +158,9 @@ final class FaultKinds {
                 of(
                         "expect-primary MEMBER SECONDS",
                         c -> c.expectations().primary(c.node(), c.seconds())),
+                of(
+                        "expect-read-only MEMBER SECONDS",
+                        c -> c.expectations().readOnly(c.node(), c.seconds())),
                 of("expect-commit SECONDS", c -> c.expectations().commit(c.seconds())),
                 of("expect-downtime-below SECONDS", c -> c.expectations().downtime(c.seconds()))
                         .endedBy(c -> c.expectations().endDowntimeLimit()),

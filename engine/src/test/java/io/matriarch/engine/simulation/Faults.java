@@ -143,6 +143,7 @@ final class Faults {
         tempo.prePromoteFails = false;
         tempo.laggingReplication = false;
         tempo.mute = false;
+        tempo.throttled = false;
         tempo.stuck = false;
     }
 
@@ -282,6 +283,8 @@ final class Faults {
         pause(false);
         for (Node node : cluster.nodes()) {
             heal(node.server().tempo());
+            cluster.fleet().stopCopyOf(node.server());
+            node.useEmptyDcs(false);
             node.server().commits().stallCheckpointer(false);
             node.server().slot().stall(false);
             repairDcsLink(node);

@@ -17,6 +17,8 @@ final class Fleet {
     /** How often replication is looked at while nothing happens. */
     private static final Duration TICK = Duration.ofMillis(500);
 
+    private static final String COPY = "copy of ";
+
     private final Map<String, Server> servers = new LinkedHashMap<>();
     private Optional<Server> elsewhere = Optional.empty();
     private Runnable afterSettling = () -> {};
@@ -57,6 +59,20 @@ final class Fleet {
 
     Optional<Server> elsewhere() {
         return elsewhere;
+    }
+
+    /** A copy of the standby runs without a daemon, and takes its name and its slot. */
+    void startCopyOf(Server standby) {
+        Server copy = new Server(world, standby.name(), this);
+        copy.copyFrom(standby);
+        copy.configure(true, standby.upstream());
+        copy.launch(() -> standby.tempo().slotTaken = true);
+        servers.put(COPY + standby.name(), copy);
+    }
+
+    void stopCopyOf(Server standby) {
+        Optional.ofNullable(servers.remove(COPY + standby.name())).ifPresent(Server::crash);
+        standby.tempo().slotTaken = false;
     }
 
     Optional<Server> find(String name) {

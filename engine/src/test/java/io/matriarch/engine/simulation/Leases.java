@@ -140,7 +140,7 @@ final class Leases implements Observer {
     }
 
     /** Until then the store has promised the lease to this member, whether it knows or not. */
-    long promisedUntil(Node node) {
+    private long promisedUntil(Node node) {
         return promised.getOrDefault(node.name(), NEVER);
     }
 }

@@ -34,10 +34,9 @@ final class ModelPeers implements PeerPort {
 
     @Override
     public void probe(Member member, Duration budget, Consumer<Optional<PeerStatus>> to) {
-        node.observer()
-                .effect(node, new Observer.Effect(Observer.Effect.Kind.PROBE, member.name()));
         Optional<Node> peer =
                 cluster.find(member.name())
+                        .or(() -> member.apiUrl().flatMap(this::at))
                         .filter(p -> member.apiUrl().filter(p.server()::listensAt).isPresent());
         RandomStream latency = node.noise("REST probe");
         long there = latency.millis(1, 15);
@@ -57,13 +56,17 @@ final class ModelPeers implements PeerPort {
             String apiUrl, FailsafeQuestion question, Duration budget, Consumer<Word> to) {
         AtomicBoolean told = new AtomicBoolean();
         lane.after(budget, () -> tell(told, Word.NONE, to));
-        Optional<Node> peer = cluster.fleet().at(apiUrl).map(Server::name).flatMap(cluster::find);
+        Optional<Node> peer = at(apiUrl);
         if (peer.filter(p -> cluster.network().passes(node.name(), p.name())).isPresent()) {
             RandomStream latency = node.noise("failsafe request");
             long there =
                     latency.chance(0.02) ? node.hiccup(latency, 20, 4_000) : latency.millis(1, 15);
             world.after(there, () -> hear(peer.get(), question, word -> tell(told, word, to)));
         }
+    }
+
+    private Optional<Node> at(String apiUrl) {
+        return cluster.fleet().at(apiUrl).map(Server::name).flatMap(cluster::find);
     }
 
     private static void tell(AtomicBoolean told, Word word, Consumer<Word> to) {

@@ -371,14 +371,6 @@ final class ModelPostgres implements PostgresPort {
     @Override
     public Running start(PostgresAction action, ActionListener to) {
         node.observer().starts(node, action, running.isPresent());
-        node.observer()
-                .effect(
-                        node,
-                        new Observer.Effect(
-                                action instanceof PostgresAction.Stop
-                                        ? Observer.Effect.Kind.STOP
-                                        : Observer.Effect.Kind.ACTION,
-                                action.title()));
         world.trace(node.name(), "action: " + action.title());
         if (action.clonesData()) {
             renewId();
@@ -403,8 +395,6 @@ final class ModelPostgres implements PostgresPort {
 
     @Override
     public void fence(StopMode mode, Duration budget, Runnable done) {
-        node.observer()
-                .effect(node, new Observer.Effect(Observer.Effect.Kind.FENCE, mode.toString()));
         world.trace(node.name(), "fence " + mode + " within " + budget.toMillis() + " ms");
         running.ifPresent(ActionRun::abort);
         stopping();
@@ -440,8 +430,6 @@ final class ModelPostgres implements PostgresPort {
 
     @Override
     public void checkpoint(Consumer<Boolean> done) {
-        node.observer()
-                .effect(node, new Observer.Effect(Observer.Effect.Kind.CHECKPOINT, "CHECKPOINT"));
         long nanos = node.noise("checkpoint").millis(50, 2_000);
         server.commits().beginCheckpoint(nanos);
         lane.timer(

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /** A machine: a server, a daemon that may die and come back, and cables that may be cut. */
@@ -41,15 +42,18 @@ final class Node {
     private boolean peer;
 
     private long sawPauseAt = NEVER;
-    private long toldPauseAt = NEVER;
+
     private String lastMessage = "";
     private int lastRule;
     private long reconnectedAt = NEVER;
     private long orderedAt = NEVER;
     private long ledAt = NEVER;
+    private long servedAt = NEVER;
     private long lostDiskAt = NEVER;
-    private boolean ledInPauseWhileLost;
-    private boolean reinitializeOrdered;
+
+    private long reinitializeOrderedAt = NEVER;
+    private Map<String, String> configuredMembers = Map.of();
+    private Optional<StoreService> otherDcs = Optional.empty();
 
     /** One run of the daemon. */
     private record Life(
@@ -86,7 +90,7 @@ final class Node {
                 false,
                 fleet().baseBackup().isPresent() && !peer,
                 unkept,
-                Map.of(),
+                configuredMembers,
                 placement);
     }
 
@@ -99,6 +103,34 @@ final class Node {
     void placeIn(String site) {
         placement = Placement.in(site);
         reload();
+    }
+
+    /** Sets {@code ctl.members} to the present addresses of the other members. */
+    void configureMembers() {
+        configuredMembers = new TreeMap<>();
+        cluster.nodes().stream()
+                .filter(other -> other != this)
+                .forEach(
+                        other ->
+                                configuredMembers.put(
+                                        other.name + " (ctl.members)", other.options.apiUrl()));
+        reload();
+    }
+
+    /** The operator removes the tag {@code nofailover}. */
+    void allowFailover() {
+        reload(options.tags().allowingFailover(), options.unkept());
+    }
+
+    /** Restarts the daemon on an empty DCS of its own, or on that of the cluster again. */
+    void useEmptyDcs(boolean empty) {
+        if (empty || otherDcs.isPresent()) {
+            killDaemon();
+            server.crash();
+            otherDcs =
+                    Optional.of(new StoreService(world, StoreService.SCOPE)).filter(any -> empty);
+            startDaemon();
+        }
     }
 
     Optional<String> site() {
@@ -223,12 +255,18 @@ final class Node {
         }
         leaving = false;
         bootedAt = world.nanos();
-        toldPauseAt = NEVER;
+
         met.clear();
         world.trace(name, "daemon starts");
         double rate = cluster.isDrifting() ? noise("clock").fraction(0.99, 1.01) : 1.0;
         DaemonLane lane = new DaemonLane(world, name, rate, noise("clock").millis(0, 1_000_000));
-        StoreClient store = new StoreClient(world, cluster.store(), this, lane);
+        StoreClient store =
+                new StoreClient(
+                        world,
+                        otherDcs.orElse(cluster.store()),
+                        otherDcs.isPresent() ? new Observer() {} : cluster,
+                        this,
+                        lane);
         ModelPostgres postgres = new ModelPostgres(world, this, lane);
         StorePort storePort = cluster.wrap(this, store);
         PostgresPort postgresPort = cluster.wrap(this, postgres);
@@ -274,12 +312,6 @@ final class Node {
     private void lookAt(ManagedMember member) {
         if (member.seesPause()) {
             sawPauseAt = world.nanos();
-            if (member.control()
-                    .flatMap(c -> c.report().view())
-                    .filter(view -> !view.isUnlocked())
-                    .isPresent()) {
-                toldPauseAt = world.nanos();
-            }
         }
         member.control().ifPresent(this::traceMessage);
     }
@@ -364,6 +396,7 @@ final class Node {
     /** The machine loses power, and nothing starts on it until {@link #repairMachine}. */
     void loseMachine() {
         world.trace(name, "machine lost");
+        cluster.losesMachine(this);
         server.machine().setOff(true);
         killDaemon();
         server.crash();
@@ -442,20 +475,18 @@ final class Node {
     /** The leader key names it. */
     void leads() {
         ledAt = world.nanos();
-        ledInPauseWhileLost = isLost() && (ledInPauseWhileLost || cluster.store().pausedWithin(0));
+        servedAt = server.phase() == Server.Phase.PRIMARY ? ledAt : servedAt;
     }
 
-    /** The leader key has named it in maintenance mode, after its machine was lost. */
-    boolean ledInPauseWhileLost() {
-        return ledInPauseWhileLost;
+    /** It has held the lease, and no other member has served as the primary since. */
+    boolean isLastLeader() {
+        return ledAt != NEVER
+                && cluster.nodes().stream().allMatch(other -> other.servedAt <= ledAt);
     }
 
-    boolean hasLed() {
-        return ledAt != NEVER;
-    }
-
-    long ledAt() {
-        return ledAt;
+    boolean isLastPrimary() {
+        return servedAt != NEVER
+                && cluster.nodes().stream().allMatch(other -> other.servedAt <= servedAt);
     }
 
     /** An operator asked something of this node. */
@@ -465,11 +496,11 @@ final class Node {
 
     void reinitializeOrdered() {
         ordered();
-        reinitializeOrdered = true;
+        reinitializeOrderedAt = world.nanos();
     }
 
     boolean isReinitializeOrdered() {
-        return reinitializeOrdered;
+        return reinitializeOrderedAt != NEVER;
     }
 
     boolean orderedWithin(long nanos) {
@@ -481,7 +512,7 @@ final class Node {
         killDaemon();
         server().crash();
         server().wipe();
-        lostDiskAt = world.nanos();
+        dataReplaced();
     }
 
     /** The machine loses power, and its disk is replaced by a snapshot. */
@@ -490,21 +521,28 @@ final class Node {
         server.crash();
         observer().restoresSnapshot(this, snapshot.wal());
         server.restoreSnapshot(snapshot);
-        lostDiskAt = world.nanos();
+        dataReplaced();
     }
 
     boolean lostDiskSince(long nanos) {
         return lostDiskAt >= nanos;
     }
 
+    /** A fault or the operator has replaced its data since then. */
+    boolean wasReplacedSince(long nanos) {
+        return Math.max(lostDiskAt, reinitializeOrderedAt) >= nanos;
+    }
+
+    private void dataReplaced() {
+        lostDiskAt = world.nanos();
+        if (isLastLeader()) {
+            world.setBack();
+        }
+    }
+
     /** Its own picture says that the cluster is in maintenance mode. */
     boolean seesPause() {
         return life.filter(l -> !l.lane().isDead()).filter(l -> l.member().seesPause()).isPresent();
-    }
-
-    /** The same by the word of the store, not of an earlier process. */
-    boolean readPause() {
-        return seesPause() && control().map(c -> c.report().lastView().isPresent()).orElse(true);
     }
 
     /** It has seen the end of maintenance mode, and its member key says that it is fenced. */
@@ -513,20 +551,6 @@ final class Node {
                 && Optional.ofNullable(cluster.store().snapshot().members().get(name))
                         .filter(key -> !key.text().contains("\"pause\""))
                         .isPresent();
-    }
-
-    /** Its record denies maintenance mode: others will take its lease when that ends. */
-    boolean hidesPause() {
-        return control()
-                .flatMap(c -> c.report().lastView())
-                .map(view -> view.members().get(name))
-                .filter(record -> !record.pause())
-                .isPresent();
-    }
-
-    /** This process has seen since then who leads in maintenance mode. */
-    boolean sawPauseSince(long nanos) {
-        return toldPauseAt >= nanos;
     }
 
     /** It may not have heard yet that maintenance mode is over, or only just. */

@@ -16,9 +16,6 @@ interface Observer {
     /** The member tells its guardian that writes may go on until this true instant. */
     default void feeds(Node node, long until) {}
 
-    /** The member does something that is not mere looking. */
-    default void effect(Node node, Effect effect) {}
-
     /**
      * The member starts an action.
      *
@@ -32,18 +29,12 @@ interface Observer {
     /** The data directory is about to be removed on behalf of this action. */
     default void wipes(Node node, PostgresAction action) {}
 
+    /** The daemon is about to replace the member's WAL with that of this server, by itself. */
+    default void discardsWal(Node node, Server source) {}
+
+    /** The machine is about to be lost. */
+    default void losesMachine(Node node) {}
+
     /** The data directory is about to be replaced by a snapshot that has this WAL. */
     default void restoresSnapshot(Node node, WalEnd snapshot) {}
-
-    /** What a member does. */
-    record Effect(Kind kind, String text) {
-        enum Kind {
-            FENCE,
-            STOP,
-            ACTION,
-            CHECKPOINT,
-            STORE,
-            PROBE
-        }
-    }
 }

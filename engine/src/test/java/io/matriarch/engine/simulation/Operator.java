@@ -1,116 +1,118 @@
 package io.matriarch.engine.simulation;
 
 import io.matriarch.spi.EntryKind;
+import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
-/** What the manual tells an operator to do if a cluster has no leader after all faults ended. */
+/** Reads the logs of a cluster without a primary, and runs the remedy that a member prints. */
 final class Operator {
+    /** A member that retries an action prints other lines in between. */
+    private static final Duration READING = Duration.ofSeconds(5);
+
+    /** A failed promotion, or a first remedy, can make another remedy necessary. */
+    private static final int ATTEMPTS = 3;
+
+    private static final String FAILOVER = "matriarchctl failover sim --candidate ";
+    private static final String STOP_OTHER_CLUSTER = "stop PostgreSQL in the demoted cluster";
+    private static final String REMOVE_TAG = "remove the tag";
+
     private final Cluster cluster;
     private final Verdicts verdicts;
-    private final Survivors survivors;
 
-    Operator(Cluster cluster, Verdicts verdicts, Survivors survivors) {
-        this.survivors = survivors;
+    Operator(Cluster cluster, Verdicts verdicts) {
         this.cluster = cluster;
         this.verdicts = verdicts;
     }
 
-    /** Disk failures have left no member that could lead. */
+    /** Returns whether there is a primary in the end. Each remedy gets this long to work. */
+    boolean restoreService(Duration limit) {
+        for (int i = 0; i < ATTEMPTS && (runPrintedRemedy() || helpPatroni()); i++) {
+            if (cluster.world().runUntil(() -> cluster.servingPrimary().isPresent(), limit)) {
+                return true;
+            }
+        }
+        return cluster.servingPrimary().isPresent();
+    }
+
+    /** Whether no running member has the cluster's data, so that only a backup helps. */
     boolean needsBackup() {
-        boolean needed = manualCandidate().isEmpty() && hasLostALeadersDisk();
+        boolean needed = byWal().isEmpty();
         if (needed) {
-            verdicts.assumed(Assumption.NO_ELIGIBLE_SURVIVOR);
+            verdicts.neededOperator(OperatorCause.NO_DATA);
         }
         return needed;
     }
 
-    /**
-     * Patroni waits for ever for a member that has more WAL and is not in the failsafe key. If the
-     * best listed member runs Patroni, the operator has to name the other one.
-     */
-    boolean helpPatroni() {
-        List<Node> ranked =
-                cluster.nodes().stream()
-                        .filter(n -> n.server().isUp() && !n.options().tags().nofailover())
-                        .sorted(
-                                Comparator.comparingLong((Node n) -> -n.server().position())
-                                        .thenComparing(Node::isPeer))
-                        .toList();
+    /** The members that have the cluster's data, the most advanced one first. */
+    private List<Node> byWal() {
+        return cluster.nodes().stream()
+                .filter(n -> !n.isLost() && n.server().hasData() && !cluster.isForeign(n))
+                .sorted(
+                        Comparator.comparingLong((Node n) -> -n.server().position())
+                                .thenComparing(Node::isPeer))
+                .toList();
+    }
+
+    private boolean runPrintedRemedy() {
+        Map<Node, String> printed = readLogs();
+        for (String remedy : List.of(STOP_OTHER_CLUSTER, FAILOVER, REMOVE_TAG)) {
+            Predicate<Node> prints = node -> printed.getOrDefault(node, "").contains(remedy);
+            Optional<Node> member = byWal().stream().filter(prints).findFirst();
+            if (member.isPresent()) {
+                verdicts.neededOperator(OperatorCause.of(printed.get(member.get())).orElseThrow());
+                run(remedy, member.get());
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** The last line of each member that has a cause which the manual lists. */
+    private Map<Node, String> readLogs() {
+        Map<Node, String> lines = new HashMap<>();
+        cluster.world()
+                .runUntil(
+                        () -> {
+                            for (Node node : cluster.nodes()) {
+                                node.control()
+                                        .map(control -> control.report().message())
+                                        .filter(line -> OperatorCause.of(line).isPresent())
+                                        .ifPresent(line -> lines.put(node, line));
+                            }
+                            return false;
+                        },
+                        READING);
+        return cluster.servingPrimary().isPresent() ? Map.of() : lines;
+    }
+
+    private void run(String remedy, Node member) {
+        cluster.world().trace("##", "the operator follows " + member.name() + ": " + remedy);
+        switch (remedy) {
+            case STOP_OTHER_CLUSTER -> cluster.fleet().elsewhere().orElseThrow().crash();
+            case REMOVE_TAG -> member.allowFailover();
+            default ->
+                    cluster.store()
+                            .put(EntryKind.FAILOVER, "{\"member\":\"" + member.name() + "\"}");
+        }
+    }
+
+    /** Patroni prints no remedy, and waits forever for a member that cannot lead. */
+    private boolean helpPatroni() {
+        Optional<Node> candidate =
+                byWal().stream().filter(node -> !node.options().tags().nofailover()).findFirst();
         boolean waits =
-                ranked.stream()
-                        .filter(n -> cluster.voters().contains(n.name()))
-                        .findFirst()
-                        .filter(
-                                n ->
-                                        n.isPeer()
-                                                && n.server().position()
-                                                        < ranked.get(0).server().position())
-                        .isPresent();
+                cluster.servingPrimary().isEmpty()
+                        && cluster.store().holder().isEmpty()
+                        && byWal().stream().anyMatch(Node::isPeer);
         if (waits) {
-            cluster.store()
-                    .put(EntryKind.FAILOVER, "{\"member\":\"" + ranked.get(0).name() + "\"}");
+            verdicts.neededOperator(OperatorCause.PATRONI_WAITS);
+            run(FAILOVER, candidate.orElseThrow());
         }
         return waits;
-    }
-
-    /**
-     * The operator names the member with the most WAL, if an assumption says why that is needed.
-     */
-    boolean failOverManually(boolean moved) {
-        Optional<Assumption> reason = reasonForManualFailover(moved);
-        Optional<Node> candidate = manualCandidate().filter(any -> reason.isPresent());
-        candidate.ifPresent(
-                node -> {
-                    verdicts.assumed(reason.orElseThrow());
-                    cluster.world().trace("##", "operator fails over to " + node.name());
-                    cluster.store().put(EntryKind.FAILOVER, "{\"member\":\"" + node.name() + "\"}");
-                });
-        return candidate.isPresent();
-    }
-
-    private Optional<Assumption> reasonForManualFailover(boolean moved) {
-        if (hasLostALeadersDisk() && !survivors.hasEligibleMember()) {
-            return Optional.of(Assumption.NO_ELIGIBLE_SURVIVOR);
-        }
-        if (moved && cluster.store().isSyncOutdated()) {
-            return Optional.of(Assumption.STANDBY_CLUSTER);
-        }
-        // A promotion that could not know of an earlier one has left commits on two branches.
-        return Optional.of(Assumption.UNDETECTABLE_DCS_ROLLBACK)
-                .filter(
-                        used ->
-                                verdicts.assumptions().containsKey(used)
-                                        || cluster.store().rolledBackAt() > 0
-                                                && hasRivalBranches());
-    }
-
-    private boolean hasRivalBranches() {
-        List<Timeline> led =
-                cluster.nodes().stream()
-                        .filter(
-                                node ->
-                                        node.hasLed()
-                                                && node.server().hasData()
-                                                && !cluster.isForeign(node))
-                        .map(node -> node.server().timeline())
-                        .toList();
-        return led.stream()
-                .anyMatch(
-                        a -> led.stream().anyMatch(b -> !a.descendsFrom(b) && !b.descendsFrom(a)));
-    }
-
-    private boolean hasLostALeadersDisk() {
-        return cluster.nodes().stream()
-                .filter(Node::hasLed)
-                .anyMatch(node -> !node.server().hasData() || node.server().isSetBack());
-    }
-
-    private Optional<Node> manualCandidate() {
-        return cluster.nodes().stream()
-                .filter(node -> node.server().hasData() && !cluster.isForeign(node))
-                .filter(node -> !node.options().tags().nofailover())
-                .max(Comparator.comparingLong(node -> node.server().position()));
     }
 }

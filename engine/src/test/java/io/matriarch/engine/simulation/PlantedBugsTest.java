@@ -22,6 +22,8 @@ import org.junit.jupiter.api.Test;
 class PlantedBugsTest {
     private final Script script = new Script(3, "a", "b", "c");
 
+    private final Expectations expect = new Expectations(script.cluster());
+
     private void assertCaught(String invariant) {
         assertThat(script.world().violation().map(Violation::invariant)).contains(invariant);
     }
@@ -45,26 +47,28 @@ class PlantedBugsTest {
     }
 
     @Test
-    void i1TwoPrimaries() {
+    void s6TwoPrimaries() {
         script.makePrimary("a");
-        // A fresh primary needs no lease yet, so that only the count of writers can notice it.
         script.server("b").initialize("7300000000000000009");
+        script.server("b").bootstrapped();
         script.server("b").launch(() -> {});
         script.pass(4);
-        script.server("b").crash();
-        script.pass(1);
-
-        assertCaught("I1");
-        assertThat(script.world().violation().orElseThrow().detail())
-                .startsWith("a and b both took writes for ");
+        assertCaught("S6");
     }
 
     @Test
-    void l1TheStoreHandsOutTwoLeases() {
-        script.acquire("a");
+    void s6TheDcsGrantsTwoLeases() {
+        script.makePrimary("a");
+        script.makeStandby("b", "a");
         script.cluster().store().loseLeader();
-        script.acquire("b");
-        assertCaught("L1");
+        promote("b");
+        assertCaught("S6");
+    }
+
+    private void promote(String name) {
+        script.acquire(name);
+        script.act(name, new PostgresAction.Promote(0));
+        script.pass(1);
     }
 
     @Test
@@ -95,21 +99,22 @@ class PlantedBugsTest {
     }
 
     @Test
-    void i4SomethingElseBeforeTheStop() {
+    void p10SomethingElseAfterARefusedRenewal() {
         loseLeaseWhilePrimary();
         script.postgres("a").checkpoint(done -> {});
-        assertCaught("I4");
+        script.pass(3);
+        assertCaught("P10");
     }
 
     @Test
-    void i4NoStopAtAll() {
+    void p10NoStopAfterARefusedRenewal() {
         loseLeaseWhilePrimary();
         script.pass(3);
-        assertCaught("I4");
+        assertCaught("P10");
     }
 
     @Test
-    void i4AStopIsRight() {
+    void aStopAfterARefusedRenewalIsRight() {
         loseLeaseWhilePrimary();
         script.postgres("a").fence(StopMode.IMMEDIATE, Duration.ofSeconds(1), () -> {});
         script.pass(3);
@@ -122,6 +127,7 @@ class PlantedBugsTest {
         script.pass(5);
         script.cluster().store().replaceLeader("elsewhere");
         script.renew("a");
+        expect.readOnly(script.node("a"), Duration.ofSeconds(1));
     }
 
     @Test
@@ -242,14 +248,13 @@ class PlantedBugsTest {
     }
 
     @Test
-    void i10MemberThatTheFailsafeKeyLacksTakesTheLease() {
+    void s6AMemberThatTheFailsafeKeyLacksTakesOver() {
         script.makePrimary("a");
         script.makeStandby("b", "a");
         script.cluster().store().put(EntryKind.FAILSAFE, "{\"a\":\"http://a:8008\"}");
-        script.act("a", stop());
         script.pass(31);
-        script.acquire("b");
-        assertCaught("I10");
+        promote("b");
+        assertCaught("S6");
     }
 
     @Test
@@ -280,30 +285,25 @@ class PlantedBugsTest {
     }
 
     @Test
-    void i14ActingInPause() {
+    void p10AStopInMaintenanceMode() {
         script.makePrimary("a");
         script.setPause(true);
+        expect.downtime(Duration.ofSeconds(1));
         script.pass(5);
         script.act("a", stop());
-        assertCaught("I14");
+        script.pass(2);
+        assertCaught("P10");
     }
 
     @Test
-    void i14FencingInPause() {
+    void p10FencingInMaintenanceMode() {
         script.makePrimary("a");
         script.setPause(true);
+        expect.downtime(Duration.ofSeconds(1));
         script.pass(5);
         script.postgres("a").fence(StopMode.FAST, Duration.ofSeconds(1), () -> {});
-        assertCaught("I14");
-    }
-
-    @Test
-    void i14AnOrderInPauseIsRight() {
-        script.makePrimary("a");
-        script.setPause(true);
-        script.node("a").ordered();
-        script.act("a", new PostgresAction.Restart(Duration.ofSeconds(20)));
-        assertFine();
+        script.pass(2);
+        assertCaught("P10");
     }
 
     @Test
@@ -330,7 +330,7 @@ class PlantedBugsTest {
     }
 
     @Test
-    void i18StalePrimaryTakesTheLease() {
+    void p10AStalePrimaryTakesTheLease() {
         script.makePrimary("a");
         script.makeStandby("b", "a");
         writeHistory("b", "[[1,16777336,\"x\"],[2,16777400,\"y\"]]");
@@ -339,7 +339,9 @@ class PlantedBugsTest {
         script.pass(32);
         script.node("a").startDaemon();
         script.acquire("a");
-        assertCaught("I18");
+        expect.readOnly(script.node("a"), Duration.ofSeconds(3));
+        script.pass(4);
+        assertCaught("P10");
     }
 
     @Test
@@ -411,7 +413,7 @@ class PlantedBugsTest {
 
     /** Writes end under a valid lease, while everybody answers. */
     @Test
-    void f1NobodyGoesOnThoughAllAnswer() {
+    void p10ThePrimaryStopsInFailsafeModeAlthoughAllRespond() {
         script.makePrimary("a");
         script.makeStandby("b", "a");
         script.makeStandby("c", "a");
@@ -427,10 +429,11 @@ class PlantedBugsTest {
             script.renew("a");
         }
         store.set(StoreService.State.STOPPED);
+        expect.downtime(Duration.ofSeconds(1));
         script.pass(5);
         script.act("a", stop());
-        script.pass(1);
-        assertCaught("F1");
+        script.pass(2);
+        assertCaught("P10");
     }
 
     @Test
@@ -452,7 +455,7 @@ class PlantedBugsTest {
     void aFenceThatDoesNothingIsFound() {
         // The guardian ends most of what such a daemon leaves; one that still reaches the store is
         // late. In a new cluster a primary that does not end keeps others from founding it.
-        assertFoundBehindTheShell(Meddling.withoutFence(), "I3", "R1", "P5");
+        assertFoundBehindTheShell(Meddling.withoutFence(), "I3", "S6", "P5");
     }
 
     @Test
@@ -464,7 +467,8 @@ class PlantedBugsTest {
                                         ? new PostgresAction.Promote(0)
                                         : action),
                 "I2",
-                "I3");
+                "I3",
+                "S6");
     }
 
     @Test
@@ -475,7 +479,6 @@ class PlantedBugsTest {
                                 action instanceof PostgresAction.StartStandby start
                                         ? new PostgresAction.StartPrimary(start.timeout())
                                         : action),
-                "I1",
                 "I3",
                 "S6");
     }
@@ -511,7 +514,7 @@ class PlantedBugsTest {
 
     @Test
     void aLeaderThatTakesSilenceForAgreementIsFound() {
-        assertFoundBehindTheShell(true, Meddling.agreeing(), "I1", "I3", "I16");
+        assertFoundBehindTheShell(true, Meddling.agreeing(), "S6", "I3", "I16");
     }
 
     private static void assertFoundBehindTheShell(Cluster.Wrapping bug, String... invariants) {

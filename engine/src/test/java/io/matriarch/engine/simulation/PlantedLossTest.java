@@ -6,11 +6,11 @@ import io.matriarch.engine.model.StandbyNames;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.StopMode;
 import io.matriarch.spi.EntryKind;
-import io.matriarch.spi.Guard;
 import io.matriarch.spi.LeaderUpdate;
 import io.matriarch.spi.Lease;
 import io.matriarch.spi.MemberEntry;
 import io.matriarch.spi.Value;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -169,23 +169,22 @@ class PlantedLossTest {
     }
 
     @Test
-    void r1AnIsolatedPrimaryKeepsWriting() {
+    void p10AnIsolatedPrimaryKeepsWriting() {
         start();
         publish("b");
         new Faults(script.cluster(), Timing.COMMON.get(0)).cutOff(script.node("a"));
+        new Expectations(script.cluster()).readOnly(script.node("a"), Duration.ofSeconds(20));
         script.pass(28);
-
-        assertCaught("R1");
+        assertCaught("P10");
     }
 
     @Test
-    void r2AStandbyWithLessWalTakesTheLease() {
+    void s4AStandbyWithLessWalTakesOverInFailsafeMode() {
         start();
         dcs.put(EntryKind.FAILSAFE, "{\"a\":\"\",\"b\":\"\",\"c\":\"\"}");
         losePrimaryWhileCIsBehind();
-        script.acquire("c");
-
-        assertCaught("R2");
+        promote("c");
+        assertCaught("S4");
     }
 
     @Test
@@ -209,22 +208,45 @@ class PlantedLossTest {
     }
 
     @Test
-    void r4AMemberBootstrapsBesideARunningCluster() {
+    void s5AMemberThatKnowsOthersBootstraps() {
         start();
+        script.node("c").configureMembers();
+        bootstrapBesideTheCluster();
+        assertCaught("S5");
+    }
+
+    @Test
+    void s5ExemptsAMemberThatKnowsNoOther() {
+        start();
+        bootstrapBesideTheCluster();
+        assertOnlyAssumed(Assumption.UNKNOWN_MEMBERS);
+    }
+
+    private void bootstrapBesideTheCluster() {
+        script.node("a").loseMachine();
         script.node("c").loseDisk();
         script.node("c").startDaemon();
-        dcs.delete(EntryKind.INITIALIZE);
-        script.ask(
-                "c",
-                (client, deadline) ->
-                        client.write(
-                                EntryKind.INITIALIZE,
-                                Optional.of(Value.of("")),
-                                Guard.absent(),
-                                deadline));
-        script.begin("c", new PostgresAction.Bootstrap());
+        dcs.replaceWithEmpty();
+        script.makePrimary("c");
+        script.pass(1);
+    }
 
-        assertCaught("R4");
+    @Test
+    void s8TheLastCopyIsRewoundFromAStalePrimary() {
+        startSynchronous();
+        script.server("c").tempo().mute = true;
+        script.pass(5);
+        script.node("a").loseDisk();
+        script.cluster().discardsWal(script.node("b"), script.server("c"));
+        assertCaught("S8");
+    }
+
+    @Test
+    void s8AcceptsARewindWhileAnotherCopyExists() {
+        startSynchronous();
+        losePrimaryWhileCIsBehind();
+        script.cluster().discardsWal(script.node("b"), script.server("c"));
+        assertThat(script.world().violation()).isEmpty();
     }
 
     /** a is the primary, and b and c stream from it. */

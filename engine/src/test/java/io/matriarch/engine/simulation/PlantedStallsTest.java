@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.StopMode;
 import io.matriarch.spi.EntryKind;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -44,15 +45,16 @@ class PlantedStallsTest {
     }
 
     @Test
-    void p3AStoppedPrimaryKeepsItsLease() {
+    void p10AStoppedPrimaryKeepsItsLease() {
         Script script = primaryAndStandby();
         script.act("a", new PostgresAction.Stop(StopMode.FAST, false, Optional.empty(), "stop"));
+        new Expectations(script.cluster()).primary(script.node("b"), Duration.ofSeconds(60));
         for (int i = 0; i < 10; i++) {
             script.renew("a");
             script.pass(10);
         }
 
-        assertCaught(script.world(), "P3");
+        assertCaught(script.world(), "P10");
     }
 
     @Test
@@ -95,7 +97,7 @@ class PlantedStallsTest {
     @Test
     void p9NoStandbyReplacesADeadPrimary() {
         Script script = primaryAndStandby();
-        new LostMemberCheck(script.cluster(), script.checks().verdicts(), TIMING).losePrimary();
+        new LivenessCheck(script.cluster(), script.checks().verdicts(), TIMING).losePrimary();
 
         assertCaught(script.world(), "P9");
     }
@@ -103,7 +105,7 @@ class PlantedStallsTest {
     @Test
     void p9AcceptsAFailover() {
         Stage stage = new Stage(1, TIMING);
-        new LostMemberCheck(stage.cluster(), stage.checks().verdicts(), TIMING).losePrimary();
+        new LivenessCheck(stage.cluster(), stage.checks().verdicts(), TIMING).losePrimary();
 
         assertThat(stage.world().violation()).isEmpty();
         assertThat(stage.leader().isLost()).isFalse();

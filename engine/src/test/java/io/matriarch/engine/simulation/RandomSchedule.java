@@ -58,6 +58,7 @@ final class RandomSchedule {
         if (setup.walArchive()) {
             new ArchiveFaults(cluster, generator, setup.noise()).plan(duration);
         }
+        new ElectionFaults(cluster, generator, setup.noise()).plan();
         planPoolers(duration);
         if (RandomSetup.hasSites(setup.noise())) {
             planSiteFaults(duration);

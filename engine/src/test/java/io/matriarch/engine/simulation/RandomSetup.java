@@ -45,6 +45,13 @@ final class RandomSetup {
         return !mixed && !hasSecondSite(seed) && new RandomStream(seed, "archive").chance(0.2);
     }
 
+    /** Patroni never shows that it has no data, and foreign data would block the bootstrap. */
+    private boolean hasCtlMembers(List<Member> members) {
+        return !mixed
+                && members.stream().noneMatch(it -> it.options().contains(Option.FOREIGN_DATA))
+                && new RandomStream(seed, "ctl.members").chance(0.6);
+    }
+
     /** Lower seeds have no sites, because tests rely on their faults. */
     static boolean hasSites(long seed) {
         return seed >= 2_000_000 && new RandomStream(seed, "sites").chance(0.4);
@@ -91,7 +98,14 @@ final class RandomSetup {
                         .map(this::member)
                         .toList();
         return new ClusterSetup(
-                dcs, config, writeRate, random.chance(0.5), hasWalArchive(), seed, members);
+                dcs,
+                config,
+                writeRate,
+                random.chance(0.5),
+                hasWalArchive(),
+                hasCtlMembers(members),
+                seed,
+                members);
     }
 
     private Member member(String name) {

@@ -29,7 +29,7 @@ class RareRulesTest {
 
     /** Its server goes on without a daemon, and nothing guards it. */
     @Test
-    void whoStillWritesWithoutALeaseIsWaitedForAsLongAsTheOperatorWants() {
+    void aPrimaryThatStillWritesIsWaitedForAlsoAfterTheBackOff() {
         Stage patient = new Stage(7, TIMING.with(Map.of("primary_race_backoff", 45)));
         Node leader = patient.leader();
         leader.guardian().remove();
@@ -38,10 +38,13 @@ class RareRulesTest {
                 Duration.ofSeconds(40),
                 "the end of the lease",
                 () -> patient.cluster().store().text(EntryKind.LEADER).isEmpty());
-        Duration waited = patient.awaitOtherLeader(leader, Duration.ofSeconds(60));
+        patient.pass(60);
+        patient.assertOnlyWriter(leader);
+        leader.server().crash();
+
+        patient.awaitOtherLeader(leader, Duration.ofSeconds(10));
 
         patient.assertDecided(704);
-        assertThat(waited).isBetween(Duration.ofSeconds(44), Duration.ofSeconds(51));
     }
 
     @Test
@@ -292,6 +295,7 @@ class RareRulesTest {
     void aPrimaryThatOthersHaveLeftBehindTakesNoFreeLease() {
         old.guardian().remove();
         old.killDaemon();
+        stage.hide(old);
         stage.awaitOtherLeader(old, Duration.ofSeconds(60));
         stage.pass(5);
         stage.cluster().nodes().forEach(Node::killDaemon);

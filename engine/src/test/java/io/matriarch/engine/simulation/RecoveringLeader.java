@@ -13,7 +13,7 @@ final class RecoveringLeader {
 
     private final Cluster cluster;
     private Optional<Node> last = Optional.empty();
-    private long servedAt;
+
     private long leaseHeldAt;
     private long notRecoveringAt;
 
@@ -29,7 +29,6 @@ final class RecoveringLeader {
             Optional<Node> primary = cluster.servingPrimary();
             if (primary.isPresent()) {
                 last = primary;
-                servedAt = now;
             }
         }
         if (last.filter(RecoveringLeader::isRecovering).isEmpty()) {
@@ -40,6 +39,7 @@ final class RecoveringLeader {
     private static boolean isRecovering(Node node) {
         return node.isDaemonRunning()
                 && node.server().isRecoveringPrimary()
+                && !node.server().hang().isOn()
                 && !node.server().tempo().failsToStart;
     }
 
@@ -59,7 +59,6 @@ final class RecoveringLeader {
                 timeLeft
                         && notRecoveringAt < since
                         && winner.server().phase() == Server.Phase.STANDBY
-                        && store.rolledBackAt() < servedAt
                         && view.failover().isEmpty()
                         && !SynchronousPromise.isSynchronous(view.config().orElse(Map.of()));
         return last.filter(leader -> waits && leader != winner && !leader.isPeer());

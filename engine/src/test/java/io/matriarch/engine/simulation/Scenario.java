@@ -6,16 +6,17 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
-/** A cluster and what happens to it. {@code dev/docs/simulator.md} describes the file format. */
-record Scenario(Optional<KnownFailure> knownFailure, ClusterSetup setup, List<Step> steps) {
-    /** Marks a scenario that violates this check until the finding is fixed. */
-    record KnownFailure(String finding, String check, String description) {
-        @Override
-        public String toString() {
-            return "known-failure " + finding + " " + check + ": " + description;
-        }
-    }
+/**
+ * A cluster and what happens to it. {@code dev/docs/simulator.md} describes the file format.
+ *
+ * @param ending the assumptions that the run must use, and every cause that needs the operator
+ */
+record Scenario(List<String> ending, ClusterSetup setup, List<Step> steps) {
+
+    /** The word in an ending for a run that is {@linkplain World#setBack set back}. */
+    static final String SET_BACK = "SET_BACK";
 
     /**
      * @throws IllegalArgumentException with the file, the line and what was expected there
@@ -25,28 +26,29 @@ record Scenario(Optional<KnownFailure> knownFailure, ClusterSetup setup, List<St
     }
 
     Scenario withSteps(List<Step> others) {
-        return new Scenario(knownFailure, setup, List.copyOf(others));
+        return new Scenario(ending, setup, List.copyOf(others));
     }
 
-    /** Why a run with this outcome is not what the file expects; empty if it is. */
-    Optional<String> mismatch(Optional<Violation> violation) {
-        if (knownFailure.isEmpty()) {
-            return violation.map(found -> "the scenario violates " + found);
+    /** Why this run is not what the file expects; empty if it is. */
+    Optional<String> mismatch(Simulation.Result result) {
+        if (result.violation().isPresent()) {
+            return Optional.of("the scenario violates " + result.violation().get());
         }
-        String check = knownFailure.get().check();
-        String mark = "the scenario is marked as a known failure of " + check;
-        if (violation.isEmpty()) {
-            return Optional.of(
-                    mark + ", but passes. If the bug is fixed, delete the known-failure line.");
-        }
-        return violation
-                .filter(found -> !found.invariant().equals(check))
-                .map(found -> mark + ", but violates " + found);
+        Stream<String> causes = result.verdicts().operatorCauses().stream().map(Enum::name);
+        return result.ending().containsAll(ending) && causes.allMatch(ending::contains)
+                ? Optional.empty()
+                : Optional.of(
+                        "the scenario ends with "
+                                + result.ending()
+                                + ", but its line \"ends-with\" expects "
+                                + ending);
     }
 
     String text() {
         List<String> lines = new ArrayList<>();
-        knownFailure.ifPresent(mark -> lines.add(mark + "\n"));
+        if (!ending.isEmpty()) {
+            lines.add("ends-with " + String.join(" ", ending));
+        }
         lines.addAll(setup.lines());
         lines.add("");
         steps.forEach(step -> lines.add(step.toString()));

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Replays every scenario file. A known failure must violate its check, and the rest must pass. */
+/** Replays every scenario file. */
 @Tag("slow")
 class ScenarioFilesTest {
     private static final int TRACE_LINES = 60;
@@ -48,7 +48,7 @@ class ScenarioFilesTest {
         Scenario scenario = Scenario.read(file);
         Simulation.Result result = Simulation.of(scenario, TRACE_LINES, wrapping).run();
 
-        assertThat(scenario.mismatch(result.violation()))
+        assertThat(scenario.mismatch(result))
                 .as(() -> file + "\n" + String.join("\n", result.trace()))
                 .isEmpty();
         assertThat(faults(result.scenario()))

@@ -10,25 +10,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Reads the text of a scenario file. */
 final class ScenarioParser {
-    private static final Pattern KNOWN_FAILURE = Pattern.compile("(\\S+) ([A-Z]\\d+\\w*): (.+)");
+
     private static final List<String> TIMEOUTS = List.of("ttl", "loop_wait", "retry_timeout");
 
     private final List<ClusterSetup.Member> members = new ArrayList<>();
     private final List<Step> steps = new ArrayList<>();
     private final Set<String> given = new HashSet<>();
     private final Set<String> backups = new HashSet<>();
-    private Optional<Scenario.KnownFailure> knownFailure = Optional.empty();
+    private List<String> ending = List.of();
     private StoreKind dcs = StoreKind.ETCD;
     private Timing config = config("");
     private long writeRate = ClusterSetup.USUAL_WRITE_RATE;
     private boolean clockDrift;
     private boolean walArchive;
+    private boolean ctlMembers;
     private long noise = 1;
     private Duration latest = Duration.ZERO;
 
@@ -74,17 +73,18 @@ final class ScenarioParser {
 
     private void set(String keyword, String value) {
         switch (keyword) {
-            case "known-failure" -> knownFailure = Optional.of(knownFailure(value));
+            case "ends-with" -> ending = ending(value);
             case "dcs" -> dcs = constant(StoreKind.values(), value);
             case "config" -> config = config(value);
             case "write-rate" ->
                     writeRate = Long.parseLong(matching("\\d{1,9}", "bytes per second", value));
             case "clock-drift" -> clockDrift = matching("on|off", "on or off", value).equals("on");
             case "wal-archive" -> walArchive = matching("on|off", "on or off", value).equals("on");
+            case "ctl-members" -> ctlMembers = matching("on|off", "on or off", value).equals("on");
             case "noise" -> noise = Long.parseLong(matching("\\d{1,18}", "a number", value));
             default ->
                     throw expected(
-                            "one of known-failure, dcs, config, write-rate, clock-drift, wal-archive, noise, member, at, after, when",
+                            "one of ends-with, dcs, config, write-rate, clock-drift, wal-archive, ctl-members, noise, member, at, after, when",
                             keyword);
         }
     }
@@ -155,8 +155,9 @@ final class ScenarioParser {
                     "expected a last step such as \"after 60s: " + FaultKinds.END + "\"");
         }
         ClusterSetup setup =
-                new ClusterSetup(dcs, config, writeRate, clockDrift, walArchive, noise, members);
-        return new Scenario(knownFailure, setup, steps);
+                new ClusterSetup(
+                        dcs, config, writeRate, clockDrift, walArchive, ctlMembers, noise, members);
+        return new Scenario(ending, setup, steps);
     }
 
     private boolean hasEnded() {
@@ -173,12 +174,16 @@ final class ScenarioParser {
         }
     }
 
-    private static Scenario.KnownFailure knownFailure(String value) {
-        Matcher parts = KNOWN_FAILURE.matcher(value);
-        if (!parts.matches()) {
-            throw expected("\"FINDING CHECK: what goes wrong\"", value);
+    private static List<String> ending(String value) {
+        List<String> known = new ArrayList<>(List.of(Scenario.SET_BACK));
+        Stream.of(Assumption.values()).forEach(it -> known.add(it.name()));
+        Stream.of(OperatorCause.values()).forEach(it -> known.add(it.name()));
+        for (String word : ScenarioText.words(value)) {
+            if (!known.contains(word)) {
+                throw expected(ScenarioText.oneOf(known), word);
+            }
         }
-        return new Scenario.KnownFailure(parts.group(1), parts.group(2), parts.group(3));
+        return ScenarioText.words(value);
     }
 
     private static Timing config(String value) {

@@ -18,12 +18,12 @@ class ScenarioParserTest {
     void aScenarioIsPrintedAsItWasRead() {
         String text =
                 """
-                known-failure X1 S3: A commit is lost.
-
+                ends-with SET_BACK NO_QUORUM
                 dcs consul
                 config ttl=20 loop_wait=2 retry_timeout=5 primary_start_timeout=0 failsafe_mode=true
                 write-rate 0
                 clock-drift on
+                ctl-members on
                 noise 77
                 member one start=0s nofailover no-guardian
                 member two start=1.25s patroni foreign-data
@@ -46,10 +46,10 @@ class ScenarioParserTest {
                     """
                     dcs redis | 1: expected one of exact, etcd,
                     dcs etcd;dcs consul | 2: expected only one "dcs" line
-                    members 3 | 1: expected one of known-failure, dcs,
+                    members 3 | 1: expected one of ends-with, dcs,
                     config ttl=long | 1: expected a number for ttl
                     config ttl 30 | 1: expected a setting, such as
-                    known-failure A13 | 1: expected "FINDING CHECK: what goes wrong"
+                    ends-with FAILURE | 1: expected one of SET_BACK,
                     member a;member a | 2: expected a member name that is not in use
                     member a witness | 1: expected one of nofailover,
                     at 1s: pause | 1: expected a member line
@@ -81,6 +81,15 @@ class ScenarioParserTest {
         assertThat(FaultKinds.all())
                 .map(kind -> "`" + kind.usage().replace(" [for SECONDS]", "") + "`")
                 .allSatisfy(usage -> assertThat(manual).contains(usage));
+    }
+
+    @Test
+    void theSpecificationListsEveryAssumptionAndEveryCauseForTheOperator() throws IOException {
+        String specification = Files.readString(Path.of("../docs/election.md"));
+        assertThat(Assumption.values())
+                .allSatisfy(it -> assertThat(specification).contains("`" + it.name() + "`"));
+        assertThat(OperatorCause.values())
+                .allSatisfy(it -> assertThat(specification).contains(it.phrase()));
     }
 
     @Test

@@ -170,7 +170,10 @@ class ScenarioTest {
         old.guardian().remove();
         old.freezeDaemon();
 
-        // The others see that its PostgreSQL still writes, and wait for one more lease.
+        stage.pass(120);
+        stage.assertOnlyWriter(old);
+
+        stage.hide(old);
         stage.awaitOtherLeader(old, Duration.ofSeconds(80));
         stage.pass(5);
         old.thawDaemon();
@@ -178,6 +181,7 @@ class ScenarioTest {
 
         // What a daemon alone cannot prevent, and why a guardian stands beside it.
         assertThat(stage.helplessOverlap()).isPositive();
+        stage.cluster().network().mendAll();
         stage.awaitStandby(old, Duration.ofSeconds(90));
     }
 

@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Runs a range of seeds on all CPUs. For a failing seed it prints the trace and the scenario. */
 final class SeedRunner {
@@ -34,7 +35,7 @@ final class SeedRunner {
         this.out = out;
     }
 
-    /** Returns the report of each failing seed. */
+    /** Returns the report of each failing seed, and one if too many needed the operator. */
     List<String> run(long first, long seeds) {
         Quiet.engine();
         long begun = System.nanoTime();
@@ -62,7 +63,7 @@ final class SeedRunner {
                 leftForOperator);
         out.println("rules that decided nothing in these seeds: " + unusedRules());
         summary.print(out);
-        return List.copyOf(reports.values());
+        return Stream.concat(reports.values().stream(), summary.tooMuchHelp().stream()).toList();
     }
 
     private synchronized void count(Simulation.Result result, long seeds) {

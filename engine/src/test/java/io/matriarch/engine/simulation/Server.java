@@ -69,7 +69,7 @@ final class Server {
     private Optional<Timeline> checkpointed = Optional.empty();
     private long startedAt;
     private long enteredAt;
-    private long toldToStopAt;
+
     private boolean bootstrapping;
     private OptionalLong notedLease = OptionalLong.empty();
     private Optional<Agreement> agreement = Optional.empty();
@@ -145,6 +145,12 @@ final class Server {
         boolean failsToStart;
         boolean prePromoteFails;
         boolean laggingReplication;
+
+        /** It receives WAL no faster than clients write it, so it never catches up. */
+        boolean throttled;
+
+        /** Another server uses its replication slot. */
+        boolean slotTaken;
 
         /** Connected to its upstream, and takes nothing. */
         boolean mute;
@@ -458,11 +464,6 @@ final class Server {
     /** When the present phase began, of those that are announced. */
     long enteredAt() {
         return enteredAt;
-    }
-
-    /** Something happened to it within this time: it began to stop, too. */
-    boolean changedWithin(long nanos) {
-        return world.nanos() - Math.max(enteredAt, toldToStopAt) < nanos;
     }
 
     /** True nanoseconds until which a daemon had its lease proven. */
@@ -891,7 +892,6 @@ final class Server {
         if (!already) {
             sessions = phase == Phase.PRIMARY;
             phase = Phase.DRAINING;
-            toldToStopAt = world.nanos();
         }
         if (mode == StopMode.KILL && hang.isOn()) {
             // A process that waits for a disk outlives SIGKILL, but never runs again.
@@ -1120,6 +1120,9 @@ final class Server {
             newest = Math.max(newest, source.get().timeline.number());
             if (setBack && !tempo.mute) {
                 catchUp(source.get(), elapsed);
+            } else if (tempo.throttled && !tempo.mute && timeline == source.get().timeline) {
+                long step = (long) (fleet.bytesPerSecond() * (elapsed / 1e9));
+                position = Math.min(position + step, source.get().position);
             } else if (!tempo.mute) {
                 take(source.get(), tempo.laggingReplication ? 5.0 : 0.1);
             }
@@ -1145,6 +1148,7 @@ final class Server {
 
     private boolean canStreamFrom(Server source) {
         return source != this
+                && !tempo.slotTaken
                 && reportsReceived()
                 && !source.machine.isFrozen()
                 && !source.hang.stopsProcesses()
@@ -1184,6 +1188,7 @@ final class Server {
         if (streamsFrom(source)
                 && !setBack
                 && !tempo.laggingReplication
+                && !tempo.throttled
                 && !tempo.mute
                 && canStreamFrom(source)) {
             take(source, 0);

@@ -14,7 +14,7 @@ final class SevereFaults {
 
     void injectOne() {
         switch ((int) random.between(0, 15)) {
-            case 0, 1 -> loseMember();
+            case 0, 1 -> generator.lose(target());
             case 2, 3 -> generator.withStandby(this::restartStandbyWithBacklog);
             case 4, 5 -> freezeMachine();
             case 6, 7 -> restoreDcs();
@@ -28,12 +28,6 @@ final class SevereFaults {
 
     private Node target() {
         return generator.likelyPrimary(0.8);
-    }
-
-    private void loseMember() {
-        if (cluster.nodes().stream().noneMatch(Node::isLost)) {
-            generator.inject("lose-machine", target());
-        }
     }
 
     /** One standby has the latest commits but has not replayed them, and restarts in a failover. */

@@ -5,15 +5,10 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /** One run: a cluster starts, faults happen and end, and then the cluster must recover. */
 final class Simulation {
-    /** P1, beyond ttl and loop_wait: a race, a promotion, and what was slow when faults ended. */
-    private static final Duration RECOVERY = Duration.ofSeconds(40);
-
-    /** The number of the rule. */
-    private static final int FAILED_PROMOTION = 801;
 
     /** P2 and P4: copies, rewinds, and requests that wait for a candidate. */
     private static final Duration SETTLING = Duration.ofSeconds(120);
@@ -24,12 +19,12 @@ final class Simulation {
     private final Optional<List<Step>> steps;
 
     private final World world;
-    private final Timing timing;
+
     private final Cluster cluster;
     private final Checks checks;
     private final Faults faults;
     private final ScenarioPlayer player;
-    private final LostMemberCheck lostMembers;
+    private final LivenessCheck liveness;
     private long leftForOperator;
 
     private Simulation(
@@ -40,7 +35,7 @@ final class Simulation {
         this.setup = setup;
         this.steps = steps;
         this.world = new World(setup.noise(), traceLines);
-        this.timing = setup.config();
+        Timing timing = setup.config();
         this.cluster =
                 new Cluster(
                         world, RealMember.FACTORY, wrapping, setup.writeRate(), setup.clockDrift());
@@ -50,7 +45,7 @@ final class Simulation {
         BootstrapCheck bootstrap = new BootstrapCheck(cluster, timing);
         world.watch(bootstrap);
         this.player = new ScenarioPlayer(cluster, faults, bootstrap::faultInjected);
-        this.lostMembers = new LostMemberCheck(cluster, checks.verdicts(), timing);
+        this.liveness = new LivenessCheck(cluster, checks.verdicts(), timing);
     }
 
     static Simulation of(Scenario scenario, int traceLines, Cluster.Wrapping wrapping) {
@@ -81,6 +76,7 @@ final class Simulation {
      * @param leftForOperator members with a twin timeline or after a failed rewind
      * @param rules numbers of those that decided something
      * @param verdicts the assumptions that were used
+     * @param setBack see {@link World#setBack}
      */
     record Result(
             Scenario scenario,
@@ -90,9 +86,20 @@ final class Simulation {
             long helplessOverlapNanos,
             long leftForOperator,
             BitSet rules,
-            Verdicts verdicts) {
+            Verdicts verdicts,
+            boolean setBack) {
         long seed() {
             return scenario.setup().noise();
+        }
+
+        /** The words that the line {@code ends-with} of a scenario can have for this run. */
+        List<String> ending() {
+            return Stream.of(
+                            Stream.of(Scenario.SET_BACK).filter(any -> setBack),
+                            verdicts.assumptions().keySet().stream().map(Enum::name),
+                            verdicts.operatorCauses().stream().map(Enum::name))
+                    .flatMap(words -> words)
+                    .toList();
         }
     }
 
@@ -112,7 +119,7 @@ final class Simulation {
         recover();
         checks.finish();
         if (world.violation().isEmpty() && cluster.servingPrimary().isPresent()) {
-            lostMembers.losePrimary();
+            liveness.losePrimary();
             checks.finish();
         }
         return new Result(
@@ -123,7 +130,8 @@ final class Simulation {
                 checks.helplessOverlapNanos(),
                 leftForOperator,
                 cluster.rules(),
-                checks.verdicts());
+                checks.verdicts(),
+                world.isSetBack());
     }
 
     /** If a violation cut the run short, the faults end a while after that violation. */
@@ -133,39 +141,12 @@ final class Simulation {
             long seconds = Duration.ofNanos(world.nanos()).toSeconds() + 30;
             played.add(Step.parse("at " + seconds + "s: " + FaultKinds.END));
         }
-        return new Scenario(Optional.empty(), setup, played);
+        return new Scenario(List.of(), setup, played);
     }
 
     private void recover() {
-        if (world.violation().isPresent()) {
+        if (world.violation().isPresent() || !liveness.checkAfterFaults()) {
             return;
-        }
-        boolean moved = faults.secondSite().isPresent();
-        lostMembers.checkAfterFaults();
-        cluster.nodes().stream().filter(Node::isLost).forEach(Node::repairMachine);
-        Operator operator = new Operator(cluster, checks.verdicts(), lostMembers.survivors());
-        if (operator.needsBackup()) {
-            return;
-        }
-        Duration bound =
-                RECOVERY.plusSeconds(timing.longestTtl(cluster))
-                        .plusSeconds(timing.longestLoopWait(cluster));
-        BooleanSupplier serves = () -> cluster.servingPrimary().isPresent();
-        boolean served =
-                world.runUntil(serves, bound)
-                        || (operator.helpPatroni() || operator.failOverManually(moved))
-                                && world.runUntil(serves, bound)
-                        // A script may have refused the promotion that the operator asked for.
-                        || cluster.rules().get(FAILED_PROMOTION)
-                                && operator.helpPatroni()
-                                && world.runUntil(serves, bound);
-        if (!served) {
-            world.violated(
-                    "P1",
-                    "no primary within "
-                            + bound
-                            + " of the end of all faults: "
-                            + cluster.fleet().describe());
         }
         settleDown();
         if (world.violation().isEmpty()) {

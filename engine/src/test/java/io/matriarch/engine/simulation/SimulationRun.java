@@ -51,10 +51,8 @@ public final class SimulationRun {
         Quiet.engine();
         Simulation.Result result = Simulation.of(scenario, traceLines, Cluster.Wrapping.NONE).run();
         result.trace().forEach(out::println);
-        Optional<String> mismatch = scenario.mismatch(result.violation());
-        String expected =
-                result.violation().map(found -> "known failure: " + found).orElse("passed");
-        out.println(file + ": " + mismatch.orElse(expected));
+        Optional<String> mismatch = scenario.mismatch(result);
+        out.println(file + ": " + mismatch.orElse("passed, and ends with " + result.ending()));
         return mismatch.isPresent() ? FAILED : 0;
     }
 }

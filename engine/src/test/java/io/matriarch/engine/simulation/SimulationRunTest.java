@@ -31,28 +31,20 @@ class SimulationRunTest {
     }
 
     @Test
-    void anUnmarkedScenarioMustPass() throws IOException {
+    void aScenarioMustViolateNoCheck() throws IOException {
         assertThat(replay(PASSES)).isZero();
         assertThat(replay(FAILS)).isOne();
         assertThat(output()).contains("the scenario violates P1");
     }
 
     @Test
-    void aKnownFailureThatViolatesItsCheckIsAccepted() throws IOException {
-        assertThat(replay("known-failure X1 P1: No primary.\n" + FAILS)).isZero();
-        assertThat(output()).contains("known failure: P1");
-    }
-
-    @Test
-    void aKnownFailureThatPassesFailsTheRun() throws IOException {
-        assertThat(replay("known-failure X1 P1: No primary.\n" + PASSES)).isOne();
-        assertThat(output()).contains("known failure of P1, but passes");
-    }
-
-    @Test
-    void aKnownFailureThatViolatesAnotherCheckFailsTheRun() throws IOException {
-        assertThat(replay("known-failure X1 S3: A commit is lost.\n" + FAILS)).isOne();
-        assertThat(output()).contains("known failure of S3, but violates P1");
+    void aScenarioNeedsTheOperatorExactlyIfItSaysSo() throws IOException {
+        String needsHelp =
+                "member a\nmember b start=2s nofailover\nat 20s: lose-machine a\nat 21s: end-faults\n";
+        assertThat(replay("ends-with NOFAILOVER\n" + needsHelp)).isZero();
+        assertThat(replay("ends-with NOFAILOVER\n" + PASSES)).isOne();
+        assertThat(replay(needsHelp)).isOne();
+        assertThat(output()).contains("expects [NOFAILOVER]", "expects []");
     }
 
     @Test

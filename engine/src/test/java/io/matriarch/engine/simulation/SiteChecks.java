@@ -21,8 +21,7 @@ final class SiteChecks implements Observer, World.Watcher {
 
     private final Cluster cluster;
     private final World world;
-    private final Elections elections;
-    private final Verdicts verdicts;
+
     private final Map<Node, Long> writesSince = new HashMap<>();
     private final Map<Node, Long> askedAt = new HashMap<>();
     private long sampledAt;
@@ -33,14 +32,10 @@ final class SiteChecks implements Observer, World.Watcher {
     /** Since the cluster followed the other site nobody of it has taken writes. */
     private boolean followed;
 
-    private long followedSince;
-
     /** The other site has taken writes since then. */
     private boolean written;
 
-    SiteChecks(Cluster cluster, Elections elections, Verdicts verdicts) {
-        this.elections = elections;
-        this.verdicts = verdicts;
+    SiteChecks(Cluster cluster) {
         this.cluster = cluster;
         this.world = cluster.world();
     }
@@ -62,7 +57,7 @@ final class SiteChecks implements Observer, World.Watcher {
                         .anyMatch(node -> node.server().phase() == Server.Phase.PRIMARY);
         // What changes while nobody can read the store was never so.
         boolean heard = cluster.store().followsFor(0) && cluster.store().serves();
-        followedSince = followed ? followedSince : time;
+
         followed = heard || followed && !writes;
         written =
                 followed
@@ -139,10 +134,7 @@ final class SiteChecks implements Observer, World.Watcher {
                                                 .talksFor(node.name(), SecondSite.NAME, steady))
                         .filter(o -> o.position() > node.server().position())
                         .isPresent();
-        if (more && elections.isRollbackUndetectable(node, followedSince)) {
-            // Neither the DCS nor a responding member knows that this was a standby cluster.
-            verdicts.assumed(Assumption.UNDETECTABLE_DCS_ROLLBACK);
-        } else if (more) {
+        if (more) {
             world.violated(
                     "T2",
                     node.server().describe()

@@ -106,8 +106,7 @@ final class SlotChecks implements Observer {
     }
 
     private boolean isPublished() {
-        return renewedAt - Math.max(renewedWithoutSlotAt, cluster.store().rolledBackAt())
-                > PUBLICATION;
+        return renewedAt - renewedWithoutSlotAt > PUBLICATION;
     }
 
     /** The operator's request ranks above the slots. */

@@ -1,16 +1,22 @@
 package io.matriarch.engine.simulation;
 
+import io.matriarch.engine.model.StandbyNames;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * S6: no two members accept writes at the same time, unless an {@link Assumption} explains it.
- * Unlike I1 in {@link WriterChecks}, this check has no grace periods. It also holds after a deleted
- * leader key and after a restore of the DCS.
+ * S6: no two members accept writes at the same time, unless an {@link Assumption} explains it. No
+ * assumption explains a promotion beside a primary that the winner can reach.
  */
 final class SplitBrainCheck implements Observer, World.Watcher {
+    /** A primary counts as reachable only if it was so for this long before the election. */
+    private static final long STEADY = Duration.ofSeconds(4).toNanos();
+
     private final Cluster cluster;
+    private final Elections elections;
+    private final Leases leases;
     private final Verdicts verdicts;
     private final UnfencedPrimaries unfenced;
 
@@ -18,8 +24,17 @@ final class SplitBrainCheck implements Observer, World.Watcher {
     private List<Node> overruled = List.of();
 
     private boolean counted;
+    private long acquiredAt;
+    private long helplessOverlapNanos;
 
-    SplitBrainCheck(Cluster cluster, Verdicts verdicts, UnfencedPrimaries unfenced) {
+    SplitBrainCheck(
+            Cluster cluster,
+            Verdicts verdicts,
+            Elections elections,
+            UnfencedPrimaries unfenced,
+            Leases leases) {
+        this.elections = elections;
+        this.leases = leases;
         this.cluster = cluster;
         this.verdicts = verdicts;
         this.unfenced = unfenced;
@@ -28,6 +43,9 @@ final class SplitBrainCheck implements Observer, World.Watcher {
     @Override
     public void atStore(Node node, StoreCall.Operation operation) {
         StoreService store = cluster.store();
+        if (operation.proves() > 0 && operation.holderBefore().isEmpty()) {
+            acquiredAt = operation.sentAt();
+        }
         if (operation.verb() == StoreCall.Verb.ACQUIRE
                 && operation.applied()
                 && store.isForced(node.name())
@@ -63,6 +81,9 @@ final class SplitBrainCheck implements Observer, World.Watcher {
             counted = true;
             verdicts.assumed(reasons.get(0));
         }
+        if (reasons.contains(Assumption.NO_GUARDIAN)) {
+            helplessOverlapNanos += time - cluster.world().nanos();
+        }
     }
 
     @Override
@@ -76,8 +97,61 @@ final class SplitBrainCheck implements Observer, World.Watcher {
                 .toList();
     }
 
+    /** A key that a restore has brought back gives its holder no right. */
     private boolean holdsLease(Node node) {
-        return cluster.store().holder().filter(node.name()::equals).isPresent();
+        return cluster.store().holder().filter(node.name()::equals).isPresent()
+                && leases.toldUntil(node) > cluster.world().nanos();
+    }
+
+    @Override
+    public void promotes(Node winner) {
+        for (Node former : writers()) {
+            if (!winner.isPeer() && former.isLastPrimary() && mustWaitFor(winner, former)) {
+                cluster.world()
+                        .violated(
+                                "S6",
+                                winner.name() + " is promoted beside the primary " + former.name());
+            }
+        }
+    }
+
+    /** After maintenance mode, only a standby for which each commit waits may take over. */
+    private boolean mustWaitFor(Node winner, Node former) {
+        if (unfenced.reason(former).filter(Assumption.MAINTENANCE_MODE::equals).isEmpty()) {
+            return canReach(winner, former);
+        }
+        StandbyNames names = former.server().commits().names();
+        boolean awaited = names.haveAll(List.of(winner.name())) > 0;
+        return !awaited
+                && (canReach(winner, former)
+                        || !elections.isForced(winner) && !cluster.world().isSetBack());
+    }
+
+    private boolean canReach(Node winner, Node former) {
+        Server server = former.server();
+        long steady = cluster.world().nanos() - acquiredAt + STEADY;
+        return server.phase() == Server.Phase.PRIMARY
+                && server.enteredAt() < acquiredAt - STEADY
+                && !server.machine().thawedWithin(steady)
+                && !server.hang().wasOnWithin(steady)
+                && cluster.network().talksFor(winner.name(), former.name(), steady)
+                && winner.server()
+                        .termFile()
+                        .map(file -> file.term().members().get(former.name()))
+                        .filter(known -> server.listensAt(known.connUrl()))
+                        .isPresent();
+    }
+
+    /** It is in failsafe mode, and does not ask the candidate of a forced failover. */
+    boolean isOverruled(Node node) {
+        return overruled.contains(node);
+    }
+
+    /**
+     * Time in which two members accepted writes because one had neither a daemon nor a guardian.
+     */
+    long helplessOverlapNanos() {
+        return helplessOverlapNanos;
     }
 
     private Optional<Assumption> exemption(Node node) {

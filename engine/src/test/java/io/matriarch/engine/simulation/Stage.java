@@ -115,6 +115,12 @@ final class Stage {
                 .containsExactly(node.name());
     }
 
+    /** No other member can reach this one, so none sees that it runs a primary. */
+    void hide(Node node) {
+        cluster.fleet().settle();
+        cluster.nodes().forEach(other -> cluster.network().cutBoth(node.name(), other.name()));
+    }
+
     /** Begins or ends maintenance mode, and lets all hear of it who can. */
     void pause(boolean on) {
         cluster.store().put(EntryKind.CONFIG, timing.json(on));

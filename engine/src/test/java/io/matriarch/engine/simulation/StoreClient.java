@@ -32,6 +32,7 @@ final class StoreClient implements StorePort {
     private final World world;
     private final StoreService service;
     private final Node node;
+    private final Observer observer;
     private final DaemonLane lane;
     private Dcs dcs;
     private final Map<Lane, Deque<Call<?>>> waiting = new EnumMap<>(Lane.class);
@@ -40,7 +41,8 @@ final class StoreClient implements StorePort {
     private Set<String> reportedMembers = Set.of();
     private Consumer<Set<EntryKind>> listener = hint -> {};
 
-    StoreClient(World world, StoreService service, Node node, DaemonLane lane) {
+    StoreClient(World world, StoreService service, Observer observer, Node node, DaemonLane lane) {
+        this.observer = observer;
         this.world = world;
         this.service = service;
         this.node = node;
@@ -90,8 +92,6 @@ final class StoreClient implements StorePort {
             Duration budget,
             BiFunction<Dcs, Deadline, T> call,
             Consumer<StoreAnswer<T>> to) {
-        node.observer()
-                .effect(node, new Observer.Effect(Observer.Effect.Kind.STORE, on.toString()));
         Deque<Call<?>> queue = waiting.get(on);
         queue.addLast(new Call<>(on, lane.nanos() + budget.toNanos(), call, to));
         if (queue.size() == 1) {
@@ -217,7 +217,7 @@ final class StoreClient implements StorePort {
 
         private void note(StoreCall.Operation operation) {
             operations.add(operation);
-            node.observer().atStore(node, operation);
+            observer.atStore(node, operation);
         }
 
         private StoreAnswer<T> attempt(Dcs through, Deadline deadline) {
@@ -253,7 +253,7 @@ final class StoreClient implements StorePort {
                 return;
             }
             answered = true;
-            operations.forEach(operation -> node.observer().answered(node, operation));
+            operations.forEach(operation -> observer.answered(node, operation));
             to.accept(answer);
             queue.removeFirst();
             if (!queue.isEmpty()) {

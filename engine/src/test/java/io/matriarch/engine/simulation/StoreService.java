@@ -50,9 +50,7 @@ final class StoreService {
     private StoreKind kind = StoreKind.EXACT;
     private Consumer<String> onBreach = holder -> {};
     private Consumer<Set<String>> onOlderFailsafe = named -> {};
-    private Optional<Entry> olderSync = Optional.empty();
-    private Set<String> lostFailsafe = Set.of();
-    private Optional<Entry> restoredFailsafe = Optional.empty();
+
     private long restoredAt = Long.MIN_VALUE / 2;
     private long alarmAt = Long.MAX_VALUE;
     private String note = "";
@@ -148,7 +146,9 @@ final class StoreService {
 
     /** Replaces the DCS by a new one without keys, whose versions start again. */
     void replaceWithEmpty() {
+        world.setBack();
         endLeaseEarly();
+        onOlderFailsafe.accept(failsafe());
         replaceWith(Snapshot.empty(0));
         wipedAt = world.nanos();
         onRecovery.forEach(Runnable::run);
@@ -192,46 +192,20 @@ final class StoreService {
     }
 
     private void rollBack(Runnable load) {
-        boolean wasOlder = isSyncOutdated();
         Set<String> named = failsafe();
-        Optional<String> sync = text(EntryKind.SYNC);
-        Optional<String> history = text(EntryKind.HISTORY);
-        Set<String> newest = lostFailsafe().isEmpty() ? named : lostFailsafe();
-        boolean historyWasLost = !lostFailsafe().isEmpty();
+        world.setBack();
         endLeaseEarly();
         load.run();
         restoredAt = world.nanos();
-        boolean lostHistory = historyWasLost || !history.equals(text(EntryKind.HISTORY));
-        lostFailsafe = lostHistory ? newest : Set.of();
-        restoredFailsafe = snapshot().entry(EntryKind.FAILSAFE);
         if (!named.equals(failsafe())) {
             onOlderFailsafe.accept(named);
         }
-        olderSync =
-                snapshot()
-                        .entry(EntryKind.SYNC)
-                        .filter(now -> wasOlder || !sync.equals(Optional.of(now.text())));
         arm();
-    }
-
-    /**
-     * Whom the failsafe key named before a restore that also took a promotion out of the history
-     * key. Empty once a leader has written the failsafe key again.
-     */
-    Set<String> lostFailsafe() {
-        return snapshot().entry(EntryKind.FAILSAFE).equals(restoredFailsafe)
-                ? lostFailsafe
-                : Set.of();
     }
 
     /** Hears whom the failsafe key named before older data took its place. */
     void onOlderFailsafe(Consumer<Set<String>> listener) {
         onOlderFailsafe = listener;
-    }
-
-    /** The sync key is that of a backup, and not what a leader wrote last. */
-    boolean isSyncOutdated() {
-        return olderSync.isPresent() && olderSync.equals(snapshot().entry(EntryKind.SYNC));
     }
 
     private void revive(String name, Entry record, Snapshot backup) {
@@ -241,11 +215,6 @@ final class StoreService {
                 session.acquire(backup, soon());
             }
         }
-    }
-
-    /** True nanoseconds; long ago if it never was. */
-    long restoredAt() {
-        return restoredAt;
     }
 
     State state() {
@@ -452,6 +421,7 @@ final class StoreService {
 
     /** All that it knew is gone, and it serves on. */
     void wipe() {
+        world.setBack();
         operator.purge(soon());
         forget();
         wipedAt = world.nanos();

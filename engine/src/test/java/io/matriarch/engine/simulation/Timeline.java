@@ -50,12 +50,6 @@ final class Timeline {
         return new Timeline(number, Optional.of(this), position);
     }
 
-    /** Whether this history has other records than that WAL at one position of one timeline. */
-    boolean overwrites(WalEnd other) {
-        return parent.filter(p -> overwrites && other.extentOn(p) > begins || p.overwrites(other))
-                .isPresent();
-    }
-
     int number() {
         return number;
     }

@@ -50,8 +50,10 @@ final class UnfencedPrimaries implements Observer {
 
     @Override
     public void atStore(Node winner, StoreCall.Operation operation) {
-        // If another member leads already, this primary is being stopped and the overlap is older.
+        // If another member leads or writes, this primary is being stopped and the overlap is
+        // older.
         if (operation.verb() == StoreCall.Verb.TOUCH
+                && cluster.fleet().writers() < 2
                 && cluster.store().holder().filter(name -> !name.equals(winner.name())).isEmpty()
                 && winner.isDaemonRunning()
                 && winner.announcesFencing()) {

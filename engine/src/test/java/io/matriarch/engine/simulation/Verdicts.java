@@ -2,11 +2,23 @@ package io.matriarch.engine.simulation;
 
 import java.util.Collections;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.Map;
+import java.util.Set;
 
-/** Counts the assumptions that a run used. */
+/** Counts the assumptions that a run used, and records why it needed the operator. */
 final class Verdicts {
     private final Map<Assumption, Long> assumptions = new EnumMap<>(Assumption.class);
+
+    private final Set<OperatorCause> causes = EnumSet.noneOf(OperatorCause.class);
+
+    void neededOperator(OperatorCause cause) {
+        causes.add(cause);
+    }
+
+    Set<OperatorCause> operatorCauses() {
+        return Collections.unmodifiableSet(causes);
+    }
 
     void assumed(Assumption assumption) {
         assumptions.merge(assumption, 1L, Long::sum);

@@ -3,7 +3,7 @@ package io.matriarch.engine.simulation;
 /**
  * An invariant that did not hold.
  *
- * @param invariant its id in the design, for example {@code I1}
+ * @param invariant its name in {@code dev/docs/simulator.md}, for example {@code S3}
  * @param at virtual nanoseconds
  * @param detail one sentence: who, what, by how much
  */

@@ -9,12 +9,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.PriorityQueue;
+import java.util.Set;
 
 /**
  * Virtual time: a queue of events, the true clock, the background noise, and the verdict. What
  * happens is a function of the noise seed and the faults alone.
  */
 final class World implements Ticker {
+    /** What is still judged once the run is set back. The last three only report on the run. */
+    private static final Set<String> AFTER_SETBACK =
+            Set.of("S3", "S5", "S6", "S7", "S8", "P1", "P9", "P10", "SCENARIO", "X0");
+
     private final PriorityQueue<Event> queue = new PriorityQueue<>();
     private final long seed;
     private final Map<String, Map<String, RandomStream>> noise = new HashMap<>();
@@ -24,6 +29,7 @@ final class World implements Ticker {
     private long sequence;
     private long events;
     private String runningDaemon = "";
+    private boolean setBack;
     private Optional<Violation> violation = Optional.empty();
 
     World(long seed, int traceLines) {
@@ -148,8 +154,20 @@ final class World implements Ticker {
         return events;
     }
 
+    /** The DCS was restored or emptied, or the data of the last leader was lost or replaced. */
+    void setBack() {
+        setBack = true;
+    }
+
+    boolean isSetBack() {
+        return setBack;
+    }
+
     /** Keeps the first violation: what follows it may be its consequence. */
     void violated(String invariant, String detail) {
+        if (setBack && !AFTER_SETBACK.contains(invariant)) {
+            return;
+        }
         trace("!!", "VIOLATION " + invariant + ": " + detail);
         if (violation.isEmpty()) {
             violation = Optional.of(new Violation(invariant, now, detail));

@@ -2,6 +2,7 @@ package io.matriarch.postgres.monitor;
 
 import io.matriarch.engine.config.PostgresConfig;
 import io.matriarch.engine.model.ServerState;
+import io.matriarch.postgres.server.ControlFile;
 import io.matriarch.postgres.server.Instance;
 import io.matriarch.postgres.sql.Addresses;
 import io.matriarch.postgres.sql.ConnInfo;
@@ -71,7 +72,7 @@ public final class ServerProbe {
         PostgresConfig config = instance.config();
         Map<String, String> keys = Addresses.remote(config, url, config.replication());
         try {
-            return Sql.inRecovery(keys) ? ServerState.STANDBY : ServerState.PRIMARY;
+            return Sql.primarySystemId(keys).map(this::stateOfPrimary).orElse(ServerState.STANDBY);
         } catch (SQLException e) {
             log.debug("could not probe {}: {}", url, e.getMessage());
             boolean down =
@@ -79,6 +80,15 @@ public final class ServerProbe {
                             && refuses(keys.get("host"), Integer.parseInt(keys.get("port")));
             return down ? ServerState.DOWN : ServerState.UNKNOWN;
         }
+    }
+
+    /** The address may belong to another cluster by now, whose primary must block no election. */
+    private ServerState stateOfPrimary(String systemId) {
+        return ControlFile.head(instance)
+                        .filter(own -> !own.systemId().equals(systemId))
+                        .isPresent()
+                ? ServerState.UNKNOWN
+                : ServerState.PRIMARY;
     }
 
     /** The JDBC driver tries only the first address of a host name. */

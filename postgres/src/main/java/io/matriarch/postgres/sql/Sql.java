@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -174,10 +175,23 @@ public final class Sql {
         }
     }
 
-    /** Asks one server over a physical replication connection, which cannot call functions. */
-    public static boolean inRecovery(Map<String, String> keys) throws SQLException {
-        try (Connection connection = singleReplication(keys, "Patroni")) {
-            return !takesWrites(connection);
+    /**
+     * Asks one server over a physical replication connection, which cannot call functions.
+     *
+     * @return its system identifier if it is a primary; empty if it is in recovery
+     */
+    public static Optional<String> primarySystemId(Map<String, String> keys) throws SQLException {
+        try (Connection connection = singleReplication(keys, "Patroni");
+                Statement statement = connection.createStatement()) {
+            if (!takesWrites(connection)) {
+                return Optional.empty();
+            }
+            try (ResultSet row = statement.executeQuery("IDENTIFY_SYSTEM")) {
+                if (!row.next()) {
+                    throw new SQLException("IDENTIFY_SYSTEM returned no rows");
+                }
+                return Optional.of(row.getString(1));
+            }
         }
     }
 

@@ -59,6 +59,18 @@ class ServerProbeTest {
     }
 
     @Test
+    void thePrimaryOfAnotherClusterDoesNotCount() throws Exception {
+        try (Node a = new Node(base, "a");
+                Node b = new Node(base, "b")) {
+            a.bootstrap();
+            awaitState(b, a.url(), ServerState.PRIMARY);
+            b.bootstrap();
+            awaitState(b, b.url(), ServerState.PRIMARY);
+            assertThat(probe(b, a.url(), LIMIT)).isEqualTo(ServerState.UNKNOWN);
+        }
+    }
+
+    @Test
     void theBudgetEndsAProbeThatNeverFinishes() {
         ServerProbe stuck = new ServerProbe(StoppedInstance.of("b", base, Map.of()), task -> {});
         assertThat(stuck.probe("postgres://127.0.0.1/postgres", Duration.ofMillis(1)))

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
@@ -130,13 +131,18 @@ class OwnTimelinesTest {
                 timeline,
                 0,
                 "leader",
-                new Term.Timelines(Branch.of(timeline, lines("1@A")), timeline, Optional.empty()),
+                new Term.Timelines(
+                        Branch.of(timeline, lines("1@A")),
+                        timeline,
+                        Optional.empty(),
+                        Optional.empty()),
                 SyncState.NONE,
                 new TreeSet<>(),
                 new TreeMap<>(),
                 Optional.empty(),
                 Duration.ZERO,
-                Optional.empty());
+                Optional.empty(),
+                Set.of());
     }
 
     /** A leader without a term runs Patroni, and has no ID. */

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -175,7 +176,8 @@ class TermFileTest {
             members.put(
                     name, new Term.Identity(Optional.empty(), "http://" + name, "postgres://x"));
         }
-        Term.Timelines timelines = new Term.Timelines(Branch.FIRST, 1, Optional.empty());
+        Term.Timelines timelines =
+                new Term.Timelines(Branch.FIRST, 1, Optional.empty(), Optional.empty());
         return new Term(
                 "7",
                 number,
@@ -187,6 +189,7 @@ class TermFileTest {
                 members,
                 Optional.empty(),
                 Duration.ZERO,
-                Optional.empty());
+                Optional.empty(),
+                Set.of());
     }
 }

@@ -14,7 +14,8 @@ public record CurrentBranch(Branch branch) {
     /**
      * The recorded branch, unless a member has a newer timeline that its leader had no time to
      * record. Such a timeline could also come from a manual promotion, so it counts only if it
-     * contains the floor and what every member has of the recorded branch.
+     * contains the floor and what every member has of the recorded branch, as far as the last
+     * election kept that WAL.
      */
     public static CurrentBranch of(RecordedState recorded, List<Contender> members) {
         List<WalPosition> exact =
@@ -23,7 +24,9 @@ public record CurrentBranch(Branch branch) {
                         .flatMap(member -> member.wal().stream())
                         .toList();
         Optional<Branch> onRecord = recorded.branch();
-        List<WalPosition> kept = Stream.concat(exact.stream(), recorded.floors().stream()).toList();
+        List<WalPosition> kept =
+                Stream.concat(exact.stream().map(recorded::notGivenUp), recorded.floors().stream())
+                        .toList();
         return new CurrentBranch(
                 exact.stream()
                         .map(WalPosition::branch)

@@ -53,7 +53,7 @@ public final class Election {
         Optional<Obstacle> early = obstacleBeforeRanking();
         return early.isPresent() || isChosenByOperator()
                 ? early
-                : missingMembers().or(() -> dataLoss(largestShare()));
+                : missingMembers().or(() -> dataLoss(canFetch() ? largestShare() : share(me)));
     }
 
     private boolean isChosenByOperator() {
@@ -75,6 +75,9 @@ public final class Election {
         }
         Optional<Contender> best = catchUpSources().findFirst();
         return catchUpSources()
+                // A member that cannot fetch waits once for each source, which may still lead
+                // itself.
+                .filter(source -> canFetch() || !ballot.deferralOver().contains(source.name()))
                 .filter(source -> !ballot.catchUpOver().contains(source.name()))
                 .findFirst()
                 .or(() -> best.filter(any -> lossNow.isPresent()))
@@ -172,6 +175,11 @@ public final class Election {
                 .filter(other -> other.responds() && current.standingOf(other).onBranch())
                 .filter(other -> share(other).after(share(me)))
                 .sorted(Comparator.comparing(current::standingOf).reversed());
+    }
+
+    /** A member that has replayed WAL past a switchpoint needs a rewind before it can fetch any. */
+    private boolean canFetch() {
+        return !me.replayed().min(current.standingOf(me).end()).after(share(me));
     }
 
     /** The most that any responding member has of the current branch. */

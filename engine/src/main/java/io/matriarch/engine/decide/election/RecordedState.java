@@ -96,6 +96,14 @@ public record RecordedState(
         return floorOfLastTerm().map(floor -> floor.position().branch());
     }
 
+    /** The last election gave up all WAL past the position of its winner. */
+    WalPosition notGivenUp(WalPosition wal) {
+        return term.filter(known -> !isTermOlder())
+                .flatMap(known -> known.timelines().electedAt())
+                .map(at -> new WalPosition(wal.branch(), wal.end().min(at)))
+                .orElse(wal);
+    }
+
     /** The leader of the newest term, unless the DCS shows a later promotion. */
     public Optional<String> lastLeader() {
         return term.filter(known -> !isTermOlder()).map(Term::leader);
@@ -193,7 +201,7 @@ public record RecordedState(
     public Lsn confirmedBy(String member, Branch branch) {
         boolean led = syncKey.leader().filter(member::equalsIgnoreCase).isPresent();
         return floorKey.filter(any -> syncKey.names(member))
-                .map(floor -> led ? floor.position().end() : floor.listed())
+                .map(floor -> led ? floor.position().end() : floor.flushedBy(member))
                 .flatMap(seen -> floorOn(branch).map(seen::min))
                 .orElse(Lsn.ZERO);
     }

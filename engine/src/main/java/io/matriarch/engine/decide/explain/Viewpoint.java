@@ -9,6 +9,7 @@ import io.matriarch.engine.decide.state.Memory;
 import io.matriarch.engine.decide.state.PeerAnswer;
 import io.matriarch.engine.decide.state.ServerAnswer;
 import io.matriarch.engine.decide.state.Situation;
+import io.matriarch.engine.model.ClusterStatus;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.ElectionReport;
 import io.matriarch.engine.model.Health;
@@ -76,7 +77,9 @@ final class Viewpoint {
     Situation withoutLeader(String name, Set<Kind> lifted) {
         SortedMap<String, Member> left = new TreeMap<>(cluster.members());
         left.keySet().removeIf(this::isInLostSite);
-        ClusterView free = cluster.with(Optional.empty(), left);
+        ClusterStatus status =
+                lifted.contains(Kind.PAUSE) ? cluster.status().fenced() : cluster.status();
+        ClusterView free = cluster.with(Optional.empty(), left).withStatus(status);
         boolean answers = here.view().isPresent() || lifted.contains(Kind.STORE);
         Map<String, PeerAnswer> peers = answers();
         Stream.concat(
@@ -260,12 +263,19 @@ final class Viewpoint {
         ElectionMemory election =
                 new ElectionMemory(
                         isHere(name) && known.wasPrimary(),
-                        resumed ? Set.of() : known.pausedLeaders(),
+                        cluster.isUnlocked() ? known.primaries() : Map.of(),
                         known.vacancy(),
                         watch,
                         Arrivals.NONE);
         Memory memory = isHere(name) ? here.memory() : memoryOf(name);
-        return memory.withElection(it -> election);
+        return memory.withElection(it -> election)
+                .withTerms(
+                        it ->
+                                resumed
+                                        ? it.withNewest(
+                                                it.newest()
+                                                        .map(term -> term.withUnfenced(Set.of())))
+                                        : it);
     }
 
     private Memory memoryOf(String other) {

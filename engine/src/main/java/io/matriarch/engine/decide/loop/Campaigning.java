@@ -50,7 +50,7 @@ final class Campaigning {
             s -> UnfencedLeaders.await(s, UnaryOperator.identity())),
         rule(711, "This member has the nofailover tag: stay out of the election",
             s -> s.me().tags().nofailover(),
-            s -> say(s, "following a different leader because I am not allowed to promote").because(Reasons.mine(s).nofailover())),
+            s -> withRemedy(s, say(s, "following a different leader because I am not allowed to promote").because(Reasons.mine(s).nofailover()))),
         maybe(712, "This member has acknowledged a leader in failsafe mode: stay out of the election",
             Campaigning::followFailsafeLeader),
         rule(713, "No member holds the lease: run the leader election, and try to acquire the lease if this member wins",
@@ -87,7 +87,7 @@ final class Campaigning {
     }
 
     private static Move standBackUnlisted(Situation s) {
-        return droppingOverdueSwitchover(
+        return standingBack(
                 s,
                 say(s, "not taking over because the /failsafe key does not list this member yet")
                         .because(Reasons.mine(s).unnamed())
@@ -147,7 +147,7 @@ final class Campaigning {
     }
 
     private static Move standBackForSettings(Situation s) {
-        return droppingOverdueSwitchover(
+        return standingBack(
                 s,
                 say(
                                 s,
@@ -176,15 +176,28 @@ final class Campaigning {
             return Candidacy.awaitAbsent(s);
         }
         Move move = Candidacy.forFreeLease(s);
-        return move.reasons().isEmpty() ? move : droppingOverdueSwitchover(s, move);
+        return move.reasons().isEmpty() ? move : standingBack(s, move);
     }
 
     /** Patroni waits without a limit for the candidate of a switchover, even if it cannot lead. */
-    private static Move droppingOverdueSwitchover(Situation s, Move move) {
+    private static Move standingBack(Situation s, Move move) {
         boolean overdue =
                 !Maintenance.requiresCandidate(s)
                         && Candidacy.dueRequest(s).flatMap(FailoverRequest::leader).isPresent()
                         && !s.wasLeaseFreedWithin(Vacancy.deferral(s));
-        return overdue ? move.clearingFailoverKey(s) : move;
+        return withRemedy(s, overdue ? move.clearingFailoverKey(s) : move);
+    }
+
+    /** A wait that outlasts an ordinary failover also logs what ends it. */
+    private static Move withRemedy(Situation s, Move move) {
+        return move.reasons().stream()
+                .filter(
+                        reason ->
+                                !reason.yields()
+                                        && !reason.remedy().isEmpty()
+                                        && !s.wasLeaseFreedWithin(Vacancy.deferral(s)))
+                .findFirst()
+                .map(reason -> move.adding(reason.remedy()))
+                .orElse(move);
     }
 }

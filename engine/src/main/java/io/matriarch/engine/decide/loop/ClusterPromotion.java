@@ -28,6 +28,10 @@ final class ClusterPromotion {
     private ClusterPromotion() {}
 
     static Move catchUp(Situation s) {
+        if (Handovers.acceptsLoss(s)) {
+            return say(s, "releasing the leader key for a manual failover to another member")
+                    .release();
+        }
         PostgresAction fetch =
                 new PostgresAction.CatchUp(s.memory().followed().orElseThrow().site());
         if (!Retries.waits(s, fetch)) {
@@ -42,7 +46,9 @@ final class ClusterPromotion {
                 .filter(lines -> new Candidates(s).onLaterTimeline() instanceof Check.Yes)
                 .map(lines -> waiting.then(new Effect.WriteHistory(lines)))
                 .or(() -> releaseIfDiverged(s))
-                .orElse(waiting);
+                .orElse(
+                        waiting.adding(
+                                "to promote without that WAL, stop PostgreSQL in the demoted cluster"));
     }
 
     /**

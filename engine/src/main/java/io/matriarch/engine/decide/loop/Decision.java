@@ -61,6 +61,7 @@ public record Decision(
 
     /** This member has won the election. */
     public boolean takesOver() {
-        return state == HaState.CAMPAIGNING && (has(Effect.Acquire.class) || fetchesWal());
+        return state == HaState.CAMPAIGNING
+                && (has(Effect.Acquire.class) || fetchesWal() && reasons.isEmpty());
     }
 }

@@ -107,11 +107,18 @@ final class FailedLeader {
                 .lookAgainAfter(POLL);
     }
 
+    private static Move kill(Situation s) {
+        // A successor may need the previous /sync key, and there may be no release to restore it.
+        return SynchronousRules.beforeRelease(s)
+                .filter(any -> !s.mayTakeWrites())
+                .orElseGet(() -> killNow(s));
+    }
+
     /**
      * A hung server handles no gentler signal. A process that waits for a disk survives even
      * SIGKILL, although it never runs again; then the lease expires instead of being released.
      */
-    private static Move kill(Situation s) {
+    private static Move killNow(Situation s) {
         return say(s, "killing PostgreSQL to fail over, because " + s.health().symptoms())
                 .onSuccess("killed the hung PostgreSQL")
                 .then(new Effect.StopRenewing())

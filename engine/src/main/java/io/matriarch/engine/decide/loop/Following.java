@@ -11,13 +11,11 @@ import io.matriarch.engine.decide.rules.Retries;
 import io.matriarch.engine.decide.rules.Rewinds;
 import io.matriarch.engine.decide.rules.Rule;
 import io.matriarch.engine.decide.rules.StandbyCluster;
-import io.matriarch.engine.decide.rules.SynchronousRules;
 import io.matriarch.engine.decide.rules.Upstreams;
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.Upstream;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -27,14 +25,15 @@ import java.util.Optional;
  */
 final class Following {
 
-    private static final Duration TERM_POLL = Duration.ofMillis(250);
-
     // spotless:off
     static final List<Rule> RULES = List.of(
         rule(821, "The leader key names this member, but the last renewal was rejected: renew again",
             Situation::named,
             s -> say(s, "not promoting because failed to update leader lock in DCS").renew()),
         Maintenance.KEEP_PRIMARY_WITHOUT_LEASE,
+        rule(832, "The leader key names a member that a later leader has replaced, as after a restore of the DCS: do not follow it",
+            Upstreams::isLeaderSuperseded,
+            s -> report(s, "not following " + s.cluster().leader().orElseThrow() + ", because " + s.term().orElseThrow().leader() + " has led since; the DCS may have been restored").lookAgainSoon()),
         rule(833, "The standby is not streaming and may have diverged from the leader: compare their timelines",
             s -> mayHaveDiverged(s) && Rewinds.isCheckDue(s), Rewinds::check).unlessInMaintenance(),
         rule(834, "The standby has diverged, and neither a rewind nor an automatic reinitialization is enabled: report it",
@@ -51,7 +50,7 @@ final class Following {
         rule(838, "The standby's upstream could not be changed: wait before the next attempt",
             Following::hasWrongUpstream, s -> report(s, Retries.story(s)).lookAgainSoon()),
         rule(839, "The standby follows the leader: no action",
-            s -> report(s, noAction(s)).lookAgainAfter(SynchronousRules.awaitsTerm(s) ? TERM_POLL : CascadeFallback.nextCycle(s))));
+            s -> report(s, noAction(s)).lookAgainAfter(CascadeFallback.nextCycle(s))));
     // spotless:on
 
     private Following() {}

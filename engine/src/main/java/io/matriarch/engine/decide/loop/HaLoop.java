@@ -1,7 +1,6 @@
 package io.matriarch.engine.decide.loop;
 
 import io.matriarch.engine.decide.rules.Effect;
-import io.matriarch.engine.decide.rules.Maintenance;
 import io.matriarch.engine.decide.state.Memory;
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.decide.state.Synchrony;
@@ -82,14 +81,11 @@ public final class HaLoop {
     }
 
     private static Memory started(Memory memory, Event.Started e) {
-        // The empty name stands for a leader of maintenance mode that this daemon has not seen.
-        Set<String> unfenced =
-                e.settings().filter(Maintenance::isConfigured).isPresent() ? Set.of("") : Set.of();
+
         return memory.withTerms(it -> it.withMemberId(e.memberId()).withNewest(e.term()))
                 .withTerms(it -> it.withPath(Optional.of(e.clusterPath())))
                 .withAgreement(e.agreement())
-                .following(e.settings().flatMap(Upstream::followedBy))
-                .withElection(it -> it.withPausedLeaders(unfenced));
+                .following(e.settings().flatMap(Upstream::followedBy));
     }
 
     /** A write with an unknown outcome may still take effect, so it is remembered too. */

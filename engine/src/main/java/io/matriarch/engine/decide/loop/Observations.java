@@ -2,6 +2,7 @@ package io.matriarch.engine.decide.loop;
 
 import io.matriarch.engine.decide.rules.CascadeFallback;
 import io.matriarch.engine.decide.rules.Maintenance;
+import io.matriarch.engine.decide.rules.RespondingPrimaries;
 import io.matriarch.engine.decide.rules.StandbyCluster;
 import io.matriarch.engine.decide.rules.SynchronousRules;
 import io.matriarch.engine.decide.rules.Terms;
@@ -45,7 +46,7 @@ public final class Observations {
                         it ->
                                 new ElectionMemory(
                                         wasPrimary,
-                                        Maintenance.unfencedLeaders(s),
+                                        RespondingPrimaries.update(s),
                                         it.vacancy().update(s, wasPrimary),
                                         it.leaseWatch().update(s),
                                         it.arrivals().look(s)))
@@ -58,7 +59,8 @@ public final class Observations {
         GraceMemory last = s.memory().grace();
         return new GraceMemory(
                 s.since(last.upstreamStalledSince(), CascadeFallback.isStalled(s)),
-                s.since(last.noSystemIdSince(), DataDirectoryChecks.lacksSystemId(s)));
+                s.since(last.noSystemIdSince(), DataDirectoryChecks.lacksSystemId(s)),
+                last.confirmedWal().update(s));
     }
 
     private static LeaderMemory leader(Situation s, Initializing initializing) {

@@ -8,6 +8,7 @@ import io.matriarch.engine.decide.rules.Candidacy;
 import io.matriarch.engine.decide.rules.Maintenance;
 import io.matriarch.engine.decide.rules.Move;
 import io.matriarch.engine.decide.rules.Rule;
+import io.matriarch.engine.decide.rules.StandbyCluster;
 import io.matriarch.engine.decide.rules.SynchronousRules;
 import io.matriarch.engine.decide.rules.UnfencedLeaders;
 import io.matriarch.engine.decide.state.ActionMemory.FailedPromotion;
@@ -93,10 +94,20 @@ final class Promoting {
                                         ? "promoted self to leader because I had the session lock"
                                         : "promoted self to leader by acquiring session lock")
                         .start(promotion(s));
-        // A manual failover was kept for the repeated election, and is complete now.
-        return s.lease().found() && s.isForced(s.me().name()) && !Maintenance.requiresCandidate(s)
+        return needsManualFailover(s)
+                        && s.isForced(s.me().name())
+                        && !Maintenance.requiresCandidate(s)
                 ? move.clearingFailoverKey(s)
                 : move;
+    }
+
+    /**
+     * Whether the request for a manual failover stays until the promotion: the election runs again,
+     * or the promotion of a standby cluster would wait.
+     */
+    static boolean needsManualFailover(Situation s) {
+        return s.lease().found()
+                || StandbyCluster.allowsWrites(s) && s.memory().followed().isPresent();
     }
 
     /** A promotion to a timeline number that no other member is known to have used. */

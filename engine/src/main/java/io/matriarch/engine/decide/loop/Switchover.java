@@ -208,8 +208,8 @@ public final class Switchover {
     }
 
     /**
-     * The winner of the election clears the request. It keeps it while its promotion depends on it:
-     * in maintenance mode, and if the lease took so long that the election runs again.
+     * The winner of the election clears the request. It keeps it while its promotion depends on it,
+     * as in maintenance mode.
      */
     static Step afterElection(Situation s, ClusterView electedIn) {
         if (electedIn.failover().isEmpty() || electedIn.failoverVersion().isEmpty()) {
@@ -218,7 +218,7 @@ public final class Switchover {
         FailoverRequest request = electedIn.failover().get();
         Version version = electedIn.failoverVersion().get();
         boolean needed = Maintenance.isConfigured(s.settings());
-        if (request.forces(s.me().name()) && (needed || s.lease().found())) {
+        if (request.forces(s.me().name()) && (needed || Promoting.needsManualFailover(s))) {
             return Step.of(s.memory());
         }
         if (needed && request.candidate().equals(Optional.of(s.me().name()))) {

@@ -8,9 +8,11 @@ import static io.matriarch.engine.model.ProblemCode.REPLICA_LAGGING;
 import static io.matriarch.engine.model.ProblemCode.WAL_GONE;
 
 import io.matriarch.engine.decide.rules.ElectionReports;
+import io.matriarch.engine.decide.state.ConfirmedWal;
 import io.matriarch.engine.decide.state.RewindMemory.Divergence;
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.model.Lsn;
+import io.matriarch.engine.model.ProblemCode;
 import io.matriarch.engine.model.Sizes;
 import io.matriarch.engine.port.PostgresStatus;
 import io.matriarch.engine.port.ServerDiagnostics.ReplicationFailure;
@@ -46,7 +48,7 @@ final class ReplicationChecks {
                 s.local()
                         .status()
                         .flatMap(status -> broken.isPresent() ? paused(status) : behind(status));
-        return Stream.of(broken, replay)
+        return Stream.of(duplicate(), broken, replay)
                 .flatMap(Optional::stream)
                 .map(finding -> finding.about(name))
                 .toList();
@@ -56,6 +58,24 @@ final class ReplicationChecks {
     private boolean isStreaming() {
         return failure.isEmpty()
                 && s.local().status().filter(PostgresStatus::streaming).isPresent();
+    }
+
+    private Optional<Finding> duplicate() {
+        ConfirmedWal confirmed = s.memory().grace().confirmedWal();
+        if (!confirmed.missing()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                Finding.of(
+                                ProblemCode.DUPLICATE_STANDBY,
+                                "another server may be acknowledging commits under the name of "
+                                        + name)
+                        .withEvidence(
+                                "the leader has seen %s flush WAL up to %s, but %s had less and is not streaming"
+                                        .formatted(name, confirmed.position(), name))
+                        .withRemedy(
+                                "look up client_addr in pg_stat_replication on the primary, and stop any other server whose application_name is %s; if there is none, the data of %s is from a backup and has to catch up"
+                                        .formatted(name, name)));
     }
 
     private Optional<Finding> diverged() {

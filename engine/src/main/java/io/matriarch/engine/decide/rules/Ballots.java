@@ -12,6 +12,7 @@ import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.decide.state.Vacancy;
 import io.matriarch.engine.model.ElectionReport;
 import io.matriarch.engine.model.FailoverRequest;
+import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.PeerStatus;
 import io.matriarch.engine.model.Placement;
@@ -54,33 +55,19 @@ public final class Ballots {
                 s.failsafeMembers().keySet());
     }
 
-    private static boolean isKnownFromDcs(Situation s, String name) {
-        return namesInDcs(s).anyMatch(names -> names.contains(name));
-    }
-
-    /**
-     * An address that only the term knows may belong to another cluster by now, and the term itself
-     * may be a copy from another cluster. A primary there is left to {@link FormerLeaders}, whose
-     * wait has a limit. Its standbys belong to a cluster that is running without this DCS.
-     */
+    /** An address that only the term knows may belong to another member by now. */
     private static boolean isTrusted(Situation s, String name, PeerStatus status) {
         Optional<String> id = status.election().map(ElectionReport::id);
-        return isKnownFromDcs(s, name)
-                || id.isPresent()
-                        && id.equals(s.term().flatMap(term -> term.idOf(name)))
-                        && s.peers().keySet().stream()
-                                .filter(other -> !isKnownFromDcs(s, other))
-                                .flatMap(other -> fresh(s, other).stream())
-                                .noneMatch(PeerStatus::runningAsPrimary);
-    }
-
-    private static Optional<PeerStatus> fresh(Situation s, String name) {
-        return new Answers(s, Answers.FRESH).fresh(Member.named(name)).flatMap(PeerAnswer::status);
+        return namesInDcs(s).anyMatch(names -> names.contains(name))
+                || id.isPresent() && id.equals(s.term().flatMap(term -> term.idOf(name)));
     }
 
     /** The member's recent response, if it counts in an election. */
     static Optional<PeerStatus> response(Situation s, String name) {
-        return fresh(s, name).filter(status -> isTrusted(s, name, status));
+        return new Answers(s, Answers.FRESH)
+                .fresh(Member.named(name))
+                .flatMap(PeerAnswer::status)
+                .filter(status -> isTrusted(s, name, status));
     }
 
     static Ballot of(Situation s, Optional<FailoverRequest> request) {
@@ -191,7 +178,28 @@ public final class Ballots {
                         || request.filter(r -> r.forces(member.name())).isPresent();
         return response(s, member.name())
                 .map(status -> responding(s, member.name(), status, allowed))
+                .or(
+                        () ->
+                                Optional.of(primary(member))
+                                        .filter(
+                                                any ->
+                                                        RespondingPrimaries.blocks(
+                                                                s, member.name())))
                 .or(() -> byMemberKey(s, member.name(), allowed));
+    }
+
+    /** A member of which nothing is known but that it runs a primary. */
+    private static Contender primary(Member member) {
+        return new Contender(
+                member.name(),
+                Optional.empty(),
+                Source.MEMBER_KEY,
+                Optional.empty(),
+                Lsn.ZERO,
+                true,
+                false,
+                0,
+                Placement.NONE);
     }
 
     private static Contender responding(
@@ -223,7 +231,7 @@ public final class Ballots {
                 .orElse(Placement.NONE);
     }
 
-    private static boolean isOtherCluster(Situation s, PeerStatus status) {
+    static boolean isOtherCluster(Situation s, PeerStatus status) {
         return status.sender()
                 .systemId()
                 .or(() -> status.election().flatMap(ElectionReport::term).map(Term::systemId))

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
@@ -118,7 +119,9 @@ public final class Candidacy {
     }
 
     private Optional<Move> ask() {
-        return former.requests(former.inLockDelay(), Ballots.electorate(s))
+        Set<String> mayWrite = RespondingPrimaries.suspects(s);
+        mayWrite.addAll(former.inLockDelay());
+        return former.requests(mayWrite, Ballots.electorate(s))
                 .map(requests -> asking(s, requests));
     }
 
@@ -173,7 +176,11 @@ public final class Candidacy {
             return acquire(lead);
         }
         if (verdict instanceof Verdict.CatchUp catchUp) {
-            return fetch(catchUp.source());
+            Move fetching = fetch(catchUp.source());
+            // After its time limit, a catch-up goes on only if this member cannot lead without it.
+            return ballot.catchUpOver().contains(catchUp.source().name())
+                    ? fetching.because(Reasons.mine(s).catchUpFails(catchUp.source().name()))
+                    : fetching;
         }
         Move move = standBack(ElectionReasons.of(s, verdict).orElseThrow());
         // The waits for all members that are there now run at the same time.
@@ -191,7 +198,7 @@ public final class Candidacy {
                                 source ->
                                         "; the WAL from %s to %s is lost because it could not be fetched from %s in time"
                                                 .formatted(
-                                                        s.myPosition(),
+                                                        Ballots.ownStanding(s).share(),
                                                         source.wal().orElseThrow().end(),
                                                         source.name()))
                         .orElse("");

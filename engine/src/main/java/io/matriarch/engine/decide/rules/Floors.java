@@ -12,7 +12,9 @@ import io.matriarch.engine.port.PostgresStatus;
 import io.matriarch.engine.port.SynchronousStandbys;
 import io.matriarch.engine.port.SynchronousStandbys.Standby;
 import java.util.Comparator;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** Measures the {@link Floor} on a leader, and compares the local WAL with it. */
@@ -30,18 +32,23 @@ public final class Floors {
     }
 
     private static Floor of(Situation s, Term term, Lsn position) {
-        Lsn before = s.recorded().floorKey().map(Floor::listed).orElse(Lsn.ZERO);
-        Lsn listed = before.max(flushedByAll(s, term).orElse(Lsn.ZERO)).min(position);
+        Map<String, Lsn> flushed = new TreeMap<>();
+        Stream.concat(term.sync().voters().stream(), standbys(s).names().names().stream())
+                .filter(name -> !name.equals(StandbyNames.NOBODY))
+                .forEach(name -> flushed.put(name, confirmedBy(s, name).min(position)));
+        Lsn listed = flushed.values().stream().min(Lsn::compareTo).orElse(Lsn.ZERO);
+        // In strict mode, the next leader lists this one.
+        flushed.put(term.leader(), position);
         WalPosition wal = new WalPosition(term.timelines().current().tip(), position);
-        return new Floor(term.systemId(), term.number(), wal, listed, Optional.empty());
+        return new Floor(term.systemId(), term.number(), wal, listed, flushed, Optional.empty());
     }
 
-    /** How far all standbys are that are listed, or about to be. Empty if one does not stream. */
-    private static Optional<Lsn> flushedByAll(Situation s, Term term) {
-        return Stream.concat(term.sync().voters().stream(), standbys(s).names().names().stream())
-                .map(name -> flushedBy(s, name))
-                .min(Lsn::compareTo)
-                .filter(Floors::endsRecord);
+    /** The most that this standby has flushed while it was listed, also if it is gone now. */
+    private static Lsn confirmedBy(Situation s, String name) {
+        Lsn before =
+                s.recorded().floorKey().map(floor -> floor.flushed().get(name)).orElse(Lsn.ZERO);
+        Lsn now = flushedBy(s, name);
+        return endsRecord(now) ? before.max(now) : before;
     }
 
     private static SynchronousStandbys standbys(Situation s) {

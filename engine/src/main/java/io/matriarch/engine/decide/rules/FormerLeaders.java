@@ -9,7 +9,6 @@ import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.PeerStatus;
 import io.matriarch.engine.model.ServerState;
-import io.matriarch.engine.port.Upstream;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -46,28 +45,13 @@ final class FormerLeaders {
                     .filter(member -> member.isPrimary() && member.isRunning())
                     .forEach(member -> names.add(member.name()));
         }
-        names.removeAll(s.memory().election().pausedLeaders());
+        names.removeAll(Maintenance.unfenced(s));
         names.removeIf(name -> s.isThisMember(name) || s.hasReleased(name) || !hasId(name));
         return names;
     }
 
     private boolean hasId(String name) {
         return s.member(name).id().or(() -> s.term().flatMap(t -> t.idOf(name))).isPresent();
-    }
-
-    /** The members that led in maintenance mode and may not know that it has ended. */
-    Set<String> ledInPause() {
-        Set<String> names = new TreeSet<>(s.memory().election().pausedLeaders());
-        if (names.remove("")) {
-            // This daemon started in maintenance mode. Its PostgreSQL followed the leader then.
-            s.local()
-                    .upstream()
-                    .filter(upstream -> !upstream.isOtherSite())
-                    .map(Upstream::member)
-                    .ifPresent(names::add);
-        }
-        names.removeIf(s::isThisMember);
-        return names;
     }
 
     /**

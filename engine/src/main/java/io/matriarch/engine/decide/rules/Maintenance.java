@@ -4,8 +4,11 @@ import static io.matriarch.engine.decide.rules.Move.say;
 import static io.matriarch.engine.decide.rules.Rule.rule;
 
 import io.matriarch.engine.decide.state.Situation;
+import io.matriarch.engine.model.ClusterStatus;
 import io.matriarch.engine.model.Member;
+import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.Settings;
+import io.matriarch.engine.model.Term;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -146,55 +149,56 @@ public final class Maintenance {
         return SynchronousRules.beforeRelease(s).orElseGet(move::release);
     }
 
+    /** The members that may accept writes without a lease, by the term and by {@code /status}. */
+    static Set<String> unfenced(Situation s) {
+        Set<String> names = new TreeSet<>(s.term().map(Term::unfenced).orElse(Set.of()));
+        s.view()
+                .flatMap(view -> view.status().unfenced())
+                .filter(copy -> copy.term() >= s.term().map(Term::number).orElse(0L))
+                .ifPresent(copy -> names.add(copy.leader()));
+        return names;
+    }
+
+    /** The same for the term of this member. */
+    static Set<String> unfencedInOwnTerm(Situation s) {
+        return unfencedUnder(
+                s,
+                s.me().name(),
+                s.settings().pause() && (s.primary() || StandbyCluster.allowsWrites(s)),
+                StandbyCluster.runsInLeaderRole(s));
+    }
+
+    /** The same for the term of a leader that writes none, such as Patroni. */
+    static Set<String> unfencedUnder(Situation s, Member leader) {
+        boolean standbyLeader = leader.role().equals(Optional.of(Role.STANDBY_LEADER));
+        return unfencedUnder(
+                s, leader.name(), showsUnfenced(s, leader), leader.isPrimary() || standbyLeader);
+    }
+
+    /** Whether the leader's member key shows that it may accept writes without a lease. */
+    static boolean showsUnfenced(Situation s, Member leader) {
+        return leader.pause() && (leader.isPrimary() || StandbyCluster.allowsWrites(s));
+    }
+
     /**
-     * The members that led in maintenance mode, and may accept writes without a lease. A member
-     * stays among them until its member key shows that it has seen the end of the mode.
+     * @param takenOver the leader has checked the earlier ones, or the operator has forced it. A
+     *     lease alone proves nothing, because a delayed request can acquire it.
      */
-    public static Set<String> unfencedLeaders(Situation s) {
-        if (s.view().isEmpty()) {
-            return s.memory().election().pausedLeaders();
+    private static Set<String> unfencedUnder(
+            Situation s, String leader, boolean unfenced, boolean takenOver) {
+        Set<String> names = takenOver ? new TreeSet<>() : unfenced(s);
+        if (unfenced) {
+            names.add(leader);
+        } else {
+            names.remove(leader);
         }
-        Set<String> names = new TreeSet<>(s.memory().election().pausedLeaders());
-        if (s.paused()) {
-            s.view()
-                    .filter(view -> view.leader().isPresent())
-                    .or(s::oldView)
-                    .flatMap(view -> StandbyCluster.writingLeader(s, view))
-                    .ifPresent(names::add);
-            unseenLeader(s).ifPresent(names::add);
-        }
-        // The leader's member key also informs a daemon that was down during the mode.
-        s.leaderMember()
-                .filter(Member::pause)
-                .flatMap(m -> StandbyCluster.writingLeader(s, s.cluster()))
-                .ifPresent(names::add);
-        names.removeIf(name -> s.isThisMember(name) || hasResumedAsStandby(s, name));
-        // A new primary has checked them all, or the operator has forced it. A lease alone proves
-        // nothing, because a delayed request can acquire it.
-        return s.leaderMember().filter(m -> hasResumed(s, m) && m.isPrimary()).isPresent()
-                ? Set.of()
-                : names;
+        return names;
     }
 
-    /** The member that began a later timeline than the local one, or another with its number. */
-    private static Optional<String> unseenLeader(Situation s) {
-        boolean twin =
-                s.memory().election().wasPrimary() && s.timelineOnDisk() == s.cluster().timeline();
-        return s.cluster()
-                .history()
-                .filter(lines -> !lines.isEmpty() && (twin || s.isOnEarlierTimeline()))
-                .flatMap(lines -> lines.get(lines.size() - 1).newLeader());
-    }
-
-    /** A member key with an earlier timeline proves nothing: it may come from a restored DCS. */
-    private static boolean hasResumed(Situation s, Member member) {
-        boolean outdated = member.timeline() > 0 && member.timeline() < s.myTimeline();
-        return member.apiUrl().isPresent() && !s.paused() && !member.pause() && !outdated;
-    }
-
-    private static boolean hasResumedAsStandby(Situation s, String name) {
-        return Optional.ofNullable(s.cluster().members().get(name))
-                .filter(m -> hasResumed(s, m) && !m.isPrimary() && !s.isNamesake(m))
-                .isPresent();
+    /** What the leader copies from its term into {@code /status}. */
+    public static Optional<ClusterStatus.Unfenced> unfencedInStatus(Situation s) {
+        return s.term()
+                .filter(term -> s.hasOwnTerm() && term.unfenced().contains(term.leader()))
+                .map(term -> new ClusterStatus.Unfenced(term.number(), term.leader()));
     }
 }

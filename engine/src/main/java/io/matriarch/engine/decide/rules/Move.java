@@ -84,6 +84,11 @@ public record Move(
         return new Move(message, Optional.of(text), effects, memory, nextWake, reasons);
     }
 
+    /** Appends to the log line. */
+    public Move adding(String text) {
+        return new Move(message + "; " + text, result, effects, memory, nextWake, reasons);
+    }
+
     public Move remembering(Memory next) {
         return new Move(message, result, effects, next, nextWake, reasons);
     }

@@ -206,6 +206,17 @@ public final class Reasons {
                         .formatted(member, position, floor));
     }
 
+    Reason catchUpFails(String source) {
+        String sentence =
+                "%s could not fetch the WAL that it lacks from %s".formatted(member, source);
+        return new Reason(
+                Kind.LAG,
+                sentence,
+                sentence,
+                "repair replication from %s, or accept the data loss: %s"
+                        .formatted(source, failover()));
+    }
+
     private Reason lacksCommits(String sentence) {
         return new Reason(
                 Kind.SYNCHRONOUS,

@@ -9,7 +9,6 @@ import io.matriarch.engine.decide.state.RunningAction;
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Member;
-import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.StopMode;
@@ -74,16 +73,6 @@ public final class StandbyCluster {
         return s.primary() || s.followsOtherSite() && s.running();
     }
 
-    /** The leader, unless it is a standby leader. */
-    static Optional<String> writingLeader(Situation s, ClusterView view) {
-        boolean harmless =
-                s.followsOtherSite()
-                        && view.leaderMember()
-                                .flatMap(Member::role)
-                                .equals(Optional.of(Role.STANDBY_LEADER));
-        return view.leader().filter(name -> !harmless);
-    }
-
     /** A primary in maintenance mode may not know that its cluster is now a standby cluster. */
     static boolean lastLeaderWrote(Situation s) {
         return !s.followsOtherSite()
@@ -114,8 +103,13 @@ public final class StandbyCluster {
         }
         return s.memory()
                 .followed()
-                .map(site -> site.withFetched(site.fetched() && s.leading()))
-                .or(() -> followedUnseen(s));
+                .or(() -> followedUnseen(s))
+                .map(site -> site.withFetched(s.leading() && (site.fetched() || isForced(s))));
+    }
+
+    /** A manual failover accepts the loss of the primary cluster's last WAL. */
+    private static boolean isForced(Situation s) {
+        return s.view().isPresent() && s.isForced(s.me().name());
     }
 
     /** {@code /status} names the primary cluster for a member that was down the whole time. */

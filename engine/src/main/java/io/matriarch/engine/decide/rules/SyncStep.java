@@ -102,19 +102,22 @@ sealed interface SyncStep {
             boolean each = published.quorum() == 0 && inForce.haveAll(staying) == staying.size();
             return state(published, each ? staying : Set.of(), 0);
         }
-        int lacking =
-                Math.max(
-                        published.quorum(),
-                        voters.size() - Math.min(inForce.haveAll(voters), wanted.haveAll(voters)));
-        return lacking < voters.size()
-                ? state(published, voters, lacking)
+        // A new standby enters with a higher quorum, so that the others stay listed.
+        Set<String> all = set(voters);
+        all.addAll(wanted.names());
+        int complete =
+                Math.min(
+                        voters.size() - published.quorum(),
+                        Math.min(inForce.haveAll(all), wanted.haveAll(all)));
+        return complete > 0
+                ? state(published, all, all.size() - complete)
                 : state(published, Set.of(), 0);
     }
 
     private static SyncState tightened(
             SyncState published, StandbyNames wanted, Set<String> confirmed) {
         if (wanted.kind() != Kind.ANY) {
-            Set<String> all = set(published.voters());
+            Set<String> all = set(published.quorum() == 0 ? published.voters() : List.of());
             all.retainAll(wanted.names());
             all.addAll(confirmed);
             return state(published, all, 0);

@@ -53,8 +53,12 @@ public final class SynchronousRules {
         if (memory.key().doubtful()) {
             return Optional.of(overtake(s, published, "the last write got no response"));
         }
-        if (!published.equals(s.term().orElseThrow().sync())) {
-            return Optional.of(overtake(s, published, "it is not what this leader wrote last"));
+        SyncState recorded = s.term().orElseThrow().sync();
+        if (!published.equals(recorded)) {
+            return s.memory().terms().own().owesSyncWrite()
+                            && recorded.leader().equals(Optional.of(s.me().name()))
+                    ? publishRecorded(s, published, recorded)
+                    : Optional.of(overtake(s, published, "it is not what this leader wrote last"));
         }
         List<String> replaced =
                 published.voters().stream()
@@ -82,13 +86,24 @@ public final class SynchronousRules {
                         s.me().name(), published, inForce, wanted, confirmed(s, status, wanted));
         if (step instanceof SyncStep.Publish publish) {
             return Optional.of(
-                    publish(s, publish.state(), "updating the /sync key")
-                            .onSuccess(announced(published, publish.state())));
+                    Move.say(s, "recording the synchronous set in the term")
+                            .remembering(
+                                    s.memory().withTerms(it -> it.beforeWriting(publish.state())))
+                            .then(new Effect.DecideAgain()));
         }
         // Publish the term first, so that members know the new set before a commit relies on it.
         return step instanceof SyncStep.Await await && s.memory().terms().isAnnounced()
                 ? await(s, await.names(), candidates.unfit())
                 : Optional.empty();
+    }
+
+    /** The term is published first, so that a standby that reads the new key can take over. */
+    private static Optional<Move> publishRecorded(
+            Situation s, SyncState published, SyncState recorded) {
+        return Optional.of(
+                        publish(s, recorded, "updating the /sync key")
+                                .onSuccess(announced(published, recorded)))
+                .filter(any -> s.memory().terms().isAnnounced());
     }
 
     /** A standby with new data is listed again like any other, once it has caught up. */
@@ -339,18 +354,5 @@ public final class SynchronousRules {
         return quorum
                 ? StandbyNames.any(standbys.size() - set.quorum(), standbys)
                 : StandbyNames.all(standbys);
-    }
-
-    /**
-     * The leader publishes its term just after the key, and no watch reports that. A standby that
-     * the key lists needs the term to take over after a restore of the DCS.
-     */
-    public static boolean awaitsTerm(Situation s) {
-        SyncState key = s.cluster().sync();
-        return isGuarded(s)
-                && key.isVoter(s.me().name())
-                && s.cluster().leader().equals(key.leader())
-                && StandbyCluster.allowsWrites(s)
-                && s.term().filter(term -> !term.sync().equals(key)).isPresent();
     }
 }

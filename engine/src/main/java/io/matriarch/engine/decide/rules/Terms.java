@@ -120,7 +120,10 @@ public final class Terms {
                         .orElse(Branch.FIRST);
         int highest =
                 IntStream.concat(
-                                IntStream.of(recorded.highestTimeline(), branch.timeline()),
+                                IntStream.of(
+                                        recorded.highestTimeline(),
+                                        branch.timeline(),
+                                        reservedTimeline()),
                                 s.peers().values().stream()
                                         .flatMap(answer -> answer.status().stream())
                                         .mapToInt(PeerStatus::timeline))
@@ -132,16 +135,32 @@ public final class Terms {
                         nextNumber(),
                         0,
                         s.me().name(),
-                        new Term.Timelines(branch, highest, historyInDcs()),
+                        new Term.Timelines(
+                                branch,
+                                highest,
+                                historyInDcs(),
+                                s.myWal()
+                                        .filter(any -> !leadsOwnBranch())
+                                        .flatMap(branch::shareOf)),
                         sync,
                         failsafeNames(),
                         members(Map.of(), sync),
                         memory.path(),
                         s.lease().effectiveTtl(),
-                        Floors.first(s, branch));
+                        Floors.first(s, branch),
+                        Maintenance.unfencedInOwnTerm(s));
         return memory.withNewest(Optional.of(term))
                 .withOwn(new TermMemory.Own(term.floor(), OptionalLong.empty(), true))
                 .withEpoch(OptionalLong.of(s.epoch()));
+    }
+
+    /** The timeline that the last leader may have begun without recording it; zero if none. */
+    private int reservedTimeline() {
+        return memory.newest()
+                .filter(term -> term.timelines().electedAt().isPresent() && !leadsOwnBranch())
+                .filter(term -> !s.isThisMember(term.leader()) && !s.hasReleased(term.leader()))
+                .map(term -> term.timelines().highest() + 1)
+                .orElse(0);
     }
 
     private long nextNumber() {
@@ -153,12 +172,17 @@ public final class Terms {
         return s.primary() || !StandbyCluster.allowsWrites(s);
     }
 
-    /** A standby that has not reached the recorded timeline yet must not mark it as abandoned. */
+    /**
+     * A standby on an earlier timeline marks the recorded one as abandoned only if its source has
+     * passed the switchpoint. A source that is only an archive never streams.
+     */
     private Branch branchToRecord(WalPosition own, Branch recorded) {
-        boolean behind =
-                own.branch().timeline() < recorded.timeline()
-                        && recorded.shareOf(own).equals(Optional.of(own.end()));
-        return behind && !s.primary() ? recorded : own.branch();
+        boolean leftBySource =
+                !recorded.shareOf(own).equals(Optional.of(own.end()))
+                        && (s.streaming() || s.followsOtherSite() && !Rewinds.hasSource(s));
+        return s.primary() || leftBySource || own.branch().timeline() >= recorded.timeline()
+                ? own.branch()
+                : recorded;
     }
 
     private TermMemory revise() {
@@ -179,7 +203,11 @@ public final class Terms {
         return next.withNewest(
                 isLedWithoutTerms()
                         ? Optional.of(onBehalfOfLeader(absent))
-                        : memory.newest().map(term -> revised(term, withOwnPromotion(term))));
+                        : memory.newest()
+                                .map(
+                                        term ->
+                                                withPauseOfLeader(
+                                                        revised(term, withOwnPromotion(term)))));
     }
 
     /** Only a floor that has risen can wait. */
@@ -217,7 +245,8 @@ public final class Terms {
                 members(absent, sync),
                 memory.path(),
                 s.lease().effectiveTtl(),
-                floor);
+                floor,
+                Maintenance.unfencedInOwnTerm(s));
     }
 
     /**
@@ -233,6 +262,24 @@ public final class Terms {
                 .orElse(term);
     }
 
+    /**
+     * The lease holder's member key also shows maintenance mode. Older releases record it only
+     * there, and a new holder may fail to publish its term.
+     */
+    private Term withPauseOfLeader(Term term) {
+        Set<String> names = new TreeSet<>(term.unfenced());
+        s.leaderMember()
+                .ifPresent(
+                        key -> {
+                            if (Maintenance.showsUnfenced(s, key)) {
+                                names.add(key.name());
+                            } else if (key.term().filter(it -> !term.isNewerThan(it)).isPresent()) {
+                                names.remove(key.name());
+                            }
+                        });
+        return names.equals(term.unfenced()) ? term : term.withUnfenced(names);
+    }
+
     // ---- the term of a leader that runs Patroni or an older release
 
     private boolean isLedWithoutTerms() {
@@ -240,18 +287,20 @@ public final class Terms {
                 && s.leaderMember().filter(m -> !m.isBlank() && m.id().isEmpty()).isPresent()
                 && s.local().systemId().isPresent()
                 && s.cluster().systemId().or(s.local()::systemId).equals(s.local().systemId())
-                && !(s.recorded().isDcsBehind() && s.cluster().history().isPresent())
                 && !mayBeRestored(s.leaderMember().orElseThrow());
     }
 
     /**
-     * The key of a primary on an earlier timeline may come from a backup of the DCS. It counts only
-     * once this member streams on that timeline.
+     * The key of a primary on an earlier timeline, or in a DCS that has lost history, may come from
+     * a backup. It counts only once this member streams on that primary's timeline.
      */
     private boolean mayBeRestored(Member leader) {
         int known = memory.newest().map(term -> term.timelines().current().timeline()).orElse(0);
-        boolean streams = s.myTimeline() == leader.timeline() && s.streaming();
-        return leader.isPrimary() && leader.timeline() > 0 && leader.timeline() < known && !streams;
+        boolean earlier = leader.isPrimary() && leader.timeline() > 0 && leader.timeline() < known;
+        boolean behind = s.recorded().isDcsBehind() && s.cluster().history().isPresent();
+        boolean streams =
+                leader.isPrimary() && s.myTimeline() == leader.timeline() && s.streaming();
+        return (earlier || behind) && !streams;
     }
 
     /** All members must arrive at the same facts, or they would revise the term in turns. */
@@ -260,7 +309,9 @@ public final class Terms {
         Term.Timelines before =
                 memory.newest()
                         .map(Term::timelines)
-                        .orElse(new Term.Timelines(Branch.FIRST, 1, Optional.empty()));
+                        .orElse(
+                                new Term.Timelines(
+                                        Branch.FIRST, 1, Optional.empty(), Optional.empty()));
         Optional<Term> same =
                 memory.newest().filter(t -> t.leader().equals(leader) && t.idOf(leader).isEmpty());
         Term term =
@@ -275,7 +326,8 @@ public final class Terms {
                         members(absent, s.cluster().sync()),
                         memory.path(),
                         Duration.ZERO,
-                        Optional.empty());
+                        Optional.empty(),
+                        Maintenance.unfencedUnder(s, s.leaderMember().orElseThrow()));
         return same.map(known -> revised(known, term)).orElse(term);
     }
 

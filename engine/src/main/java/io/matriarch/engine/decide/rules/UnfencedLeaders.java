@@ -13,7 +13,6 @@ import io.matriarch.engine.model.SyncState;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 
 /** The wait for a leader that was not fenced because of maintenance mode. */
@@ -28,8 +27,8 @@ public final class UnfencedLeaders {
      */
     public static Optional<Move> await(Situation s, UnaryOperator<Move> otherwise) {
         FormerLeaders former = new FormerLeaders(s);
-        Set<String> names = new TreeSet<>(former.ledInPause());
-        names.removeIf(name -> isSynchronousStandbyOf(s, name));
+        Set<String> names = Maintenance.unfenced(s);
+        names.removeIf(name -> s.isThisMember(name) || isSynchronousStandbyOf(s, name));
         // A failover to another member does not count: that member may be the one that writes.
         if (names.isEmpty() || s.isForced(s.me().name()) || !StandbyCluster.lastLeaderWrote(s)) {
             return Optional.empty();
@@ -45,7 +44,7 @@ public final class UnfencedLeaders {
     }
 
     /** Every commit of that leader waits for this standby, so its promotion stops them. */
-    private static boolean isSynchronousStandbyOf(Situation s, String leader) {
+    static boolean isSynchronousStandbyOf(Situation s, String leader) {
         List<SyncState> sets = s.recorded().syncSets();
         return s.settings().synchronousMode() == SynchronousMode.ON
                 && !sets.isEmpty()

@@ -88,7 +88,9 @@ public final class Upkeep {
                 local.status().filter(any -> !busy && WITH_POSITION.contains(local.state()));
         Optional<PostgresStatus> standby = status.filter(PostgresStatus::inRecovery);
         // As in Patroni, the tag nosync asks the leader to stop waiting for this standby.
-        boolean leaving = s.memory().synchrony().leavingSince().isPresent();
+        boolean nosync =
+                s.memory().synchrony().leavingSince().isPresent()
+                        || s.memory().grace().confirmedWal().missing();
         return new Member(
                 s.me().name(),
                 Optional.of(connUrl),
@@ -96,7 +98,7 @@ public final class Upkeep {
                 local.state().text(),
                 Optional.of(local.role()),
                 Optional.empty(),
-                leaving ? s.me().tags().withoutSync() : s.me().tags(),
+                nosync ? s.me().tags().withoutSync() : s.me().tags(),
                 status.map(PostgresStatus::lastPosition),
                 standby.map(PostgresStatus::received).filter(lsn -> !lsn.isZero()),
                 standby.map(PostgresStatus::replayed).filter(lsn -> !lsn.isZero()),

@@ -5,6 +5,7 @@ import static io.matriarch.engine.decide.rules.Move.say;
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.Placement;
+import io.matriarch.engine.model.Term;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.Upstream;
 import java.util.List;
@@ -26,9 +27,28 @@ public final class Upstreams {
     public static Optional<Upstream> origin(Situation s) {
         return CascadeFallback.upstream(s)
                 .or(s::leaderMember)
+                .filter(any -> !isLeaderSuperseded(s))
                 .or(() -> Failsafe.leader(s))
                 .filter(m -> !m.name().equals(s.me().name()))
                 .flatMap(m -> m.connUrl().map(url -> new Upstream(m.name(), url)));
+    }
+
+    /**
+     * A restored DCS can name a leader that a later one has replaced. No member follows that
+     * leader, or gives up WAL for it. A leader that was elected without knowing the later term
+     * renumbers its own.
+     */
+    public static boolean isLeaderSuperseded(Situation s) {
+        Optional<Term> theirs = s.leaderMember().flatMap(Member::term);
+        return s.namesOtherLeader()
+                && theirs.isPresent()
+                && s.term()
+                        .filter(
+                                own ->
+                                        own.systemId().equals(theirs.get().systemId())
+                                                && own.isNewerThan(theirs.get())
+                                                && !s.cluster().isLeader(own.leader()))
+                        .isPresent();
     }
 
     /** Compares host and port. The database in the URL does not matter. */

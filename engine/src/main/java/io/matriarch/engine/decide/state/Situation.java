@@ -92,12 +92,14 @@ public record Situation(
         return settings.pause() && isPauseKnown();
     }
 
-    /** Without a record in the store, or without a store, the settings are all there is. */
+    /**
+     * Without a member key, the deadline that the previous daemon left shows that it was fenced.
+     */
     private boolean isPauseKnown() {
         return lastView.map(last -> last.members().get(me.name()))
                 .filter(record -> !record.isBlank())
                 .map(Member::pause)
-                .orElse(true);
+                .orElse(lease.state() != LeaseBelief.State.INHERITED);
     }
 
     /** The view. Call it only where the DCS is known to be reachable. */

@@ -46,7 +46,8 @@ public record TermMemory(
      *
      * @param floor the floor as last observed; empty with asynchronous replication
      * @param floorCopiedAt when the floor was last copied into the term
-     * @param owesSyncWrite the {@code /sync} key has not been written in this term
+     * @param owesSyncWrite the {@code /sync} key has not been written since the term began, or
+     *     since it got a new synchronous set
      */
     public record Own(Optional<Lsn> floor, OptionalLong floorCopiedAt, boolean owesSyncWrite) {}
 
@@ -91,12 +92,21 @@ public record TermMemory(
         return new TermMemory(memberId, path, newest, epoch, own, electedAfter, announced, value);
     }
 
+    /** This leader is about to write the {@code /sync} key. */
+    public TermMemory beforeWriting(SyncState sync) {
+        return withSync(sync, true);
+    }
+
     /** This member has written the {@code /sync} key. */
     public TermMemory afterWriting(SyncState sync) {
-        return epoch.isEmpty()
-                ? this
-                : withNewest(newest.map(term -> term.afterWriting(sync)))
-                        .withOwn(new Own(own.floor(), own.floorCopiedAt(), false));
+        return epoch.isEmpty() ? this : withSync(sync, false);
+    }
+
+    private TermMemory withSync(SyncState sync, boolean owesWrite) {
+        return withNewest(
+                        newest.map(
+                                term -> term.sync().equals(sync) ? term : term.afterWriting(sync)))
+                .withOwn(new Own(own.floor(), own.floorCopiedAt(), owesWrite));
     }
 
     /** The newest term is on disk and in the member key, so this member may act on it. */

@@ -13,6 +13,7 @@ import io.matriarch.engine.model.SampleTerms;
 import io.matriarch.engine.model.SyncState;
 import io.matriarch.engine.model.Term;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -31,6 +32,7 @@ class RecordedStateTest {
                         2,
                         SampleTerms.wal(second, 1100),
                         Lsn.ZERO,
+                        Map.of(),
                         Optional.empty());
         RecordedState recorded =
                 new RecordedState(

@@ -6,7 +6,11 @@ import static io.matriarch.engine.decide.problems.Incident.onReplica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.engine.decide.rules.Situations;
+import io.matriarch.engine.decide.state.ConfirmedWal;
+import io.matriarch.engine.decide.state.GraceMemory;
+import io.matriarch.engine.decide.state.Memory;
 import io.matriarch.engine.model.HealthProbe;
+import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.model.Problem;
 import io.matriarch.engine.model.ProblemCode;
@@ -30,6 +34,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
@@ -484,6 +489,26 @@ class ProblemChecksTest {
                         "warning authentication_failed",
                         "no pg_hba.conf entry",
                         "postgresql.authentication.replication"),
+                new Row(
+                        onReplica()
+                                .where(
+                                        it ->
+                                                it.disconnected()
+                                                        .remembering(
+                                                                Memory.START.withGrace(
+                                                                        new GraceMemory(
+                                                                                OptionalLong
+                                                                                        .empty(),
+                                                                                OptionalLong
+                                                                                        .empty(),
+                                                                                new ConfirmedWal(
+                                                                                        new Lsn(
+                                                                                                5000),
+                                                                                        0,
+                                                                                        true))))),
+                        "warning duplicate_standby, warning not_streaming",
+                        "flush WAL up to 0/1388",
+                        "pg_stat_replication"),
                 new Row(
                         onReplica().replication(Cause.CONNECTION, "timed out"),
                         "warning not_streaming",

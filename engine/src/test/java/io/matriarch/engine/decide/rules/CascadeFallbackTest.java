@@ -6,6 +6,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.matriarch.engine.decide.loop.Decision;
 import io.matriarch.engine.decide.loop.Observations;
+import io.matriarch.engine.decide.state.ConfirmedWal;
 import io.matriarch.engine.decide.state.GraceMemory;
 import io.matriarch.engine.decide.state.Memory;
 import io.matriarch.engine.decide.state.Situation;
@@ -39,7 +40,7 @@ class CascadeFallbackTest {
     private static Memory stalledFor(int seconds) {
         long since = Situations.NOW - Duration.ofSeconds(seconds).toNanos();
         return Memory.START.withGrace(
-                new GraceMemory(OptionalLong.of(since), OptionalLong.empty()));
+                new GraceMemory(OptionalLong.of(since), OptionalLong.empty(), ConfirmedWal.NONE));
     }
 
     private static Situations pastGrace() {

@@ -45,9 +45,7 @@ class ElectionRulesTest {
 
     /** This member led in maintenance mode, which has ended. Member c does not respond. */
     private static Situations afterPause(String leader) {
-        return member().knowing(term(3, leader))
-                .silentPeer("c")
-                .remembering(Memory.START.withElection(it -> it.withPausedLeaders(Set.of(leader))));
+        return member().knowing(term(3, leader).withUnfenced(Set.of(leader))).silentPeer("c");
     }
 
     private static Situations pausedLeaderIs(ServerState state) {
@@ -111,7 +109,7 @@ class ElectionRulesTest {
                         "this member is the namesake of the paused leader",
                         afterPause("a")
                                 .withOtherData()
-                                .knowing(movedTerm())
+                                .knowing(movedTerm().withUnfenced(Set.of("a")))
                                 .silentPeer("b")
                                 .server("a", ServerState.UNKNOWN),
                         Void.class),
@@ -143,7 +141,8 @@ class ElectionRulesTest {
                 members,
                 Optional.empty(),
                 Duration.ZERO,
-                Optional.empty());
+                Optional.empty(),
+                Set.of());
     }
 
     static Stream<Arguments> pausedLeaders() {
@@ -328,7 +327,7 @@ class ElectionRulesTest {
                 member().knowing(term(3, "b"))
                         .silentPeer("b")
                         .silentPeer("c")
-                        .server("b", ServerState.PRIMARY)
+                        .server("b", ServerState.UNKNOWN)
                         .remembering(Memory.START.withElection(it -> it.withLeaseWatch(watch)));
 
         assertThat(free.decide().effects()).containsExactly(ACQUIRE);
@@ -419,7 +418,7 @@ class ElectionRulesTest {
     }
 
     @Test
-    void aPrimaryAtAnAddressThatOnlyTheTermKnowsDoesNotBlockTheElection() {
+    void aPrimaryAtAnAddressThatOnlyTheTermKnowsBlocksTheElection() {
         Decision decision =
                 member().knowing(term(3, "b"))
                         .optime(1000)
@@ -430,6 +429,6 @@ class ElectionRulesTest {
                         .peer("c", true, 0, Map.of())
                         .decide();
 
-        assertThat(decision.effects()).as(decision.message()).containsExactly(ACQUIRE);
+        assertThat(decision.message()).contains("Primary (c) is still alive");
     }
 }

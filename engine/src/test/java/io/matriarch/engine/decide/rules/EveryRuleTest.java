@@ -18,6 +18,7 @@ import io.matriarch.engine.decide.state.RewindMemory;
 import io.matriarch.engine.decide.state.RewindMemory.Divergence;
 import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.model.Role;
+import io.matriarch.engine.model.SampleTerms;
 import io.matriarch.engine.model.StandbyNames;
 import io.matriarch.engine.port.LocalState.DataDirectory;
 import io.matriarch.engine.port.PostgresAction;
@@ -225,12 +226,18 @@ class EveryRuleTest {
                                 .primary()
                                 .configured("synchronous_mode", true)
                                 .awaiting(StandbyNames.OFF, "b", 1000),
-                        Effect.PublishSync.class),
+                        Effect.DecideAgain.class),
                 row(
                         821,
                         "refused, and named",
                         member().ledBy("a").leaseRefused(),
                         Effect.Renew.class),
+                row(
+                        832,
+                        "the leader key is from a backup",
+                        lost().key("b", "b", "id-b", Optional.of(SampleTerms.term(2, "b")))
+                                .knowing(SampleTerms.term(3, "c")),
+                        Void.class),
                 row(833, "lost", lost(), Effect.Start.class),
                 row(834, "for good", lost().withoutRewind().remembering(diverged), Void.class),
                 row(835, "to be rewound", lost().remembering(diverged), Effect.Start.class),

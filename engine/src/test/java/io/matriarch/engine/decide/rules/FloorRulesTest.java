@@ -20,8 +20,10 @@ import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.spi.Version;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -88,19 +90,29 @@ class FloorRulesTest {
     }
 
     @Test
-    void thePositionOfAllListedStandbysStaysWhileOneIsGoneOrSetBack() {
+    void thePositionOfAListedStandbyStaysWhileItIsGoneOrSetBack() {
         StandbyNames any = StandbyNames.any(1, BOTH);
         Situations leader = leader().published("a", 1, "b", "c").awaiting(any, "b", 900, "c", 950);
-        Floor first = Floors.published(leader.now()).orElseThrow();
-        assertThat(first.listed()).isEqualTo(new Lsn(900));
+        leader.floor(Floors.published(leader.now()).orElseThrow());
 
-        leader.floor(first);
-        assertThat(Floors.published(leader.awaiting(any, "c", 990).now()).map(Floor::listed))
-                .contains(new Lsn(900));
-        assertThat(
-                        Floors.published(leader.awaiting(any, "b", 100, "c", 990).now())
-                                .map(Floor::listed))
-                .contains(new Lsn(900));
+        assertThat(flushed(leader.awaiting(any, "c", 990)))
+                .isEqualTo(Map.of("a", 990L, "b", 900L, "c", 990L));
+        assertThat(flushed(leader.awaiting(any, "b", 100, "c", 990))).containsEntry("b", 900L);
+    }
+
+    @Test
+    void aStandbyThatIsListedWhileItLagsKeepsItsOwnPosition() {
+        Situations leader = leader().awaiting(StandbyNames.any(1, List.of("b")), "b", 900);
+        leader.floor(Floors.published(leader.now()).orElseThrow());
+        leader.published("a", 1, "b", "c").awaiting(StandbyNames.any(1, BOTH), "b", 950, "c", 100);
+
+        assertThat(flushed(leader)).containsEntry("c", 100L);
+        assertThat(Floors.published(leader.now()).map(Floor::listed)).contains(new Lsn(100));
+    }
+
+    private static Map<String, Long> flushed(Situations leader) {
+        return Floors.published(leader.now()).orElseThrow().flushed().entrySet().stream()
+                .collect(Collectors.toMap(Map.Entry::getKey, it -> it.getValue().bytes()));
     }
 
     @Test
@@ -177,14 +189,26 @@ class FloorRulesTest {
 
     static Stream<Arguments> confirmed() {
         WalPosition position = new WalPosition(Branch.FIRST, new Lsn(5000));
+        String systemId = floor(3, 0).systemId();
         Floor floor =
-                new Floor(floor(3, 0).systemId(), 3, position, new Lsn(4000), Optional.empty());
+                new Floor(
+                        systemId,
+                        3,
+                        position,
+                        new Lsn(3000),
+                        Map.of("a", new Lsn(4000), "c", new Lsn(3000)),
+                        Optional.empty());
+        Floor older = new Floor(systemId, 3, position, new Lsn(3000), Map.of(), Optional.empty());
         return Stream.of(
                 arguments("the last leader", synchronous().floor(floor), 5000),
                 arguments(
                         "a listed standby",
                         synchronous().published("b", 0, "a").floor(floor),
                         4000),
+                arguments(
+                        "a listed standby under release 602306fa",
+                        synchronous().published("b", 0, "a").floor(older),
+                        3000),
                 arguments("another standby", synchronous().published("b", 0, "c").floor(floor), 0),
                 arguments("no floor", synchronous(), 0),
                 arguments("asynchronous mode", member().published("a", 0, "b").floor(floor), 0));

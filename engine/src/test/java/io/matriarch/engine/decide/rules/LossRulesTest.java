@@ -14,8 +14,10 @@ import io.matriarch.engine.decide.state.RewindMemory;
 import io.matriarch.engine.decide.state.TermMemory;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Role;
+import io.matriarch.engine.model.SampleTerms;
 import io.matriarch.engine.model.ServerState;
 import io.matriarch.engine.model.SyncState;
+import io.matriarch.engine.model.Term;
 import io.matriarch.engine.port.ActionProgress;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.spi.Guard;
@@ -215,7 +217,7 @@ class LossRulesTest {
     }
 
     static Stream<Arguments> racing() {
-        Memory afterPause = Memory.START.withElection(it -> it.withPausedLeaders(Set.of("b")));
+        Term afterPause = SampleTerms.term(3, "b").withUnfenced(Set.of("b"));
         return Stream.of(
                 row(
                         708,
@@ -234,7 +236,7 @@ class LossRulesTest {
                         "nor does it say that the one it names has stopped",
                         member().standby(1000)
                                 .publishingPause("b")
-                                .remembering(afterPause)
+                                .knowing(afterPause)
                                 .silentPeer("b")
                                 .requested(Optional.empty(), Optional.of("b"))
                                 .server("b", ServerState.UNKNOWN),
@@ -267,12 +269,12 @@ class LossRulesTest {
                 row(
                         800,
                         "one that finds a lease in its name asks who led in maintenance mode",
-                        finder().remembering(afterPause).publishingPause("b"),
+                        finder().knowing(afterPause).publishingPause("b"),
                         Effect.Probe.class),
                 row(
                         800,
                         "which lets it go if that one is silent",
-                        finder().remembering(afterPause)
+                        finder().knowing(afterPause)
                                 .publishingPause("b")
                                 .silentPeer("b")
                                 .server("b", ServerState.UNKNOWN),
@@ -285,14 +287,14 @@ class LossRulesTest {
                 row(
                         710,
                         "who led in maintenance mode is asked",
-                        member().standby(1000).publishingPause("b").remembering(afterPause),
+                        member().standby(1000).publishingPause("b").knowing(afterPause),
                         Effect.Probe.class),
                 row(
                         710,
                         "and may still write if it is silent",
                         member().standby(1000)
                                 .publishingPause("b")
-                                .remembering(afterPause)
+                                .knowing(afterPause)
                                 .silentPeer("b")
                                 .server("b", ServerState.UNKNOWN),
                         Void.class),
@@ -303,20 +305,10 @@ class LossRulesTest {
                                 .following()
                                 .publishing("b", Role.PRIMARY, 1)
                                 .formerlyLedBy("b")
-                                .remembering(afterPause)
+                                .knowing(afterPause)
                                 .silentPeer("b")
                                 .server("b", ServerState.UNKNOWN),
                         Void.class),
-                row(
-                        713,
-                        "whose server followed another site led itself",
-                        member().local(Situations.standbyLeader())
-                                .remembering(
-                                        Memory.START.withElection(
-                                                it -> it.withPausedLeaders(Set.of(""))))
-                                .stoppedPeer("b")
-                                .stoppedPeer("c"),
-                        Effect.Acquire.class),
                 row(
                         713,
                         "the leader of a standby cluster took no writes",
@@ -324,7 +316,7 @@ class LossRulesTest {
                                 .following()
                                 .publishing("b", Role.STANDBY_LEADER, 1)
                                 .formerlyLedBy("b")
-                                .remembering(afterPause)
+                                .knowing(afterPause)
                                 .silentPeer("b")
                                 .silentPeer("c"),
                         Effect.Acquire.class),
@@ -333,7 +325,7 @@ class LossRulesTest {
                         "its daemon answers, so it knows",
                         member().standby(1000)
                                 .publishingPause("b")
-                                .remembering(afterPause)
+                                .knowing(afterPause)
                                 .stoppedPeer("b")
                                 .silentPeer("c"),
                         Effect.Acquire.class),
@@ -342,7 +334,7 @@ class LossRulesTest {
                         "the operator has named a leader",
                         member().standby(1000)
                                 .publishingPause("b")
-                                .remembering(afterPause)
+                                .knowing(afterPause)
                                 .silentPeer("b")
                                 .requested(Optional.empty(), Optional.of("a"))
                                 .silentPeer("c"),
@@ -451,27 +443,6 @@ class LossRulesTest {
         assertThat(decision.effects()).hasAtLeastOneElementOfType(Effect.Release.class);
     }
 
-    @Test
-    void whoLedInMaintenanceModeIsForgottenWhenSomebodyElseLeads() {
-        Memory before = Memory.START.withElection(it -> it.withPausedLeaders(Set.of("c", "")));
-        Situations led =
-                member().standby(1000)
-                        .ledBy("b")
-                        .publishing("c", Role.PRIMARY, 1)
-                        .remembering(before);
-
-        assertThat(led.decide().memory().election().pausedLeaders())
-                .as("a lease alone may come of a late request")
-                .contains("c");
-        assertThat(
-                        led.publishing("b", Role.PRIMARY, 1)
-                                .decide()
-                                .memory()
-                                .election()
-                                .pausedLeaders())
-                .isEmpty();
-    }
-
     /** An empty one was started under its addresses, and the others are about to fill it. */
     @Test
     void nobodyFoundsAClusterInTheMomentInWhichTheStoreIsBack() {
@@ -484,41 +455,6 @@ class LossRulesTest {
 
         assertThat(alone.decide().effects()).containsExactly(new Effect.ClaimInitialize());
         assertThat(alone.remembering(unheard).decide().effects()).isEmpty();
-    }
-
-    /** It was cut off while the other one led, and both were promoted from one timeline. */
-    @Test
-    void aFormerPrimaryLearnsFromTheHistoryWhoLedOnATwinInMaintenanceMode() {
-        Situations back = member().standbyOn(2, 1000).paused().clusterTimeline(2, "b");
-
-        assertThat(
-                        back.remembering(Memory.START.withElection(it -> it.withWasPrimary(true)))
-                                .decide()
-                                .memory()
-                                .election()
-                                .pausedLeaders())
-                .contains("b");
-    }
-
-    /** Or its promotion, however much later, would wait for a member that is long gone. */
-    @Test
-    void aStandbyLeaderOfMaintenanceModeIsNotRememberedAsOneThatWrites() {
-        Situations led = member().standby(1000).following().paused().ledBy("b");
-
-        assertThat(
-                        led.publishing("b", Role.PRIMARY, 1)
-                                .decide()
-                                .memory()
-                                .election()
-                                .pausedLeaders())
-                .containsExactly("b");
-        assertThat(
-                        led.publishing("b", Role.STANDBY_LEADER, 1)
-                                .decide()
-                                .memory()
-                                .election()
-                                .pausedLeaders())
-                .isEmpty();
     }
 
     /** The store has ended the lease early. The sync key is the other leader's by then. */
@@ -543,7 +479,8 @@ class LossRulesTest {
 
         assertThat(named.decide().effects())
                 .hasExactlyElementsOfTypes(Effect.Start.class, Effect.ClearFailover.class);
-        assertThat(named.paused().decide().effects()).hasExactlyElementsOfTypes(Effect.Start.class);
+        assertThat(named.paused().decideAfterAnnouncing().effects())
+                .hasExactlyElementsOfTypes(Effect.Start.class);
     }
 
     @Test

@@ -6,6 +6,7 @@ import static io.matriarch.engine.decide.rules.Situations.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.engine.decide.loop.Decision;
+import io.matriarch.engine.decide.state.ConfirmedWal;
 import io.matriarch.engine.decide.state.GraceMemory;
 import io.matriarch.engine.decide.state.Memory;
 import io.matriarch.engine.port.LocalState;
@@ -31,7 +32,7 @@ class LostDataTest {
     private static Memory since(int seconds) {
         long start = Situations.NOW - Duration.ofSeconds(seconds).toNanos();
         return Memory.START.withGrace(
-                new GraceMemory(OptionalLong.empty(), OptionalLong.of(start)));
+                new GraceMemory(OptionalLong.empty(), OptionalLong.of(start), ConfirmedWal.NONE));
     }
 
     private static Situations leader(LocalState local, int seconds) {

@@ -90,7 +90,10 @@ final class ModelElection {
     /** Adds the possible results. A deferral only delays, so the ballot says that it is over. */
     void addSteps(List<ModelState> steps) {
         Verdict verdict = decide(true, Set.of());
-        boolean timedOut = verdict instanceof Verdict.CatchUp;
+        // A diverged member does not wait again for a source that it has deferred to.
+        boolean timedOut =
+                verdict instanceof Verdict.CatchUp
+                        || verdict instanceof Verdict.Lead lead && lead.leftBehind().isPresent();
         if (verdict instanceof Verdict.CatchUp catchUp) {
             fetch(catchUp).ifPresent(steps::add);
             verdict = decide(true, ALL);

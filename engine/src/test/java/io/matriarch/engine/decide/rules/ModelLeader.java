@@ -12,8 +12,10 @@ import io.matriarch.engine.model.WalPosition;
 import io.matriarch.spi.Version;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -103,25 +105,23 @@ final class ModelLeader {
     }
 
     private Floor floor(Lsn position) {
+        Map<String, Lsn> flushed = new TreeMap<>();
+        Stream.concat(s.dcs.sync().voters().stream(), s.names.names().stream())
+                .filter(ModelState.NAMES::contains)
+                .forEach(name -> flushed.put(name, flushedBy(name).min(position)));
+        flushed.put(s.leaderName(), position);
         return new Floor(
                 SampleTerms.SYSTEM_ID,
                 s.leaderTerm().number(),
                 new WalPosition(own().branch().tip(), position),
-                s.dcs.floor().map(Floor::listed).orElse(Lsn.ZERO).max(flushedByAll()).min(position),
+                Lsn.ZERO,
+                flushed,
                 Optional.empty());
     }
 
-    private Lsn flushedByAll() {
-        return Stream.concat(s.dcs.sync().voters().stream(), s.names.names().stream())
-                .filter(ModelState.NAMES::contains)
-                .map(
-                        name ->
-                                ModelWal.common(
-                                                own().branch(),
-                                                s.wals[ModelState.NAMES.indexOf(name)])
-                                        .end())
-                .min(Lsn::compareTo)
-                .orElse(Lsn.ZERO);
+    private Lsn flushedBy(String name) {
+        Lsn now = ModelWal.common(own().branch(), s.wals[ModelState.NAMES.indexOf(name)]).end();
+        return s.dcs.floor().map(floor -> floor.flushedBy(name)).orElse(Lsn.ZERO).max(now);
     }
 
     private ModelState.Dcs withFloor(Floor floor) {
@@ -160,7 +160,7 @@ final class ModelLeader {
                 s.primary
                         ? term.timelines().on(own().branch(), s.historyOnRecord(Optional.of(term)))
                         : term.timelines();
-        SyncState sync = s.primary || isKeyOfSuccessor() ? s.dcs.sync() : term.sync();
+        SyncState sync = !s.primary && isKeyOfSuccessor() ? s.dcs.sync() : term.sync();
         if (!timelines.equals(term.timelines()) || !sync.equals(term.sync())) {
             step("publishes its term").announce(term.with(timelines).afterWriting(sync));
         }
@@ -275,7 +275,11 @@ final class ModelLeader {
     }
 
     private void changeSynchronousSet() {
-        if (!bounds.synchronous() || !s.leaderTerm().sync().equals(s.dcs.sync())) {
+        if (!bounds.synchronous()) {
+            return;
+        }
+        if (!s.leaderTerm().sync().equals(s.dcs.sync())) {
+            publish(s.leaderTerm().sync());
             return;
         }
         if (s.setChanges > 0) {
@@ -293,7 +297,8 @@ final class ModelLeader {
                         : Set.of();
         SyncStep step = SyncStep.next(s.leaderName(), s.dcs.sync(), s.names, s.wanted, confirmed);
         if (step instanceof SyncStep.Publish write) {
-            publish(write.state());
+            step("records " + write.state() + " in its term")
+                    .announce(s.leaderTerm().afterWriting(write.state()));
         } else if (step instanceof SyncStep.Await await) {
             ModelState next = step("sets synchronous_standby_names");
             next.names = await.names();

@@ -63,7 +63,7 @@ class PauseRulesTest {
                         leading()
                                 .configured("synchronous_mode", true)
                                 .awaiting(StandbyNames.OFF, "b", 1000),
-                        Effect.PublishSync.class));
+                        Effect.DecideAgain.class));
     }
 
     static Stream<Arguments> standbys() {

@@ -1160,7 +1160,8 @@ public final class Situations {
                         releasedTerm,
                         floor,
                         leader.or(() -> formerLeader).map(placements::get).flatMap(Placement::site),
-                        logicalSlots),
+                        logicalSlots,
+                        Optional.empty()),
                 failsafe,
                 snapshot());
     }
@@ -1206,5 +1207,11 @@ public final class Situations {
                 .doesNotContainPattern(MessagePatterns.JAVA_TO_STRING)
                 .doesNotContainPattern(MessagePatterns.RESULT);
         return decision;
+    }
+
+    /** The decision after the term, as one cycle has revised it, was saved and published. */
+    public Decision decideAfterAnnouncing() {
+        Memory announced = decide().memory().withTerms(it -> it.withAnnounced(it.newest()));
+        return Decider.decide(now().withMemory(announced));
     }
 }

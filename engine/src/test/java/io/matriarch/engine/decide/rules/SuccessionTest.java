@@ -6,7 +6,11 @@ import static io.matriarch.engine.model.SampleTerms.sync;
 import static io.matriarch.engine.model.SampleTerms.term;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.engine.decide.election.Election;
+import io.matriarch.engine.decide.election.Obstacle;
+import io.matriarch.engine.decide.election.Verdict;
 import io.matriarch.engine.decide.loop.Decision;
+import io.matriarch.engine.decide.loop.Observations;
 import io.matriarch.engine.decide.loop.Switchover;
 import io.matriarch.engine.decide.state.Memory;
 import io.matriarch.engine.decide.state.Situation;
@@ -130,7 +134,7 @@ class SuccessionTest {
                 leader.awaiting(StandbyNames.all(List.of("b")), "b", 1000)
                         .enforced()
                         .remembering(later.memory())
-                        .decide();
+                        .decideAfterAnnouncing();
         assertThat(written(caughtUp)).isEqualTo(sync("a", 0, "b"));
     }
 
@@ -154,7 +158,7 @@ class SuccessionTest {
                 .awaiting(names, "b", 1500)
                 .enforced()
                 .remembering(marked);
-        assertThat(written(leader.decide())).isEqualTo(sync("a", 0, "b"));
+        assertThat(written(leader.decideAfterAnnouncing())).isEqualTo(sync("a", 0, "b"));
         assertThat(leader.key("b", "b", "new", Optional.empty()).decide().effects()).isEmpty();
     }
 
@@ -291,26 +295,6 @@ class SuccessionTest {
     }
 
     @Test
-    void aListedStandbyReadsTheDcsAgainUntilItHasTheTermThatListsIt() {
-        Situations standby =
-                member().ledBy("b")
-                        .configured("synchronous_mode", true)
-                        .published("b", 0, "a")
-                        .key("b", "b", "id-b", Optional.empty());
-
-        assertThat(
-                        standby.knowing(term(3, "b", Branch.FIRST, sync("b", 0, "c")))
-                                .decide()
-                                .nextWake())
-                .isLessThan(Duration.ofSeconds(1));
-        assertThat(
-                        standby.knowing(term(3, "b", Branch.FIRST, sync("b", 0, "a")))
-                                .decide()
-                                .nextWake())
-                .isEqualTo(Duration.ofSeconds(10));
-    }
-
-    @Test
     void withoutALeaderTheRemedyIsNotAnotherStandbyCount() {
         Decision decision =
                 member().configured("synchronous_mode", true)
@@ -359,10 +343,11 @@ class SuccessionTest {
                         .withoutKey("b")
                         .withoutKey("c")
                         .optime(1000)
-                        .reporting("c", 5000);
+                        .reporting("c", 5000)
+                        .peer("b", true, 0, Map.of());
+        Situation seen = copy.now().withMemory(Observations.remember(copy.now()));
 
-        assertThat(Ballots.of(copy.silentPeer("b").now(), Optional.empty()).others()).hasSize(1);
-        assertThat(Ballots.of(copy.peer("b", true, 0, Map.of()).now(), Optional.empty()).others())
-                .isEmpty();
+        assertThat(Election.decide(Ballots.of(seen, Optional.empty())))
+                .isEqualTo(new Verdict.Blocked(new Obstacle.OtherPrimary("b")));
     }
 }

@@ -82,7 +82,8 @@ class SyncStepTest {
                 "1:xy    | ANY 1 (x,y)| ANY 1 (x,y) | x y | rest",
                 "1:xy    | ANY 1 (x,y)| ANY 1 (x)   |     | await ANY 1 (x)",
                 "1:xy    | ANY 1 (x)  | ANY 1 (x)   | x   | publish 0:x",
-                "1:xy    | ANY 1 (x,y)| ANY 1 (x,y,z)|    | publish 0:",
+                "1:xy    | ANY 1 (x,y)| ANY 1 (x,y,z)|    | publish 2:xyz",
+                "2:xyz   | ANY 1 (x,y)| ANY 1 (x,y,z)|    | await ANY 1 (x,y,z)",
                 "0:xy    | ANY 2 (x,y)| ANY 1 (x)   |     | publish 1:xy",
                 "2:xyz   | ANY 1 (x,y,z) | off      |     | publish 0:",
                 "0:x     | x          | y           |     | publish 0:",
@@ -92,7 +93,7 @@ class SyncStepTest {
                 "0:x     | x          | 2 (x,y)     |     | await 2 (x,y)",
                 "0:x     | 2 (x,y)    | 2 (x,y)     | y   | publish 0:xy",
                 "0:xy    | 2 (x,y)    | x           |     | publish 0:x",
-                "0:x     | x          | ANY 1 (x,y) |     | publish 0:",
+                "0:x     | x          | ANY 1 (x,y) |     | publish 1:xy",
                 "1:xy    | ANY 1 (x,y)| x           |     | publish 0:",
             })
     void takesOneStep(

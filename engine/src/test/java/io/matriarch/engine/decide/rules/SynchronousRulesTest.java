@@ -69,7 +69,8 @@ class SynchronousRulesTest {
 
     @Test
     void aLeaderPublishesItselfBeforeItWaitsForAnybody() {
-        Decision decision = leader(true).awaiting(StandbyNames.OFF, "b", 1000).decide();
+        Decision decision =
+                leader(true).awaiting(StandbyNames.OFF, "b", 1000).decideAfterAnnouncing();
 
         assertThat(decision.result()).contains("Enabled synchronous replication");
         assertThat(decision.effects())
@@ -152,9 +153,24 @@ class SynchronousRulesTest {
                         .awaiting(StandbyNames.all(List.of("b")), "b", 1_000_000_000);
 
         assertThat(named.decide().effects()).isEmpty();
-        assertThat(named.enforced().decide().effects())
+        assertThat(named.enforced().decideAfterAnnouncing().effects())
                 .singleElement()
                 .isInstanceOf(Effect.PublishSync.class);
+    }
+
+    @Test
+    void theTermListsAStandbyBeforeTheKeyDoes() {
+        Situations leader =
+                leader(true)
+                        .published("a", 0)
+                        .awaiting(StandbyNames.all(List.of("b")), "b", 1_000_000_000)
+                        .enforced();
+        Memory recorded = leader.decide().memory();
+
+        assertThat(recorded.terms().newest().orElseThrow().sync()).isEqualTo(sync(0, "b"));
+        assertThat(leader.remembering(recorded).decide().effects())
+                .as("the term is not published yet")
+                .isEmpty();
     }
 
     @Test
@@ -197,7 +213,7 @@ class SynchronousRulesTest {
                         .published("a", 0, "b")
                         .awaiting(StandbyNames.all(List.of("b")), "b", 900, "c", 950)
                         .remembering(Memory.START.withSynchrony(waiting))
-                        .decide();
+                        .decideAfterAnnouncing();
 
         assertThat(decision.effects()).containsExactly(new Effect.PublishSync(sync(0), KEY));
     }
@@ -207,7 +223,8 @@ class SynchronousRulesTest {
         StandbyNames b = StandbyNames.all(List.of("b"));
         Situations alone = leader(true).published("a", 0, "b").awaiting(b);
 
-        assertThat(alone.decide().effects()).containsExactly(new Effect.PublishSync(sync(0), KEY));
+        assertThat(alone.decideAfterAnnouncing().effects())
+                .containsExactly(new Effect.PublishSync(sync(0), KEY));
         assertThat(alone.configured("synchronous_mode_strict", true).decide().effects()).isEmpty();
         assertThat(
                         leader("quorum")

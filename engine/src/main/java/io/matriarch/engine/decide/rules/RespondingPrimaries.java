@@ -1,0 +1,76 @@
+package io.matriarch.engine.decide.rules;
+
+import io.matriarch.engine.decide.state.Answers;
+import io.matriarch.engine.decide.state.PeerAnswer;
+import io.matriarch.engine.decide.state.ServerAnswer;
+import io.matriarch.engine.decide.state.Situation;
+import io.matriarch.engine.model.Member;
+import io.matriarch.engine.model.ServerState;
+import io.matriarch.engine.model.Term;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** Tracks the other members that respond as a primary. No member is promoted beside one. */
+public final class RespondingPrimaries {
+
+    private RespondingPrimaries() {}
+
+    /**
+     * When each member last responded as a primary. It counts as one for a lease after that, so
+     * that a single timeout does not cause split-brain.
+     */
+    public static Map<String, Long> update(Situation s) {
+        if (s.namesOtherLeader() || s.primary()) {
+            return Map.of();
+        }
+        Map<String, Long> seen = new TreeMap<>(s.memory().election().primaries());
+        seen.values().removeIf(at -> s.now() - at >= s.leaderLease().toNanos());
+        for (String name : s.peers().keySet()) {
+            isPrimary(s, name)
+                    .ifPresent(
+                            primary -> seen.compute(name, (any, at) -> primary ? s.now() : null));
+        }
+        return seen;
+    }
+
+    /** Empty if neither the member's daemon nor its PostgreSQL has responded recently. */
+    private static Optional<Boolean> isPrimary(Situation s, String name) {
+        Answers answers = new Answers(s, Answers.FRESH);
+        return answers.fresh(Member.named(name))
+                .flatMap(PeerAnswer::status)
+                .map(status -> status.runningAsPrimary() && !Ballots.isOtherCluster(s, status))
+                .or(
+                        () ->
+                                answers.freshOfServer(name)
+                                        .flatMap(ServerAnswer::state)
+                                        .filter(state -> state != ServerState.UNKNOWN)
+                                        .map(state -> state == ServerState.PRIMARY));
+    }
+
+    /**
+     * The members whose PostgreSQL is asked too, because it may be a primary without a daemon. A
+     * clean handover is not delayed for that.
+     */
+    static Set<String> suspects(Situation s) {
+        Set<String> names = new TreeSet<>();
+        if (StandbyCluster.allowsWrites(s)
+                && s.term().map(Term::leader).filter(s::hasReleased).isEmpty()) {
+            for (Member member : Ballots.electorate(s)) {
+                if (member.isPrimary() || !s.cluster().members().containsKey(member.name())) {
+                    names.add(member.name());
+                }
+            }
+        }
+        return names;
+    }
+
+    /** Whether this member must not be promoted, because the other one runs a primary. */
+    static boolean blocks(Situation s, String name) {
+        return s.memory().election().primaries().containsKey(name)
+                && !(Maintenance.unfenced(s).contains(name)
+                        && UnfencedLeaders.isSynchronousStandbyOf(s, name));
+    }
+}
