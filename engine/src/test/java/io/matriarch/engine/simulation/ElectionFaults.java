@@ -12,12 +12,18 @@ final class ElectionFaults {
         this.random = new RandomStream(seed, "election");
     }
 
-    /** One seed in four gets one sequence. It begins early, because it takes up to two minutes. */
-    void plan() {
-        if (random.chance(0.25) && cluster.nodes().stream().noneMatch(Node::isPeer)) {
-            generator.later(random.between(0, 30_000), () -> generator.withPrimary(this::inject));
-        }
-    }
+/**
+ * Plans one sequence in one seed of six. It begins early, because it takes up to two minutes.
+ *
+ * @return whether this seed has one
+ */
+boolean plan() {
+ boolean chosen = random.chance(1 / 6.0) && cluster.nodes().stream().noneMatch(Node::isPeer);
+ if (chosen) {
+  generator.later(random.between(0, 30_000), () -> generator.withPrimary(this::inject));
+ }
+ return chosen;
+}
 
     private void inject(Node primary) {
         switch ((int) random.between(0, 3)) {

@@ -66,7 +66,8 @@ final class Fleet {
         Server copy = new Server(world, standby.name(), this);
         copy.copyFrom(standby);
         copy.configure(true, standby.upstream());
-        copy.launch(() -> standby.tempo().slotTaken = true);
+        // The copy streams before the standby loses its connection, so the leader sees no gap.
+copy.launch(() -> world.after(Duration.ofSeconds(3), () -> standby.tempo().slotTaken = copy.isAlive()));
         servers.put(COPY + standby.name(), copy);
     }
 
