@@ -11,6 +11,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** What an operator can do to the DCS of a {@link TestCluster}, without the members' help. */
@@ -33,6 +35,12 @@ final class DcsAdmin {
     List<String> listedStandbys() throws IOException, InterruptedException {
         String names = new ObjectMapper().readTree(get("sync")).path("sync_standby").asText("");
         return names.isEmpty() ? List.of() : List.of(names.split(","));
+    }
+
+    /** Waits until the {@code /sync} key in etcd lists these standbys and no other. */
+    void awaitListed(Node... standbys) {
+        Set<String> names = Stream.of(standbys).map(Node::name).collect(Collectors.toSet());
+        cluster.await("/sync to list " + names, () -> Set.copyOf(listedStandbys()).equals(names));
     }
 
     /** Waits until the leader key in etcd is gone. */

@@ -1,7 +1,5 @@
 package io.matriarch.election;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -51,13 +49,6 @@ class DuplicateNameTest {
                 () -> !cluster.dcs().get("members/node1").isEmpty());
         cluster.setPaused(false, List.of(standby));
 
-        cluster.during(
-                Duration.ofSeconds(2 * Plans.TTL),
-                () ->
-                        assertThat(cluster.nodes())
-                                .filteredOn(Node::isPrimary)
-                                .map(Node::name)
-                                .as("primaries")
-                                .containsExactly(primary.name()));
+        cluster.assertPrimariesDuring(Duration.ofSeconds(2 * Plans.TTL), primary);
     }
 }

@@ -2,6 +2,7 @@ package io.matriarch.election;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.matriarch.lab.Lab;
 import io.matriarch.lab.LabException;
 import io.matriarch.lab.LabMember;
@@ -153,6 +154,11 @@ public final class Node {
         return lab.postmaster(member);
     }
 
+    /** The process id of the WAL receiver. */
+    long walReceiver() throws SQLException {
+        return Long.parseLong(value("select pid from pg_stat_wal_receiver"));
+    }
+
     /** Stops sending WAL to a standby. The standby stays in pg_stat_replication. */
     public void freezeWalSender(Node standby) throws SQLException, LabException {
         Signals.freeze(Long.parseLong(walSender(standby, "pid")));
@@ -164,13 +170,14 @@ public final class Node {
      * @return the process id of the frozen WAL receiver, for {@link Signals#thaw}
      */
     long disconnectFrom(Node primary) throws SQLException, LabException {
-        long receiver = Long.parseLong(value("select pid from pg_stat_wal_receiver"));
+        long receiver = walReceiver();
         Signals.freeze(receiver);
         primary.walSender(this, "pg_terminate_backend(pid)");
         return receiver;
     }
 
-    private String walSender(Node standby, String expression) throws SQLException {
+    /** Evaluates an expression on the row of this standby in pg_stat_replication. */
+    String walSender(Node standby, String expression) throws SQLException {
         return value(
                 "select %s from pg_stat_replication where application_name = '%s'"
                         .formatted(expression, standby.name()));
@@ -248,6 +255,16 @@ public final class Node {
                         .method(method, HttpRequest.BodyPublishers.ofString(body))
                         .build(),
                 HttpResponse.BodyHandlers.ofString());
+    }
+
+    /** The codes of the problems that this member's daemon shows in {@code explain}. */
+    List<String> explainedProblems() throws IOException, InterruptedException {
+        HttpResponse<String> response = request("GET", "/explain", "");
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+        return new ObjectMapper()
+                .readTree(response.body())
+                .required("problems")
+                .findValuesAsText("code");
     }
 
     URI url(String path) {

@@ -45,6 +45,16 @@ final class OldBackup {
         return result;
     }
 
+    /** Backs up the primary of a {@link TestCluster}. */
+    static OldBackup take(TestCluster cluster, Node primary) throws Exception {
+        return take(
+                cluster.lab().directory(),
+                cluster.lab().binaries().postgres(),
+                primary.address(),
+                cluster.lab().password(),
+                cluster::run);
+    }
+
     /** Backs up the primary at this address. From then on, each clone restores this backup. */
     static OldBackup take(
             Path directory, Path binaries, String address, String password, Runner runner)
@@ -56,6 +66,11 @@ final class OldBackup {
                 "--pgdata=" + directory.resolve("backup"));
         Files.writeString(directory.resolve("restore.sh"), SCRIPT);
         return new OldBackup(directory);
+    }
+
+    /** Replaces the data directory of a stopped member, as an operator does by hand. */
+    void restoreInto(Path dataDirectory) throws IOException, InterruptedException {
+        Shell.copy(directory.resolve("backup"), dataDirectory);
     }
 
     /** The member's next restore copies nothing until {@link #release}. */

@@ -2,6 +2,7 @@ package io.matriarch.election;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.lab.LabPlan;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -35,15 +36,31 @@ class PausedLeaderTest {
         Node primary = cluster.start(Plans.asynchronous());
         stopDaemonInMaintenanceMode(primary);
         cluster.await("the leader key to expire", () -> cluster.dcs().get("leader").isEmpty());
-        cluster.during(
-                Duration.ofSeconds(Plans.TTL + 2 * Plans.LOOP_WAIT),
-                () ->
-                        assertThat(cluster.nodes())
-                                .filteredOn(Node::isPrimary)
-                                .map(Node::name)
-                                .as("primaries")
-                                .containsExactly(primary.name()));
+        cluster.assertPrimariesDuring(Duration.ofSeconds(Plans.TTL + 2 * Plans.LOOP_WAIT), primary);
         primary.commitRows("old");
+
+        pgCtl(primary, "stop");
+
+        assertThat(cluster.awaitPrimary(cluster.others(primary)).rows("old"))
+                .isEqualTo(TestCluster.ROWS);
+    }
+
+    /** The new daemon has seen neither maintenance mode nor the leader key. */
+    @Test
+    void aStandbyWhoseDaemonWasRestartedAlsoWaitsForTheOldPrimary() throws Throwable {
+        LabPlan plan = Plans.asynchronous();
+        Node primary = cluster.start(plan);
+        Node restarted = cluster.node("node2");
+        primary.commitRows("old");
+        cluster.awaitReplication(primary, cluster.others(primary));
+        stopDaemonInMaintenanceMode(primary);
+        cluster.dcs().awaitNoLeader();
+
+        restarted.stop();
+        restarted.start();
+
+        cluster.awaitStandby(restarted);
+        cluster.assertPrimariesDuring(Plans.twoLeasesAfterStart(plan), primary);
 
         pgCtl(primary, "stop");
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.lab.LabPlan;
 import io.matriarch.lab.LabPlan.Store;
+import java.time.Duration;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
@@ -39,6 +40,11 @@ public final class Plans {
 
     static LabPlan withTtl(LabPlan plan, int seconds) {
         return plan.timed(seconds, LOOP_WAIT, 5);
+    }
+
+    /** Two leases, plus the time that a new daemon waits for the other members to register. */
+    static Duration twoLeasesAfterStart(LabPlan plan) {
+        return Duration.ofSeconds(2L * plan.ttl() + plan.loopWait() + plan.retryTimeout());
     }
 
     /** Embedded Raft shares the CPU with the members, so it needs longer timeouts. */

@@ -29,13 +29,7 @@ class StandbyWithOlderDataTest {
     @Test
     void aStandbyThatWasReinitializedFromAnOldBackupIsNotPromoted() throws Throwable {
         start(OldBackup.restoredBy(strict(), List.of("node2")));
-        OldBackup backup =
-                OldBackup.take(
-                        cluster.lab().directory(),
-                        cluster.lab().binaries().postgres(),
-                        primary.address(),
-                        cluster.lab().password(),
-                        cluster::run);
+        OldBackup backup = OldBackup.take(cluster, primary);
         primary.commitRows("acknowledged");
 
         backup.hold(standby.name());

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.awaitility.core.ThrowingRunnable;
@@ -234,6 +235,26 @@ public final class TestCluster implements AfterEachCallback {
             check.run();
             Thread.sleep(POLL.toMillis());
         }
+    }
+
+    /** Checks for the given time that these members run a primary, and that no other does. */
+    void assertPrimariesDuring(Duration time, Node... expected) throws Throwable {
+        List<String> names = Stream.of(expected).map(Node::name).toList();
+        during(
+                time,
+                () ->
+                        assertThat(nodes.stream().filter(Node::isPrimary).map(Node::name))
+                                .as("primaries")
+                                .containsExactlyInAnyOrderElementsOf(names));
+    }
+
+    /** Waits until the member's daemon responds and its PostgreSQL runs in recovery. */
+    void awaitStandby(Node node) {
+        await(
+                node.name() + " to run a standby",
+                () ->
+                        node.status("/health") == 200
+                                && node.value("select pg_is_in_recovery()").equals("t"));
     }
 
     private Node awaitNode(String what, Callable<Optional<Node>> search) {
