@@ -13,7 +13,6 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -133,14 +132,7 @@ final class Drill {
 
     /** Waits until a standby could take over, and returns the leader. */
     private String awaitSynchronousStandby() throws LabException, InterruptedException {
-        return await("a synchronous standby", this::hasSynchronousStandby);
-    }
-
-    private boolean hasSynchronousStandby(ClusterPicture picture)
-            throws LabException, InterruptedException {
-        Optional<String> standby = picture.synchronousStandby();
-        return standby.isPresent()
-                && cluster.rest().isSynchronousInItsTerm(cluster.member(standby.get()));
+        return await("a synchronous standby", picture -> picture.synchronousStandby().isPresent());
     }
 
     private void announce(String fault) {

@@ -48,30 +48,6 @@ public final class MemberRest {
         }
     }
 
-    /** Whether the member responds, and its term lists it as a synchronous standby. */
-    public boolean isSynchronousInItsTerm(LabMember member) throws InterruptedException {
-        HttpRequest request =
-                HttpRequest.newBuilder(uri(member, "patroni")).timeout(LOOK).GET().build();
-        try {
-            String status = http.send(request, HttpResponse.BodyHandlers.ofString()).body();
-            return isSynchronousInItsTerm(member.name(), status);
-        } catch (IOException e) {
-            return false; // The caller polls again.
-        }
-    }
-
-    /**
-     * The term follows the /sync key by a moment, and a failover needs both. Patroni has no term.
-     *
-     * @param status the member's response to {@code GET /patroni}
-     */
-    public static boolean isSynchronousInItsTerm(String member, String status)
-            throws JsonProcessingException {
-        JsonNode own = new ObjectMapper().readTree(status).path("matriarch");
-        return own.isMissingNode()
-                || own.at("/election/term/sync/standbys").toString().contains('"' + member + '"');
-    }
-
     /** Asks for a switchover and waits for its end. */
     public void switchover(LabMember asked, String leader, String candidate)
             throws LabException, InterruptedException {

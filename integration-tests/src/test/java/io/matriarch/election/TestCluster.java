@@ -2,6 +2,7 @@ package io.matriarch.election;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.matriarch.faults.NetworkCluster;
 import io.matriarch.faults.OldPlugin;
@@ -10,7 +11,6 @@ import io.matriarch.lab.ClusterPicture;
 import io.matriarch.lab.Lab;
 import io.matriarch.lab.LabException;
 import io.matriarch.lab.LabPlan;
-import io.matriarch.lab.MemberRest;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -175,9 +175,16 @@ public final class TestCluster implements AfterEachCallback {
                 });
     }
 
+    /** Patroni has no term, and counts as listed. */
     static boolean isListedInItsTerm(Node node) throws Exception {
-        return MemberRest.isSynchronousInItsTerm(
-                node.name(), node.request("GET", "/patroni", "").body());
+        JsonNode own =
+                new ObjectMapper()
+                        .readTree(node.request("GET", "/patroni", "").body())
+                        .path("matriarch");
+        return own.isMissingNode()
+                || own.at("/election/term/sync/standbys")
+                        .toString()
+                        .contains('"' + node.name() + '"');
     }
 
     /** Waits until the standbys have flushed all WAL that the primary has now. */

@@ -33,7 +33,9 @@ public record Floor(
     public record End(Lsn position, Version syncVersion) {}
 
     public Floor {
-        flushed = Collections.unmodifiableMap(new TreeMap<>(flushed));
+        Map<String, Lsn> byName = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        byName.putAll(flushed);
+        flushed = Collections.unmodifiableMap(byName);
     }
 
     /** How far this listed member is known to have flushed. */

@@ -60,6 +60,11 @@ public record Term(
                     historyKey,
                     electedAt.filter(any -> branch.equals(current)));
         }
+
+        /** The timelines under a leader that does not record its election. */
+        public Timelines withoutElection() {
+            return new Timelines(current, highest, inDcs, Optional.empty());
+        }
     }
 
     /**

@@ -241,7 +241,7 @@ final class Bookkeeper {
     boolean owesStatus(Entry entry) {
         Situation s = entry.situation();
         return owesSite(entry)
-                || entry.leading() && owesSlotsOrFencing(s)
+                || entry.leading() && owesNews(s)
                 || entry.leading()
                         && (Upkeep.isStatusAhead(s) || Upkeep.hasMovedSite(s))
                         && !positionSentIn.equals(s.term().map(Term::number));
@@ -262,7 +262,8 @@ final class Bookkeeper {
                 && s.view().filter(view -> !view.status().followedSite().equals(site)).isPresent();
     }
 
-    private boolean owesSlotsOrFencing(Situation s) {
+    /** A successor must know of a new logical slot, and of a change of fencing, at once. */
+    private boolean owesNews(Situation s) {
         return s.primary()
                 && s.hasOwnTerm()
                 && StandbyCluster.runsInLeaderRole(s)

@@ -17,13 +17,15 @@ enum Assumption {
      * published floor. Without synchronous mode there is no floor.
      */
     RECENT_SNAPSHOT,
-    /** The DCS was restored or emptied, and no reachable member had seen the newer state. */
+    /** The DCS was restored or emptied, and no reachable member had seen the newer term. */
     UNDETECTABLE_DCS_ROLLBACK,
     /** A lease ended early, and left no sign that the next winner could have seen. */
     UNDETECTABLE_LEASE_END,
 
     /** The winner fetched WAL for the whole time limit, and could not get it all. */
     CATCH_UP_TIMED_OUT,
+    /** The winner had WAL that the standby with the commits lacks, so it could fetch nothing. */
+    DIVERGED_WINNER,
 
     /** Two promotions that could not know of each other made one timeline number at one LSN. */
     IDENTICAL_TIMELINES,

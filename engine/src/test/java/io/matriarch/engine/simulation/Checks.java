@@ -30,7 +30,7 @@ final class Checks {
     }
 
     static Checks install(Cluster cluster) {
-        Verdicts verdicts = new Verdicts();
+        Verdicts verdicts = new Verdicts(cluster.world());
         Leases leases = new Leases(cluster.store()::failsafe);
         cluster.store().onBreach(leases::breach);
         cluster.store().onOlderFailsafe(leases::replaced);

@@ -12,18 +12,18 @@ final class ElectionFaults {
         this.random = new RandomStream(seed, "election");
     }
 
-/**
- * Plans one sequence in one seed of six. It begins early, because it takes up to two minutes.
- *
- * @return whether this seed has one
- */
-boolean plan() {
- boolean chosen = random.chance(1 / 6.0) && cluster.nodes().stream().noneMatch(Node::isPeer);
- if (chosen) {
-  generator.later(random.between(0, 30_000), () -> generator.withPrimary(this::inject));
- }
- return chosen;
-}
+    /**
+     * Plans one sequence in one seed of six. It begins early, because it takes up to two minutes.
+     *
+     * @return whether this seed has one
+     */
+    boolean plan() {
+        boolean chosen = random.chance(1 / 6.0) && cluster.nodes().stream().noneMatch(Node::isPeer);
+        if (chosen) {
+            generator.later(random.between(0, 30_000), () -> generator.withPrimary(this::inject));
+        }
+        return chosen;
+    }
 
     private void inject(Node primary) {
         switch ((int) random.between(0, 3)) {

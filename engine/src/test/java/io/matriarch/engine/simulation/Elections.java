@@ -34,7 +34,7 @@ final class Elections implements Observer {
     private final Map<Node, Long> underreportedAt = new HashMap<>();
     private final Set<Node> underreportedAtElection = new HashSet<>();
 
-    /** When each member last read a DCS that was up to date. */
+    /** When each member last read a DCS that was up to date, and had a leader with its term. */
     private final Map<Node, Long> readAt = new HashMap<>();
 
     private Map<Node, Long> readBeforeRollback = Map.of();
@@ -91,7 +91,9 @@ final class Elections implements Observer {
 
     @Override
     public void answered(Node node, StoreCall.Operation operation) {
-        if (operation.verb() == StoreCall.Verb.READ && !outOfDate) {
+        if (operation.verb() == StoreCall.Verb.READ
+                && !outOfDate
+                && cluster.store().holder().isPresent()) {
             readAt.put(node, operation.sentAt());
         }
     }

@@ -67,7 +67,11 @@ final class Fleet {
         copy.copyFrom(standby);
         copy.configure(true, standby.upstream());
         // The copy streams before the standby loses its connection, so the leader sees no gap.
-copy.launch(() -> world.after(Duration.ofSeconds(3), () -> standby.tempo().slotTaken = copy.isAlive()));
+        copy.launch(
+                () ->
+                        world.after(
+                                Duration.ofSeconds(3),
+                                () -> standby.tempo().slotTaken = copy.isAlive()));
         servers.put(COPY + standby.name(), copy);
     }
 

@@ -1,10 +1,7 @@
 package io.matriarch.engine.simulation;
 
-import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.simulation.CommitLedger.Batch;
 import java.util.EnumSet;
-import java.util.HashSet;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -33,9 +30,7 @@ final class LedgerChecks implements Observer, World.Watcher {
     private final SlotChecks slots;
     private final LogicalConsumer consumer;
     private final RestoredSnapshots snapshots;
-
-    /** Members that ran initdb without knowing of any member with data. */
-    private final Set<Node> blindBootstraps = new HashSet<>();
+    private final LossExemptions exemptions;
 
     private Optional<Node> serving = Optional.empty();
     private Optional<Node> lastGranted = Optional.empty();
@@ -53,10 +48,12 @@ final class LedgerChecks implements Observer, World.Watcher {
         this.consumer = new LogicalConsumer(cluster, slots);
         this.clients = new Clients(cluster, ledger, promise, unfenced, consumer);
         this.snapshots = new RestoredSnapshots(cluster, ledger);
+        this.exemptions = new LossExemptions(cluster, elections, promise, clients, snapshots);
     }
 
     void install() {
         cluster.observe(this);
+        cluster.observe(exemptions);
         cluster.observe(promise);
         cluster.observe(clients);
         cluster.observe(slots);
@@ -103,17 +100,6 @@ final class LedgerChecks implements Observer, World.Watcher {
     }
 
     @Override
-    public void starts(Node node, PostgresAction action, boolean busy) {
-        if (action instanceof PostgresAction.Bootstrap
-                && node.options().configuredMembers().isEmpty()
-                && node.server().formerMembers().apiUrls().isEmpty()
-                && cluster.nodes().stream()
-                        .noneMatch(other -> other.server().hasData() && node.hasMet(other))) {
-            blindBootstraps.add(node);
-        }
-    }
-
-    @Override
     public void discardsWal(Node node, Server source) {
         for (Batch batch : ledger.batches()) {
             long kept =
@@ -130,10 +116,11 @@ final class LedgerChecks implements Observer, World.Watcher {
                             .map(primary -> new Loss(primary, batch, kept))
                             .filter(
                                     it ->
-                                            isPromised(batch)
+                                            exemptions.isPromised(batch)
                                                     && it.isPartlyIn(WalEnd.of(node.server())));
             if (loss.isPresent()) {
-                exemption(loss.get())
+                exemptions
+                        .of(loss.get())
                         .ifPresentOrElse(
                                 verdicts::assumed,
                                 () ->
@@ -141,7 +128,7 @@ final class LedgerChecks implements Observer, World.Watcher {
                                                 "S8",
                                                 node.name()
                                                         + " discards the last copy of commits: "
-                                                        + describe(loss.get())));
+                                                        + loss.get().describe()));
                 batch.lostAfter(kept);
             }
         }
@@ -163,12 +150,12 @@ final class LedgerChecks implements Observer, World.Watcher {
                     .filter(
                             loss ->
                                     last
-                                            || !isPromised(batch)
-                                            || splitBrainOf(loss).isEmpty()
-                                            || exemption(loss).isPresent())
+                                            || !exemptions.isPromised(batch)
+                                            || exemptions.splitBrainOf(loss).isEmpty()
+                                            || exemptions.of(loss).isPresent())
                     .ifPresent(
                             loss -> {
-                                exemption(loss).ifPresentOrElse(used::add, () -> report(loss));
+                                exemptions.of(loss).ifPresentOrElse(used::add, () -> report(loss));
                                 batch.lostAfter(loss.kept());
                             });
         }
@@ -177,146 +164,17 @@ final class LedgerChecks implements Observer, World.Watcher {
         snapshots.judged(wal);
     }
 
-    /** The primary lacks the commits of the batch that follow the position {@code kept}. */
-    private record Loss(Node primary, Batch batch, long kept) {
-        boolean isPartlyIn(WalEnd wal) {
-            return wal.extentOn(batch.branch) > kept;
-        }
-
-        /** The primary was already running when another one acknowledged these commits. */
-        boolean isConcurrent() {
-            return primary.server().enteredAt() < batch.lastAt();
-        }
-
-        boolean isOtherDatabase() {
-            return primary.server().timeline().root() != batch.branch.root();
-        }
-    }
-
-    private Optional<Assumption> exemption(Loss loss) {
-        Batch batch = loss.batch();
-        Node primary = loss.primary();
-        if (allCopiesDestroyed(loss)) {
-            return Optional.of(Assumption.ALL_COPIES_DESTROYED);
-        }
-        if (loss.isOtherDatabase()) {
-            return primary.isPeer()
-                    ? Optional.of(Assumption.PATRONI_MEMBER)
-                    : Optional.of(Assumption.UNKNOWN_MEMBERS)
-                            .filter(
-                                    any ->
-                                            blindBootstraps.stream()
-                                                    .anyMatch(
-                                                            it ->
-                                                                    it.server().timeline().root()
-                                                                            == primary.server()
-                                                                                    .timeline()
-                                                                                    .root()));
-        }
-        if (elections.isForced(primary)) {
-            return Optional.of(Assumption.FORCED_FAILOVER);
-        }
-        if (cluster.store().followedWithin(world.nanos() - batch.firstAt)) {
-            return Optional.of(Assumption.STANDBY_CLUSTER);
-        }
-        if (primary.server().timeline().isMistakenFor(batch.branch)) {
-            return Optional.of(Assumption.IDENTICAL_TIMELINES);
-        }
-        // Of two primaries that wrote at the same time, one must lose its commits. That is
-        // never the one that had the lease and a synchronous standby.
-        Optional<Assumption> splitBrain =
-                batch.conditions
-                        .unfenced()
-                        .or(() -> splitBrainOf(loss).filter(any -> !isPromised(batch)));
-        if (splitBrain.isPresent()) {
-            return splitBrain;
-        }
-        return isPromised(batch) ? synchronousExemption(loss) : asynchronousExemption(loss);
-    }
-
-    /** Why the primary could go on writing while another one acknowledged these commits. */
-    private Optional<Assumption> splitBrainOf(Loss loss) {
-        return clients.wroteUnfenced(loss.primary()).filter(any -> loss.isConcurrent());
-    }
-
-    private Optional<Assumption> synchronousExemption(Loss loss) {
-        if (snapshots.explainsLoss(loss.batch(), loss.kept())) {
-            return Optional.of(Assumption.RECENT_SNAPSHOT);
-        }
-        boolean undetectable =
-                elections.isRollbackUndetectable(loss.primary(), loss.batch().firstAt)
-                        || promise.isOverwrittenByStaleMember()
-                                && asynchronousExemption(loss).isPresent();
-        return Optional.of(Assumption.UNDETECTABLE_DCS_ROLLBACK).filter(any -> undetectable);
-    }
-
-    private Optional<Assumption> asynchronousExemption(Loss loss) {
-        Node primary = loss.primary();
-        Optional<Node> copy = reachableCopy(loss);
-        if (copy.isEmpty()) {
-            return Optional.of(Assumption.ASYNCHRONOUS_MODE);
-        }
-        if (elections.hasCatchUpTimedOut(primary)) {
-            return Optional.of(Assumption.CATCH_UP_TIMED_OUT);
-        }
-        return Optional.of(Assumption.PATRONI_MEMBER)
-                .filter(
-                        any ->
-                                primary.isPeer()
-                                        || elections.reportedTooLittle(copy.get())
-                                        || reusesTimelineNumber(loss));
-    }
-
-    /** Patroni does not skip the timeline numbers that other members have used. */
-    private static boolean reusesTimelineNumber(Loss loss) {
-        Timeline winner = loss.primary().server().timeline();
-        Batch batch = loss.batch();
-        return batch.writer.isPeer()
-                && winner.leftAt(batch.branch.number()).isPresent()
-                && !winner.descendsFrom(batch.branch);
-    }
-
-    private boolean isPromised(Batch batch) {
-        return promise.current().isPresent()
-                && promise.current().equals(batch.conditions.promise());
-    }
-
-    private boolean allCopiesDestroyed(Loss loss) {
-        return cluster.nodes().stream().noneMatch(n -> loss.isPartlyIn(WalEnd.of(n.server())))
-                && (loss.batch().writer.lostDiskSince(loss.batch().firstAt)
-                        || loss.batch().writer.isReinitializeOrdered());
-    }
-
-    private Optional<Node> reachableCopy(Loss loss) {
-        return elections.reachableCopies(loss.primary()).entrySet().stream()
-                .filter(standby -> loss.isPartlyIn(standby.getValue()))
-                .map(Map.Entry::getKey)
-                .findFirst();
-    }
-
-    private static String describe(Loss loss) {
-        Batch batch = loss.batch();
-        return "%s lacks the commits from %d to %d that %s acknowledged on timeline %d from %d"
-                .formatted(
-                        loss.primary().server().describe(),
-                        loss.kept(),
-                        batch.owedTo(),
-                        batch.writer.name(),
-                        batch.branch.number(),
-                        batch.branch.begins());
-    }
-
     private void report(Loss loss) {
         if (loss.isOtherDatabase()) {
-            world.violated("S5", describe(loss) + "; it serves another database");
-        } else if (!isPromised(loss.batch())) {
+            world.violated("S5", loss.describe() + "; it serves another database");
+        } else if (!exemptions.isPromised(loss.batch())) {
             world.violated(
                     "S4",
-                    describe(loss)
+                    loss.describe()
                             + "; it could reach "
-                            + reachableCopy(loss).orElseThrow().name());
+                            + exemptions.reachableCopy(loss).orElseThrow().name());
         } else {
-            world.violated("S3", describe(loss));
+            world.violated("S3", loss.describe());
         }
     }
 }

@@ -112,7 +112,7 @@ final class LivenessCheck implements Observer {
 
     private void callOperator(String check, boolean forbidden) {
         String state = cluster.fleet().describe();
-        if (forbidden && !world.isSetBack() && !hasPatroni()) {
+        if (forbidden && !world.isSetBack() && !operator.patroniWaits()) {
             world.violated(check, "no primary without the operator: " + state);
         } else if (!operator.restoreService(limit())) {
             world.violated(check, "no primary, and no remedy that works: " + state);
@@ -132,15 +132,11 @@ final class LivenessCheck implements Observer {
                         || standbys.stream()
                                 .anyMatch(node -> CrossSiteCheck.mayAcknowledge(primary, node)))) {
             primary.loseMachine();
-            if (!awaitPrimary() && !(hasPatroni() && operator.restoreService(limit()))) {
+            if (!awaitPrimary() && !(operator.patroniWaits() && operator.restoreService(limit()))) {
                 world.violated(
                         "P9", "no failover in a healthy cluster: " + cluster.fleet().describe());
             }
         }
-    }
-
-    private boolean hasPatroni() {
-        return cluster.nodes().stream().anyMatch(node -> node.isPeer() && !node.isLost());
     }
 
     private boolean awaitPrimary() {

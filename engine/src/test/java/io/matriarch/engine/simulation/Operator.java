@@ -101,17 +101,29 @@ final class Operator {
         }
     }
 
-    /** Patroni prints no remedy, and waits forever for a member that cannot lead. */
+    /** Patroni prints no remedy, and waits forever for a member with more WAL that cannot lead. */
+    boolean patroniWaits() {
+        return cluster.store().holder().isEmpty()
+                && candidates().stream()
+                        .filter(node -> cluster.voters().contains(node.name()))
+                        .findFirst()
+                        .filter(
+                                best ->
+                                        best.isPeer()
+                                                && best.server().position()
+                                                        < byWal().get(0).server().position())
+                        .isPresent();
+    }
+
+    private List<Node> candidates() {
+        return byWal().stream().filter(node -> !node.options().tags().nofailover()).toList();
+    }
+
     private boolean helpPatroni() {
-        Optional<Node> candidate =
-                byWal().stream().filter(node -> !node.options().tags().nofailover()).findFirst();
-        boolean waits =
-                cluster.servingPrimary().isEmpty()
-                        && cluster.store().holder().isEmpty()
-                        && byWal().stream().anyMatch(Node::isPeer);
+        boolean waits = patroniWaits();
         if (waits) {
             verdicts.neededOperator(OperatorCause.PATRONI_WAITS);
-            run(FAILOVER, candidate.orElseThrow());
+            run(FAILOVER, candidates().get(0));
         }
         return waits;
     }

@@ -43,14 +43,14 @@ final class RandomSchedule {
         if (CROWDED) {
             crowd();
         }
-if (new ElectionFaults(cluster, generator, setup.noise()).plan()) {
-// More faults would nearly always interrupt the sequence.
-for (long i = random.between(0, 4); i > 0; i--) {
-generator.later(0, duration, ordinary::injectOne);
-}
-} else {
-planMixedFaults(duration);
-}
+        if (new ElectionFaults(cluster, generator, setup.noise()).plan()) {
+            // More faults would nearly always interrupt the sequence.
+            for (long i = random.between(0, 4); i > 0; i--) {
+                generator.later(0, duration, ordinary::injectOne);
+            }
+        } else {
+            planMixedFaults(duration);
+        }
         if (setup.config().more().containsKey("failsafe_mode")) {
             generator.later(0, duration, ordinary::loseDcsForMinutes);
             duration += random.between(0, 200_000);
@@ -58,7 +58,7 @@ planMixedFaults(duration);
         if (setup.walArchive()) {
             new ArchiveFaults(cluster, generator, setup.noise()).plan(duration);
         }
-        
+
         planPoolers(duration);
         if (RandomSetup.hasSites(setup.noise())) {
             planSiteFaults(duration);
@@ -68,7 +68,7 @@ planMixedFaults(duration);
         generator.inject(FaultKinds.END);
     }
 
-private void planMixedFaults(long duration) {
+    private void planMixedFaults(long duration) {
         // They take the place of ordinary faults, so that a seed costs no more time.
         long replaced = planMaintenance(duration);
         for (long i = (CROWDED ? 10 : 2) + random.between(0, 17) - replaced; i > 0; i--) {
@@ -77,7 +77,7 @@ private void planMixedFaults(long duration) {
         for (long i = random.between(1, 2); i > 0; i--) {
             generator.later(0, duration / 2, severe::injectOne);
         }
-}
+    }
 
     /** Returns about how many steps it has planned. Half of the seeds have none. */
     private long planMaintenance(long duration) {

@@ -124,7 +124,8 @@ final class SplitBrainCheck implements Observer, World.Watcher {
         boolean awaited = names.haveAll(List.of(winner.name())) > 0;
         return !awaited
                 && (canReach(winner, former)
-                        || !elections.isForced(winner) && !cluster.world().isSetBack());
+                        || !elections.isForced(winner)
+                                && cluster.store().rolledBackAt() < former.server().enteredAt());
     }
 
     private boolean canReach(Node winner, Node former) {

@@ -12,6 +12,12 @@ final class Verdicts {
 
     private final Set<OperatorCause> causes = EnumSet.noneOf(OperatorCause.class);
 
+    private final World world;
+
+    Verdicts(World world) {
+        this.world = world;
+    }
+
     void neededOperator(OperatorCause cause) {
         causes.add(cause);
     }
@@ -21,6 +27,7 @@ final class Verdicts {
     }
 
     void assumed(Assumption assumption) {
+        world.trace("##", "excused by " + assumption);
         assumptions.merge(assumption, 1L, Long::sum);
     }
 

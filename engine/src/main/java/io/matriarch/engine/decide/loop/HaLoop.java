@@ -1,9 +1,11 @@
 package io.matriarch.engine.decide.loop;
 
 import io.matriarch.engine.decide.rules.Effect;
+import io.matriarch.engine.decide.rules.Maintenance;
 import io.matriarch.engine.decide.state.Memory;
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.decide.state.Synchrony;
+import io.matriarch.engine.model.Term;
 import io.matriarch.engine.port.StoreAnswer;
 import io.matriarch.engine.port.Upstream;
 import io.matriarch.spi.Outcome;
@@ -81,8 +83,8 @@ public final class HaLoop {
     }
 
     private static Memory started(Memory memory, Event.Started e) {
-
-        return memory.withTerms(it -> it.withMemberId(e.memberId()).withNewest(e.term()))
+        Optional<Term> term = e.term().map(it -> Maintenance.inherited(it, e.settings()));
+        return memory.withTerms(it -> it.withMemberId(e.memberId()).withNewest(term))
                 .withTerms(it -> it.withPath(Optional.of(e.clusterPath())))
                 .withAgreement(e.agreement())
                 .following(e.settings().flatMap(Upstream::followedBy));

@@ -6,17 +6,21 @@ import static io.matriarch.engine.decide.rules.Rule.maybe;
 import static io.matriarch.engine.decide.rules.Rule.rule;
 
 import io.matriarch.engine.decide.rules.Ballots;
+import io.matriarch.engine.decide.rules.Check;
 import io.matriarch.engine.decide.rules.CutOff;
 import io.matriarch.engine.decide.rules.Effect;
 import io.matriarch.engine.decide.rules.Move;
 import io.matriarch.engine.decide.rules.Rule;
 import io.matriarch.engine.decide.rules.SynchronousRules;
 import io.matriarch.engine.decide.rules.Terms;
+import io.matriarch.engine.decide.state.Answers;
 import io.matriarch.engine.decide.state.Memory;
 import io.matriarch.engine.decide.state.PeerAnswer;
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.model.Member;
+import io.matriarch.engine.model.PeerStatus;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -84,7 +88,37 @@ final class Leading {
         if (!unasked.isEmpty()) {
             return checking.then(new Effect.Probe(unasked));
         }
-        return pending ? checking.lookAgainAfter(LEADERLESS) : announceTerm(s);
+        return pending
+                ? checking.lookAgainAfter(LEADERLESS)
+                : awaitLaterPrimary(s, others).orElseGet(() -> announceTerm(s));
+    }
+
+    /**
+     * In maintenance mode, a superseded primary keeps running, but must not outrank its successor.
+     */
+    private static Optional<Move> awaitLaterPrimary(Situation s, Set<Member> others) {
+        return others.stream()
+                .filter(
+                        other ->
+                                s.peers()
+                                        .get(other.name())
+                                        .status()
+                                        .filter(PeerStatus::runningAsPrimary)
+                                        .isPresent())
+                .filter(any -> RunningServer.isSuperseded(s))
+                .findFirst()
+                .map(
+                        other ->
+                                say(
+                                                s,
+                                                "not beginning a term, because "
+                                                        + other.name()
+                                                        + " runs a primary on a later timeline; stop one of the two")
+                                        .probing(
+                                                new Check.Ask(
+                                                        new Answers(s, Answers.FRESH)
+                                                                .missing(Set.of(other))))
+                                        .lookAgainSoon());
     }
 
     /** Begins a term, and lets the next rule run at once. */

@@ -55,11 +55,16 @@ public final class Ballots {
                 s.failsafeMembers().keySet());
     }
 
-    /** An address that only the term knows may belong to another member by now. */
+    /**
+     * An address that only the term knows may belong to another member by now. A standby cluster
+     * may have got its term from the primary cluster, with a snapshot.
+     */
     private static boolean isTrusted(Situation s, String name, PeerStatus status) {
         Optional<String> id = status.election().map(ElectionReport::id);
         return namesInDcs(s).anyMatch(names -> names.contains(name))
-                || id.isPresent() && id.equals(s.term().flatMap(term -> term.idOf(name)));
+                || StandbyCluster.allowsWrites(s)
+                        && id.isPresent()
+                        && id.equals(s.term().flatMap(term -> term.idOf(name)));
     }
 
     /** The member's recent response, if it counts in an election. */
@@ -176,19 +181,15 @@ public final class Ballots {
         boolean allowed =
                 !Failsafe.isUnnamed(s, member.name())
                         || request.filter(r -> r.forces(member.name())).isPresent();
+        if (RespondingPrimaries.blocks(s, member.name())) {
+            return Optional.of(primary(member));
+        }
         return response(s, member.name())
                 .map(status -> responding(s, member.name(), status, allowed))
-                .or(
-                        () ->
-                                Optional.of(primary(member))
-                                        .filter(
-                                                any ->
-                                                        RespondingPrimaries.blocks(
-                                                                s, member.name())))
                 .or(() -> byMemberKey(s, member.name(), allowed));
     }
 
-    /** A member of which nothing is known but that it runs a primary. */
+    /** Of a member that runs a primary, nothing else matters. */
     private static Contender primary(Member member) {
         return new Contender(
                 member.name(),

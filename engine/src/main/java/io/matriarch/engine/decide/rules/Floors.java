@@ -35,7 +35,7 @@ public final class Floors {
         Map<String, Lsn> flushed = new TreeMap<>();
         Stream.concat(term.sync().voters().stream(), standbys(s).names().names().stream())
                 .filter(name -> !name.equals(StandbyNames.NOBODY))
-                .forEach(name -> flushed.put(name, confirmedBy(s, name).min(position)));
+                .forEach(name -> flushed.put(name, mostFlushedBy(s, name).min(position)));
         Lsn listed = flushed.values().stream().min(Lsn::compareTo).orElse(Lsn.ZERO);
         // In strict mode, the next leader lists this one.
         flushed.put(term.leader(), position);
@@ -44,7 +44,7 @@ public final class Floors {
     }
 
     /** The most that this standby has flushed while it was listed, also if it is gone now. */
-    private static Lsn confirmedBy(Situation s, String name) {
+    private static Lsn mostFlushedBy(Situation s, String name) {
         Lsn before =
                 s.recorded().floorKey().map(floor -> floor.flushed().get(name)).orElse(Lsn.ZERO);
         Lsn now = flushedBy(s, name);

@@ -69,7 +69,7 @@ final class FormerLeaders {
                 daemons.add(s.member(name));
             }
             // The server is asked together with the daemon, so that two timeouts do not add up.
-            if (daemonMayWrite(name).isEmpty() && s.serverAddress(name).isPresent()) {
+            if (daemonMayWrite(name).orElse(true) && s.serverAddress(name).isPresent()) {
                 Optional<ServerAnswer> answer = answers.freshOfServer(name);
                 if (answer.isEmpty()) {
                     servers.add(name);

@@ -159,19 +159,27 @@ public final class Maintenance {
         return names;
     }
 
-    /** The same for the term of this member. */
-    static Set<String> unfencedInOwnTerm(Situation s) {
-        return unfencedUnder(
+    /** The term of a daemon that starts. Older releases do not record maintenance mode in it. */
+    public static Term inherited(Term term, Optional<Settings> saved) {
+        Set<String> names = new TreeSet<>(term.unfenced());
+        saved.filter(it -> it.pause() && it.otherSite().isEmpty())
+                .ifPresent(any -> names.add(term.leader()));
+        return term.withUnfenced(names);
+    }
+
+    /** The members that this leader records as unfenced in its term. */
+    static Set<String> nextUnfenced(Situation s) {
+        return nextUnfenced(
                 s,
                 s.me().name(),
                 s.settings().pause() && (s.primary() || StandbyCluster.allowsWrites(s)),
                 StandbyCluster.runsInLeaderRole(s));
     }
 
-    /** The same for the term of a leader that writes none, such as Patroni. */
-    static Set<String> unfencedUnder(Situation s, Member leader) {
+    /** The members to record on behalf of a leader that writes no term, such as Patroni. */
+    static Set<String> nextUnfenced(Situation s, Member leader) {
         boolean standbyLeader = leader.role().equals(Optional.of(Role.STANDBY_LEADER));
-        return unfencedUnder(
+        return nextUnfenced(
                 s, leader.name(), showsUnfenced(s, leader), leader.isPrimary() || standbyLeader);
     }
 
@@ -184,7 +192,7 @@ public final class Maintenance {
      * @param takenOver the leader has checked the earlier ones, or the operator has forced it. A
      *     lease alone proves nothing, because a delayed request can acquire it.
      */
-    private static Set<String> unfencedUnder(
+    private static Set<String> nextUnfenced(
             Situation s, String leader, boolean unfenced, boolean takenOver) {
         Set<String> names = takenOver ? new TreeSet<>() : unfenced(s);
         if (unfenced) {

@@ -330,7 +330,9 @@ public final class Reasons {
                 Kind.PRIMARY,
                 words,
                 primary + " is running as a primary and may accept writes",
-                "wait until it acquires the leader lease again, or stop its PostgreSQL");
+                "wait until it acquires the leader lease again, or stop its PostgreSQL; if "
+                        + member
+                        + " is a copy from that cluster, give it another scope instead");
     }
 
     Reason mayWrite(String leader, String why) {

@@ -23,7 +23,7 @@ public final class RespondingPrimaries {
      * that a single timeout does not cause split-brain.
      */
     public static Map<String, Long> update(Situation s) {
-        if (s.namesOtherLeader() || s.primary()) {
+        if (s.namesOtherLeader() || s.primary() || !StandbyCluster.allowsWrites(s)) {
             return Map.of();
         }
         Map<String, Long> seen = new TreeMap<>(s.memory().election().primaries());
@@ -41,6 +41,8 @@ public final class RespondingPrimaries {
         Answers answers = new Answers(s, Answers.FRESH);
         return answers.fresh(Member.named(name))
                 .flatMap(PeerAnswer::status)
+                // A daemon that could not query its primary has not shown that it is gone.
+                .filter(status -> status.running() || !status.mayWrite())
                 .map(status -> status.runningAsPrimary() && !Ballots.isOtherCluster(s, status))
                 .or(
                         () ->

@@ -148,7 +148,7 @@ public final class Terms {
                         memory.path(),
                         s.lease().effectiveTtl(),
                         Floors.first(s, branch),
-                        Maintenance.unfencedInOwnTerm(s));
+                        Maintenance.nextUnfenced(s));
         return memory.withNewest(Optional.of(term))
                 .withOwn(new TermMemory.Own(term.floor(), OptionalLong.empty(), true))
                 .withEpoch(OptionalLong.of(s.epoch()));
@@ -246,7 +246,7 @@ public final class Terms {
                 memory.path(),
                 s.lease().effectiveTtl(),
                 floor,
-                Maintenance.unfencedInOwnTerm(s));
+                Maintenance.nextUnfenced(s));
     }
 
     /**
@@ -320,14 +320,15 @@ public final class Terms {
                         same.map(Term::number).orElseGet(this::nextNumber),
                         same.map(Term::revision).orElse(0L),
                         leader,
-                        before.on(branchOfLeader(before.current()), historyInDcs()),
+                        before.on(branchOfLeader(before.current()), historyInDcs())
+                                .withoutElection(),
                         s.cluster().sync(),
                         failsafeNames(),
                         members(absent, s.cluster().sync()),
                         memory.path(),
                         Duration.ZERO,
                         Optional.empty(),
-                        Maintenance.unfencedUnder(s, s.leaderMember().orElseThrow()));
+                        Maintenance.nextUnfenced(s, s.leaderMember().orElseThrow()));
         return same.map(known -> revised(known, term)).orElse(term);
     }
 

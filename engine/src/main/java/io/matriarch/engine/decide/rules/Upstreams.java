@@ -40,15 +40,18 @@ public final class Upstreams {
      */
     public static boolean isLeaderSuperseded(Situation s) {
         Optional<Term> theirs = s.leaderMember().flatMap(Member::term);
-        return s.namesOtherLeader()
-                && theirs.isPresent()
-                && s.term()
-                        .filter(
-                                own ->
-                                        own.systemId().equals(theirs.get().systemId())
-                                                && own.isNewerThan(theirs.get())
-                                                && !s.cluster().isLeader(own.leader()))
-                        .isPresent();
+        if (!s.namesOtherLeader() || theirs.isEmpty()) {
+            return false;
+        }
+        // A primary may have adopted the later term. A standby has yet to begin its own.
+        boolean primary = s.leaderMember().orElseThrow().isPrimary();
+        return s.term()
+                .filter(
+                        own ->
+                                own.systemId().equals(theirs.get().systemId())
+                                        && !s.cluster().isLeader(own.leader()))
+                .filter(own -> primary || own.isNewerThan(theirs.get()))
+                .isPresent();
     }
 
     /** Compares host and port. The database in the URL does not matter. */

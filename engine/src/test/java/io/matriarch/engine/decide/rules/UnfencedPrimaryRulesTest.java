@@ -8,8 +8,10 @@ import io.matriarch.engine.decide.loop.Decision;
 import io.matriarch.engine.decide.state.ElectionMemory;
 import io.matriarch.engine.decide.state.LeaseWatch;
 import io.matriarch.engine.decide.state.Memory;
+import io.matriarch.engine.model.ElectionReport;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.ServerState;
+import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.model.Term;
 import java.time.Duration;
 import java.util.Map;
@@ -59,6 +61,15 @@ class UnfencedPrimaryRulesTest {
         assertThat(unfencedAfter(led.publishingPause("b"))).containsExactly("b");
     }
 
+    @Test
+    void aDaemonThatStartsInMaintenanceModeTakesTheLastLeaderForUnfenced() {
+        Optional<Settings> paused = Optional.of(member().paused().now().settings());
+
+        assertThat(Maintenance.inherited(term(3, "b"), paused).unfenced()).containsExactly("b");
+        assertThat(Maintenance.inherited(term(3, "b"), paused.map(Settings::resumed)).unfenced())
+                .isEmpty();
+    }
+
     /** The lease of b expired long ago, and its daemon does not respond. */
     private static Situations besideB(ServerState server, Map<String, Long> primaries) {
         ElectionMemory start = ElectionMemory.START;
@@ -99,6 +110,40 @@ class UnfencedPrimaryRulesTest {
                 .isFalse();
         assertThat(besideB(ServerState.UNKNOWN, Map.of("b", secondsAgo(30))).decide().takesOver())
                 .isTrue();
+    }
+
+    @Test
+    void aDaemonThatFailsToQueryItsPrimaryDoesNotEndTheWait() {
+        ElectionReport mayWrite =
+                new ElectionReport(
+                        "id-b",
+                        Optional.empty(),
+                        Optional.empty(),
+                        true,
+                        true,
+                        false,
+                        false,
+                        false,
+                        Optional.empty(),
+                        Optional.empty());
+        Situations situation =
+                besideB(ServerState.UNKNOWN, Map.of("b", secondsAgo(1))).reporting("b", mayWrite);
+
+        assertThat(situation.decide().message()).contains("Primary (b) is still alive");
+    }
+
+    @Test
+    void aStandbyClusterDoesNotWaitForThePrimaryOfItsSnapshot() {
+        Situations copy =
+                member().following()
+                        .knowing(term(3, "b"))
+                        .optime(1000)
+                        .formerlyLedBy("c")
+                        .withoutKey("b")
+                        .peer("b", true, 0, Map.of())
+                        .stoppedPeer("c");
+
+        assertThat(copy.decide().takesOver()).isTrue();
     }
 
     @Test
