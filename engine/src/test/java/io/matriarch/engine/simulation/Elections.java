@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** Records what a member could have known when it acquired the lease. */
@@ -34,7 +35,12 @@ final class Elections implements Observer {
     private final Map<Node, Long> underreportedAt = new HashMap<>();
     private final Set<Node> underreportedAtElection = new HashSet<>();
 
-    /** When each member last read a DCS that was up to date, and had a leader with its term. */
+    /** The members that have not read the DCS while the last leader's term was there. */
+    private final Set<Node> missedTerm = new HashSet<>();
+
+    private Optional<String> lastLeader = Optional.empty();
+
+    /** When each member last read a DCS that was up to date, and knew the last leader's term. */
     private final Map<Node, Long> readAt = new HashMap<>();
 
     private Map<Node, Long> readBeforeRollback = Map.of();
@@ -60,6 +66,10 @@ final class Elections implements Observer {
             rolledBackAt = store.rolledBackAt();
             readBeforeRollback = Map.copyOf(readAt);
             outOfDate = rolledBackAt > 0;
+        }
+        if (store.holder().isPresent() && !store.holder().equals(lastLeader)) {
+            lastLeader = store.holder();
+            missedTerm.addAll(cluster.nodes());
         }
         recovering.update();
         store.holder().flatMap(cluster::find).ifPresent(Node::leads);
@@ -91,9 +101,13 @@ final class Elections implements Observer {
 
     @Override
     public void answered(Node node, StoreCall.Operation operation) {
-        if (operation.verb() == StoreCall.Verb.READ
-                && !outOfDate
-                && cluster.store().holder().isPresent()) {
+        if (operation.verb() != StoreCall.Verb.READ || outOfDate) {
+            return;
+        }
+        if (cluster.store().holder().isPresent()) {
+            missedTerm.remove(node);
+        }
+        if (!missedTerm.contains(node)) {
             readAt.put(node, operation.sentAt());
         }
     }

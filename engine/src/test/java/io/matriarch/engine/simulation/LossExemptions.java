@@ -108,18 +108,15 @@ final class LossExemptions implements Observer {
         if (elections.hasCatchUpTimedOut(primary)) {
             return Optional.of(Assumption.CATCH_UP_TIMED_OUT);
         }
-        Timeline promoted = primary.server().timeline();
-        WalEnd elected = new WalEnd(promoted, promoted.begins());
-        if (!WalEnd.of(copy.get().server()).contains(elected)) {
-            return Optional.of(Assumption.DIVERGED_WINNER);
+        if (primary.isPeer()
+                || elections.reportedTooLittle(copy.get())
+                || reusesTimelineNumber(loss)) {
+            return Optional.of(Assumption.PATRONI_MEMBER);
         }
-
-        return Optional.of(Assumption.PATRONI_MEMBER)
-                .filter(
-                        any ->
-                                primary.isPeer()
-                                        || elections.reportedTooLittle(copy.get())
-                                        || reusesTimelineNumber(loss));
+        Timeline promoted = primary.server().timeline();
+        return WalEnd.of(copy.get().server()).contains(new WalEnd(promoted, promoted.begins()))
+                ? Optional.empty()
+                : Optional.of(Assumption.DIVERGED_WINNER);
     }
 
     /** Patroni does not skip the timeline numbers that other members have used. */

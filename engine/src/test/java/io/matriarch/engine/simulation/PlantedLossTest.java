@@ -47,6 +47,7 @@ class PlantedLossTest {
     @Test
     void s3SurvivesAnEmptiedDcs() {
         startSynchronous();
+        script.ask("b", (client, deadline) -> client.read(StoreService.SCOPE, deadline));
         losePrimaryWhileCIsBehind();
         script.ask("b", (client, deadline) -> client.read(StoreService.SCOPE, deadline));
         dcs.replaceWithEmpty();

@@ -427,6 +427,7 @@ class ElectionRulesTest {
                         .silentPeer("b")
                         .server("b", ServerState.DOWN)
                         .peer("c", true, 0, Map.of())
+                        .server("c", ServerState.PRIMARY)
                         .decide();
 
         assertThat(decision.message()).contains("Primary (c) is still alive");
