@@ -181,6 +181,7 @@ public final class Demo implements Callable<Integer> {
     }
 
     private void printInstructions(Lab cluster, LabMember leader) {
+        Path matriarchctl = Path.of(System.getProperty("matriarch.home"), "bin", "matriarchctl");
         output.paragraph(
                 String.format(
                         Locale.ROOT,
@@ -188,7 +189,7 @@ public final class Demo implements Callable<Integer> {
                         Status page: http://127.0.0.1:%d/ui
                         From another terminal:
                           psql "host=127.0.0.1 port=%d user=postgres password=%s dbname=postgres"
-                          %s -c %s list
+                          %s
                           curl http://127.0.0.1:%d/patroni
 
                         Press Ctrl-C to stop the cluster and delete its files.
@@ -197,8 +198,10 @@ public final class Demo implements Callable<Integer> {
                         leader.publicRestPort(),
                         leader.publicPostgresPort(),
                         cluster.password(),
-                        Path.of(System.getProperty("matriarch.home"), "bin", "matriarchctl"),
-                        cluster.directory().resolve("ctl.yml"),
+                        ShellCommands.list(
+                                matriarchctl,
+                                cluster.directory().resolve("ctl.yml"),
+                                System.getenv()),
                         leader.publicRestPort()));
     }
 
