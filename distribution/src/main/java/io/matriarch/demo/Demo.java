@@ -1,5 +1,6 @@
 package io.matriarch.demo;
 
+import io.matriarch.engine.codec.Product;
 import io.matriarch.lab.ClusterPicture;
 import io.matriarch.lab.Ending;
 import io.matriarch.lab.Lab;
@@ -82,7 +83,9 @@ public final class Demo implements Callable<Integer> {
 
     /** Exits with 0 on success, 1 on failure, and 2 on wrong usage. */
     public static void main(String[] arguments) {
-        System.exit(new CommandLine(new Demo()).execute(arguments));
+        CommandLine command = new CommandLine(new Demo());
+        command.getCommandSpec().version("matriarch " + Product.version());
+        System.exit(command.execute(arguments));
     }
 
     @Override
