@@ -264,6 +264,12 @@ final class MeantDifferences {
                                     "in synchronous mode, it also has `matriarch_floor`")
                             .in("synchronous_mode on", "synchronous_mode quorum"),
                     better(
+                                    Section.STORE,
+                                    "status",
+                                    "\\+ status matriarch_unfenced\\..* = .*",
+                                    "in maintenance mode, it also has `matriarch_unfenced`")
+                            .in("paused", "stopped"),
+                    better(
                             Section.STORE,
                             "members/NAME",
                             "\\+ .* matriarch_(version|id|term).* = .*",

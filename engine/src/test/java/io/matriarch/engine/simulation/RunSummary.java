@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 /** Totals the violations, the assumptions and the needs for the operator over many seeds. */
 final class RunSummary {
     /** A product that asks for help in more of the seeds has become less available. */
-    private static final double OPERATOR_LIMIT = 0.15;
+    private static final double OPERATOR_LIMIT = 0.10;
 
     /** With fewer seeds, a share says too little. */
     private static final int ENOUGH_SEEDS = 200;

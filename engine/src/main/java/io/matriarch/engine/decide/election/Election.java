@@ -75,8 +75,7 @@ public final class Election {
         }
         Optional<Contender> best = catchUpSources().findFirst();
         return catchUpSources()
-                // A member that cannot fetch waits once for each source, which may still lead
-                // itself.
+                // A member that cannot fetch waits once for each source, which may still lead.
                 .filter(source -> canFetch() || !ballot.deferralOver().contains(source.name()))
                 .filter(source -> !ballot.catchUpOver().contains(source.name()))
                 .findFirst()

@@ -93,32 +93,20 @@ final class Leading {
                 : awaitLaterPrimary(s, others).orElseGet(() -> announceTerm(s));
     }
 
-    /**
-     * In maintenance mode, a superseded primary keeps running, but must not outrank its successor.
-     */
+    /** A superseded primary keeps running in maintenance mode. It must not outrank the new one. */
     private static Optional<Move> awaitLaterPrimary(Situation s, Set<Member> others) {
-        return others.stream()
-                .filter(
-                        other ->
-                                s.peers()
-                                        .get(other.name())
-                                        .status()
-                                        .filter(PeerStatus::runningAsPrimary)
-                                        .isPresent())
-                .filter(any -> RunningServer.isSuperseded(s))
-                .findFirst()
-                .map(
-                        other ->
-                                say(
-                                                s,
-                                                "not beginning a term, because "
-                                                        + other.name()
-                                                        + " runs a primary on a later timeline; stop one of the two")
-                                        .probing(
-                                                new Check.Ask(
-                                                        new Answers(s, Answers.FRESH)
-                                                                .missing(Set.of(other))))
-                                        .lookAgainSoon());
+        for (Member other : others) {
+            Optional<PeerStatus> status = s.peers().get(other.name()).status();
+            if (status.filter(PeerStatus::runningAsPrimary).isPresent()
+                    && RunningServer.isSuperseded(s)) {
+                String message =
+                        "not beginning a term, because %s runs a primary on a later timeline; stop one of the two"
+                                .formatted(other.name());
+                Check again = new Check.Ask(new Answers(s, Answers.FRESH).missing(Set.of(other)));
+                return Optional.of(say(s, message).probing(again).lookAgainSoon());
+            }
+        }
+        return Optional.empty();
     }
 
     /** Begins a term, and lets the next rule run at once. */
