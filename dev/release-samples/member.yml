@@ -2,6 +2,7 @@
 scope: 2024
 namespace: /db
 name: replaced-by-the-environment
+site: east
 log:
   level: info
   file_num: '7'
@@ -14,6 +15,10 @@ ctl:
   authentication: *operator
 raft:
   data_dir: /var/tmp/sample/raft
+restore:
+  tool: command
+  command: /var/tmp/sample/restore-backup
+  restore_command: cp /var/tmp/sample/archive/%f %p
 watchdog:
   mode: off
 tags:
@@ -29,7 +34,11 @@ postgresql:
   authentication:
     superuser: &password {username: postgres, password: 'p:#1'}
     replication: {<<: *password, username: replicator}
+  callbacks: {on_major_upgrade: /bin/true}
+  basebackup: {checkpoint: fast}
   parameters:
+    archive_mode: on
+    archive_command: cp %p /var/tmp/sample/archive/%f
     unix_socket_directories: /var/tmp/sample
     work_mem: 2MB
     work_mem: 3MB
@@ -59,7 +68,7 @@ bootstrap:
       use_pg_rewind: 'true'
       pg_hba:
       - local all all trust
-      - host all all 127.0.0.1/32 trust
+      - host all all 127.0.0.1/32 scram-sha-256
       - host replication replicator 127.0.0.1/32 scram-sha-256
       parameters:
         max_connections: '40'

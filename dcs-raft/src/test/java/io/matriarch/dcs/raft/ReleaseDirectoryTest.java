@@ -19,9 +19,9 @@ import java.util.TreeMap;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A voter in this process starts on the Raft directory that each release has written. */
@@ -35,7 +35,7 @@ class ReleaseDirectoryTest {
 
     /** The directory was copied while the voter ran, so it has a snapshot and an open log. */
     @ParameterizedTest
-    @ValueSource(strings = {"72babd6", "8fb68d3f", "defdaa03"})
+    @ValueSource(strings = {"72babd6", "8fb68d3f", "defdaa03", "602306fa"})
     void allKeysAreThere(String release) throws IOException {
         Map<String, String> keys = keysIn(release + "/raft.zip");
         Map<String, String> recorded = recordedKeys(release + "/keys.txt");
@@ -43,14 +43,19 @@ class ReleaseDirectoryTest {
         assertThat(group()).isEqualTo(GroupIdentity.ORIGINAL);
     }
 
-    @Test
-    void aRecoveredGroupKeepsItsIdentityAndItsKeys() throws IOException {
-        Map<String, String> keys = keysIn("defdaa03/raft-recovered.zip");
-        Map<String, String> recorded = recordedKeys("defdaa03/keys.txt");
+    @ParameterizedTest
+    @CsvSource({
+        "defdaa03, 00000000-6b31-1bcd-8d6f-b9229c22ef4a",
+        "602306fa, 00000000-6b34-e49e-9e85-ea22c3cd0a1f"
+    })
+    void aRecoveredGroupKeepsItsIdentityAndItsKeys(String release, String identity)
+            throws IOException {
+        Map<String, String> keys = keysIn(release + "/raft-recovered.zip");
+        Map<String, String> recorded = recordedKeys(release + "/keys.txt");
         assertThat(keys)
                 .containsEntry("config", recorded.get("config"))
                 .containsEntry("initialize", recorded.get("initialize"));
-        assertThat(group()).hasToString("00000000-6b31-1bcd-8d6f-b9229c22ef4a");
+        assertThat(group()).hasToString(identity);
         assertThat(group().isNewerThan(GroupIdentity.ORIGINAL)).isTrue();
     }
 

@@ -4,10 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.FailoverRequest;
+import io.matriarch.engine.model.Floor;
 import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.MaintenanceRun;
 import io.matriarch.engine.model.Member;
+import io.matriarch.engine.model.RestoreTestResult;
 import io.matriarch.engine.model.Role;
+import io.matriarch.engine.restore.DataSet;
+import io.matriarch.engine.restore.RestoreOrder;
 import io.matriarch.spi.Entry;
 import io.matriarch.spi.EntryKind;
 import io.matriarch.spi.Snapshot;
@@ -53,7 +57,12 @@ class ReleaseKeysTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"72babd6, false, false", "8fb68d3f, true, false", "defdaa03, true, true"})
+    @CsvSource({
+        "72babd6, false, false",
+        "8fb68d3f, true, false",
+        "defdaa03, true, true",
+        "602306fa, true, true"
+    })
     void theClusterAfterASwitchover(String release, boolean synchronous, boolean terms)
             throws IOException {
         Map<String, String> keys = keys(release + "/keys.txt");
@@ -80,9 +89,42 @@ class ReleaseKeysTest {
     }
 
     @Test
-    void theProgressOfAMajorUpgrade() throws IOException {
+    void theFloorTheSitesAndTheLogicalSlots() throws IOException {
+        ClusterView view = view(keys("602306fa/keys.txt"));
+        Floor floor = view.status().floor().orElseThrow();
+        assertThat(view.systemId()).contains(floor.systemId());
+        assertThat(floor.term()).isEqualTo(3);
+        assertThat(floor.position().branch().timeline()).isEqualTo(3);
+        assertThat(floor.position().end().bytes()).isEqualTo(88_093_752L);
+        assertThat(floor.listed().bytes()).isEqualTo(88_093_752L);
+        assertThat(floor.end()).isEmpty();
+        assertThat(view.status().currentSite()).contains("east");
+        assertThat(view.status().logicalSlots().required()).containsExactly("changes");
+
+        Member leader = view.members().get("pg2");
+        assertThat(leader.term().orElseThrow().floor().orElseThrow().bytes())
+                .isEqualTo(88_093_184L);
+        assertThat(leader.site()).contains("east");
+    }
+
+    @Test
+    void theProgressOfARestore() throws IOException {
+        ClusterView view = view(keys("602306fa/keys-restored.txt"));
+        MaintenanceRun run = MaintenanceRunCodec.read(view).orElseThrow();
+        assertThat(run.procedure()).isEqualTo("restore");
+        assertThat(run.steps()).isNotEmpty().allMatch(MaintenanceRun.Step::done);
+        RestoreOrder order = RestoreOrder.in(run.data());
+        assertThat(order.members()).containsExactly("pg2", "pg1");
+        assertThat(order.target().value()).isEqualTo("before_mistake");
+        assertThat(order.cutover().serving()).contains(DataSet.RESTORED);
+        assertThat(RestoreTestResult.in(view.config().orElseThrow()).lastSuccess()).isPresent();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"defdaa03", "602306fa"})
+    void theProgressOfAMajorUpgrade(String release) throws IOException {
         MaintenanceRun run =
-                MaintenanceRunCodec.read(view(keys("defdaa03/keys-upgraded.txt"))).orElseThrow();
+                MaintenanceRunCodec.read(view(keys(release + "/keys-upgraded.txt"))).orElseThrow();
         assertThat(run.procedure()).isEqualTo("major upgrade");
         assertThat(run.steps()).hasSize(7).allMatch(MaintenanceRun.Step::done);
         assertThat(run.steps().get(2).title()).isEqualTo("run pg_upgrade --link on pg1");
@@ -96,7 +138,10 @@ class ReleaseKeysTest {
                 "72babd6/keys.txt",
                 "8fb68d3f/keys.txt",
                 "defdaa03/keys.txt",
-                "defdaa03/keys-upgraded.txt"
+                "defdaa03/keys-upgraded.txt",
+                "602306fa/keys.txt",
+                "602306fa/keys-restored.txt",
+                "602306fa/keys-upgraded.txt"
             })
     void everyFieldIsRead(String file) throws IOException {
         Map<String, String> keys = keys(file);

@@ -61,7 +61,7 @@ class ReleaseFilesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"72babd6", "8fb68d3f", "defdaa03"})
+    @ValueSource(strings = {"72babd6", "8fb68d3f", "defdaa03", "602306fa"})
     void theDynamicConfiguration(String release) throws IOException {
         restore(release + "/pg2");
         assertThat(DynamicCache.read(data()))
@@ -71,7 +71,7 @@ class ReleaseFilesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"72babd6", "8fb68d3f", "defdaa03"})
+    @ValueSource(strings = {"72babd6", "8fb68d3f", "defdaa03", "602306fa"})
     void theLeaseDeadline(String release) throws IOException {
         restore(release + "/pg2");
         long deadline = moveToThisBoot(LeaseNote.NAME);
@@ -80,7 +80,7 @@ class ReleaseFilesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"8fb68d3f", "defdaa03"})
+    @ValueSource(strings = {"8fb68d3f", "defdaa03", "602306fa"})
     void theFilesOfFailsafeMode(String release) throws IOException {
         restore(release + "/pg2");
         assertThat(new FailsafeNotes(start("pg2"), Runnable::run).named())
@@ -88,7 +88,7 @@ class ReleaseFilesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"8fb68d3f", "defdaa03"})
+    @ValueSource(strings = {"8fb68d3f", "defdaa03", "602306fa"})
     void theAcknowledgementOfTheLeader(String release) throws IOException {
         restore(release + "/pg1");
         long deadline = moveToThisBoot(FailsafeNotes.AGREEMENT);
@@ -99,7 +99,7 @@ class ReleaseFilesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"72babd6", "8fb68d3f", "defdaa03"})
+    @ValueSource(strings = {"72babd6", "8fb68d3f", "defdaa03", "602306fa"})
     void theMarkersOfAnInterruptedBaseBackup(String release) throws IOException {
         restore(release + "/unfinished");
         assertThat(start("pg2").unfinished().leftBehind()).isTrue();
@@ -114,9 +114,10 @@ class ReleaseFilesTest {
         assertThat(file.memberId()).hasSize(36);
     }
 
-    @Test
-    void theTermAndTheMemberId() throws IOException {
-        restore("defdaa03/pg1");
+    @ParameterizedTest
+    @ValueSource(strings = {"defdaa03", "602306fa"})
+    void theTermAndTheMemberId(String release) throws IOException {
+        restore(release + "/pg1");
         List<String> lines = Files.readAllLines(data().resolve("matriarch.term"));
         TermFile file = start("pg1").termFile();
         Term term = file.inherited().orElseThrow();
@@ -129,16 +130,27 @@ class ReleaseFilesTest {
     }
 
     @Test
-    void theOtherMembers() throws IOException {
-        restore("defdaa03/pg1");
+    void theFloorInTheTerm() throws IOException {
+        restore("602306fa/pg1");
+        Term term = start("pg1").termFile().inherited().orElseThrow();
+        assertThat(term.floor().orElseThrow().bytes()).isEqualTo(88_093_184L);
+        assertThat(term.path()).contains("/db/2024");
+        assertThat(term.lease()).hasSeconds(60);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"defdaa03", "602306fa"})
+    void theOtherMembers(String release) throws IOException {
+        restore(release + "/pg1");
         FormerMembersFile file = new FormerMembersFile(start("pg1"));
         file.refresh(LocalState.DataDirectory.EMPTY);
         assertThat(file.current().apiUrls()).isEqualTo(Map.of("pg2", PG2));
     }
 
-    @Test
-    void theWalDirectoryAndItsOwner() throws IOException {
-        restore("defdaa03/pg2");
+    @ParameterizedTest
+    @ValueSource(strings = {"defdaa03", "602306fa"})
+    void theWalDirectoryAndItsOwner(String release) throws IOException {
+        restore(release + "/pg2");
         Path list = directory.resolve("data.external");
         Files.writeString(
                 list, Files.readString(list).replace("/var/tmp/sample/pg2", directory.toString()));
@@ -155,9 +167,10 @@ class ReleaseFilesTest {
                 .isFalse();
     }
 
-    @Test
-    void theBinariesAfterAMajorUpgrade() throws IOException {
-        restore("defdaa03/upgraded/pg1");
+    @ParameterizedTest
+    @ValueSource(strings = {"defdaa03", "602306fa"})
+    void theBinariesAfterAMajorUpgrade(String release) throws IOException {
+        restore(release + "/upgraded/pg1");
         assertThat(start("pg1").tool("postgres")).isEqualTo("/var/tmp/sample/new/bin/postgres");
     }
 }

@@ -10,22 +10,23 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** The state that release defdaa03 has saved of a major upgrade that awaits {@code --finish}. */
+/** The state that each release has saved of a major upgrade that awaits {@code --finish}. */
 class ReleaseUpgradeStateTest {
-    private static final Path MEMBER = Path.of("../dev/release-samples/defdaa03/upgraded/pg1");
-
-    @Test
-    void theWholeStateIsRead() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"defdaa03", "602306fa"})
+    void theWholeStateIsRead(String release) throws IOException {
+        Path member = Path.of("../dev/release-samples", release, "upgraded/pg1");
         UpgradeDirectory directory =
-                new UpgradeDirectory(StoppedInstance.of("pg1", MEMBER.resolve("data"), Map.of()));
+                new UpgradeDirectory(StoppedInstance.of("pg1", member.resolve("data"), Map.of()));
         UpgradeState state = directory.state().orElseThrow();
         assertThat(state.phase()).isEqualTo(UpgradeState.Phase.RELEASED);
         assertThat(state.plan().from()).isEqualTo(15);
         assertThat(state.plan().to()).isEqualTo(17);
         assertThat(state.plan().members()).containsExactly("pg1", "pg2");
-        assertThat(MEMBER.resolve("data.upgrade/state.json"))
+        assertThat(member.resolve("data.upgrade/state.json"))
                 .hasContent(Json.spaced(UpgradeCodec.write(Optional.of(state))));
         assertThat(directory.isHeld()).isFalse();
         directory.requireOwnership();

@@ -6,6 +6,7 @@ import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.config.LocalConfig;
 import io.matriarch.engine.config.PostgresConfig;
 import io.matriarch.engine.config.RestApiConfig;
+import io.matriarch.engine.config.RestoreConfig;
 import io.matriarch.engine.config.WatchdogConfig;
 import io.matriarch.engine.config.dynamic.ConfigChange;
 import io.matriarch.engine.config.dynamic.DynamicConfig;
@@ -30,7 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A configuration with which a release has run must give the same results today. */
 @ParameterizedClass
-@CsvSource({"72babd6, OFF", "8fb68d3f, ON", "defdaa03, ON"})
+@CsvSource({"72babd6, OFF, 1", "8fb68d3f, ON, 2", "defdaa03, ON, 3", "602306fa, ON, 4"})
 class ReleaseConfigTest {
     private static final Map<String, String> ENVIRONMENT =
             Map.of(
@@ -42,12 +43,14 @@ class ReleaseConfigTest {
 
     private final Path sample;
     private final SynchronousMode mode;
+    private final int format;
     private LocalConfig local;
     private Map<String, Object> dynamic;
 
-    ReleaseConfigTest(String release, SynchronousMode mode) {
+    ReleaseConfigTest(String release, SynchronousMode mode, int format) {
         this.sample = Path.of("../dev/release-samples", release);
         this.mode = mode;
+        this.format = format;
     }
 
     @BeforeEach
@@ -77,6 +80,15 @@ class ReleaseConfigTest {
         assertThat(restapi.allowlistIncludeMembers()).isTrue();
         assertThat(local.postgresql().orElseThrow().replication().values())
                 .isEqualTo(Map.of("username", "replicator", "password", "p:#1"));
+    }
+
+    @Test
+    void theSiteAndTheRestoreSectionOfFormat4() {
+        assertThat(local.site()).isEqualTo(Optional.of("east").filter(site -> format >= 4));
+        assertThat(local.restore().flatMap(RestoreConfig::restoreCommand))
+                .isEqualTo(
+                        Optional.of("cp /var/tmp/sample/archive/%f %p")
+                                .filter(command -> format >= 4));
     }
 
     @Test
