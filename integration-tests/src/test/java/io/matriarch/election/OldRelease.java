@@ -13,7 +13,9 @@ public enum OldRelease {
     /** The last release whose election has no terms. */
     SECOND("8fb68d3f"),
     /** Has terms, but no floor and no final position. */
-    THIRD("defdaa03");
+    THIRD("defdaa03"),
+    /** The first release with a floor and a final position. */
+    FOURTH("602306fa");
 
     private final String commit;
 

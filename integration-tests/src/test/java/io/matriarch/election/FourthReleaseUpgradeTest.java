@@ -1,0 +1,7 @@
+package io.matriarch.election;
+
+class FourthReleaseUpgradeTest extends ReleaseUpgradeCases {
+    FourthReleaseUpgradeTest() {
+        super(OldRelease.FOURTH);
+    }
+}
