@@ -19,6 +19,7 @@ import io.matriarch.conformance.memory.MemoryStore;
 import io.matriarch.engine.codec.ClusterStore;
 import io.matriarch.engine.config.CtlConfig;
 import io.matriarch.engine.model.Member;
+import io.matriarch.engine.plugin.RaftAdministration;
 import io.matriarch.spi.Dcs;
 import io.matriarch.spi.DcsConfig;
 import io.matriarch.spi.DcsSettings;
@@ -58,6 +59,9 @@ final class CtlRun implements AutoCloseable {
     final MemoryStore store = new MemoryStore(Ticker.system());
     final Map<String, String> environment = new HashMap<>();
     final List<String> requests = new ArrayList<>();
+
+    /** The responses of embedded Raft, by the first word of the request. */
+    final Map<String, Map<String, Object>> raftResponses = new HashMap<>();
 
     /** How long the tool waits for the store. */
     private Duration budget = LIMIT;
@@ -307,6 +311,12 @@ final class CtlRun implements AutoCloseable {
                     scope(cluster.orElse("demo")),
                     "pg1",
                     (scope, member, timing) -> CtlRun.this.open(scope, member, timing));
+        }
+
+        @Override
+        public RaftAdministration raft(GlobalOptions options, Optional<String> cluster) {
+            return new RaftAdministration(
+                    request -> raftResponses.getOrDefault(request.get(0), Map.of()));
         }
 
         @Override

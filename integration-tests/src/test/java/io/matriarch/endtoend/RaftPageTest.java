@@ -94,7 +94,9 @@ class RaftPageTest {
             }
 
             String runbook = "Recover from a lost majority";
-            assertThat(run(runbook, 0)).contains("split-brain", "Created a new Raft group");
+            assertThat(run(runbook, 0))
+                    .contains("split-brain", "Created a new Raft group")
+                    .endsWith(survivor.name() + " is the leader.\n");
             assertThat(run(runbook, 1)).contains("loop_wait: 3");
             cluster.awaitPrimary(List.of(survivor));
             workload.awaitCommits(survivor);

@@ -1,6 +1,8 @@
 package io.matriarch.cli.command;
 
+import io.matriarch.cli.client.CtlSession;
 import io.matriarch.cli.flow.RaftFlow;
+import io.matriarch.cli.maintenance.ElectionOutcome;
 import io.matriarch.cli.option.Force;
 import io.matriarch.cli.option.OutputFormat;
 import io.matriarch.cli.terminal.Verdict;
@@ -53,7 +55,7 @@ final class RaftCommand extends CtlCommand {
     @Spec private CommandSpec spec;
 
     @Override
-    Verdict act() {
+    Verdict act() throws InterruptedException {
         checkArguments();
         RaftFlow flow =
                 new RaftFlow(
@@ -65,8 +67,18 @@ final class RaftCommand extends CtlCommand {
             case status -> flow.status();
             case add -> flow.add(address);
             case remove -> flow.remove(address);
-            case recover -> flow.recover(surroundings().clock());
+            case recover -> recover(flow);
         };
+    }
+
+    private Verdict recover(RaftFlow flow) throws InterruptedException {
+        Verdict verdict = flow.recover(surroundings().clock());
+        if (verdict == Verdict.DONE) {
+            try (CtlSession session = open(Optional.ofNullable(cluster))) {
+                new ElectionOutcome(session, console(), surroundings().nap()).print();
+            }
+        }
+        return verdict;
     }
 
     private void checkArguments() {
