@@ -178,8 +178,9 @@ public final class Candidacy {
         if (verdict instanceof Verdict.CatchUp catchUp) {
             Move fetching = fetch(catchUp.source());
             // After its time limit, a catch-up goes on only if this member cannot lead without it.
+            Reason failed = Reasons.mine(s).catchUpFails(catchUp.source().name());
             return ballot.catchUpOver().contains(catchUp.source().name())
-                    ? fetching.because(Reasons.mine(s).catchUpFails(catchUp.source().name()))
+                    ? fetching.adding(failed.words()).because(failed)
                     : fetching;
         }
         Move move = standBack(ElectionReasons.of(s, verdict).orElseThrow());

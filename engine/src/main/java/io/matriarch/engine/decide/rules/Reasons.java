@@ -262,7 +262,8 @@ public final class Reasons {
                         + " did ("
                         + listing
                         + ")",
-                "bring the other standbys back, or accept the data loss: " + failover());
+                "start the last leader or the other listed standbys, or accept the data loss: "
+                        + failover());
     }
 
     /**
@@ -343,7 +344,8 @@ public final class Reasons {
                         + " was the leader in maintenance mode and "
                         + why
                         + ", so it may still accept writes",
-                "make sure that its PostgreSQL is stopped, then run: " + failover());
+                "start its daemon, or make sure that its PostgreSQL is stopped, then run: "
+                        + failover());
     }
 
     /** By whoever led last, without a lease. */

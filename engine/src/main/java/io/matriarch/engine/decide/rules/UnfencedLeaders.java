@@ -68,7 +68,7 @@ public final class UnfencedLeaders {
         }
         String state = writes ? "is running as a primary" : "does not respond";
         String message =
-                "%s was the leader in maintenance mode and %s, so it may still accept writes. Make sure that its PostgreSQL is stopped, then run: matriarchctl failover %s --candidate %s"
+                "%s was the leader in maintenance mode and %s, so it may still accept writes. Start its daemon, or make sure that its PostgreSQL is stopped, then run: matriarchctl failover %s --candidate %s"
                         .formatted(leader.name(), state, s.me().scope(), s.me().name());
         return Optional.of(
                 say(s, message)
