@@ -2,8 +2,10 @@ package io.matriarch.engine.simulation;
 
 import io.matriarch.engine.model.StandbyNames;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -22,6 +24,9 @@ final class SplitBrainCheck implements Observer, World.Watcher {
 
     /** Primaries in failsafe mode that do not ask the candidate of a forced failover. */
     private List<Node> overruled = List.of();
+
+    /** Primaries beside which the lease holder has written. A restored key does not undo that. */
+    private final Set<Node> replaced = new HashSet<>();
 
     private boolean counted;
     private long acquiredAt;
@@ -43,6 +48,9 @@ final class SplitBrainCheck implements Observer, World.Watcher {
     @Override
     public void atStore(Node node, StoreCall.Operation operation) {
         StoreService store = cluster.store();
+        if (operation.proves() > 0) {
+            replaced.remove(node);
+        }
         if (operation.proves() > 0 && operation.holderBefore().isEmpty()) {
             acquiredAt = operation.sentAt();
         }
@@ -50,8 +58,15 @@ final class SplitBrainCheck implements Observer, World.Watcher {
                 && operation.applied()
                 && store.isForced(node.name())
                 && !store.failsafe().contains(node.name())) {
+            // A hung primary accepts writes again when the hang ends.
             overruled =
-                    writers().stream().filter(n -> store.failsafe().contains(n.name())).toList();
+                    cluster.nodes().stream()
+                            .filter(
+                                    n ->
+                                            n.server().phase() == Server.Phase.PRIMARY
+                                                    || n.server().takesWrites())
+                            .filter(n -> store.failsafe().contains(n.name()))
+                            .toList();
         }
     }
 
@@ -67,6 +82,9 @@ final class SplitBrainCheck implements Observer, World.Watcher {
         if (writers.size() < 2) {
             counted = false;
             return;
+        }
+        if (writers.stream().anyMatch(this::holdsLease)) {
+            writers.stream().filter(node -> !holdsLease(node)).forEach(replaced::add);
         }
         // The holder of the lease has the right to write. Only the others need an exemption.
         List<Assumption> reasons =
@@ -106,7 +124,8 @@ final class SplitBrainCheck implements Observer, World.Watcher {
     @Override
     public void promotes(Node winner) {
         for (Node former : writers()) {
-            if (!winner.isPeer() && former.isLastPrimary() && mustWaitFor(winner, former)) {
+            boolean last = former.isLastPrimary() && !replaced.contains(former);
+            if (last && !winner.isPeer() && mustWaitFor(winner, former)) {
                 cluster.world()
                         .violated(
                                 "S6",
