@@ -162,7 +162,7 @@ public final class Maintenance {
     /** The term of a daemon that starts. Older releases do not record maintenance mode in it. */
     public static Term inherited(Term term, Optional<Settings> saved) {
         Set<String> names = new TreeSet<>(term.unfenced());
-        saved.filter(it -> it.pause() && it.otherSite().isEmpty())
+        saved.filter(it -> it.pause() && StandbyCluster.source(it).isEmpty())
                 .ifPresent(any -> names.add(term.leader()));
         return term.withUnfenced(names);
     }

@@ -179,7 +179,8 @@ public final class Terms {
     private Branch branchToRecord(WalPosition own, Branch recorded) {
         boolean leftBySource =
                 !recorded.shareOf(own).equals(Optional.of(own.end()))
-                        && (s.streaming() || s.followsOtherSite() && !Rewinds.hasSource(s));
+                        && (s.streaming()
+                                || !StandbyCluster.allowsWrites(s) && !Rewinds.hasSource(s));
         return s.primary() || leftBySource || own.branch().timeline() >= recorded.timeline()
                 ? own.branch()
                 : recorded;
