@@ -18,7 +18,6 @@ record Loss(Node primary, Batch batch, long kept) {
     }
 
     String describe() {
-
         return "%s lacks the commits from %d to %d that %s acknowledged on timeline %d from %d"
                 .formatted(
                         primary.server().describe(),

@@ -49,18 +49,7 @@ final class LossExemptions implements Observer {
             return Optional.of(Assumption.ALL_COPIES_DESTROYED);
         }
         if (loss.isOtherDatabase()) {
-            return primary.isPeer()
-                    ? Optional.of(Assumption.PATRONI_MEMBER)
-                    : Optional.of(Assumption.UNKNOWN_MEMBERS)
-                            .filter(
-                                    any ->
-                                            blindBootstraps.stream()
-                                                    .anyMatch(
-                                                            it ->
-                                                                    it.server().timeline().root()
-                                                                            == primary.server()
-                                                                                    .timeline()
-                                                                                    .root()));
+            return otherDatabaseExemption(primary);
         }
         if (elections.isForced(primary)) {
             return Optional.of(Assumption.FORCED_FAILOVER);
@@ -81,6 +70,16 @@ final class LossExemptions implements Observer {
             return splitBrain;
         }
         return isPromised(batch) ? synchronousExemption(loss) : asynchronousExemption(loss);
+    }
+
+    private Optional<Assumption> otherDatabaseExemption(Node primary) {
+        if (primary.isPeer()) {
+            return Optional.of(Assumption.PATRONI_MEMBER);
+        }
+        Timeline database = primary.server().timeline().root();
+        return blindBootstraps.stream().anyMatch(it -> it.server().timeline().root() == database)
+                ? Optional.of(Assumption.UNKNOWN_MEMBERS)
+                : Optional.empty();
     }
 
     /** Why the primary could go on writing while another one acknowledged these commits. */
