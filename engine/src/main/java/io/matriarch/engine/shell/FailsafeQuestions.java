@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -100,7 +101,11 @@ final class FailsafeQuestions {
 
     /** A tenth of what an agreement lasts: a member may miss several questions. */
     private Duration pace() {
-        return Acknowledgements.reliance(leader.status().effectiveTtl()).dividedBy(10);
+        return reliance().dividedBy(10);
+    }
+
+    private Duration reliance() {
+        return Acknowledgements.reliance(leader.status().effectiveTtl());
     }
 
     /** Asks now, and goes on until the store proves the lease or it is lost. */
@@ -177,37 +182,26 @@ final class FailsafeQuestions {
             return;
         }
         Set<String> others = named.get().keySet();
-        boolean complete = agreed.keySet().containsAll(others);
-        OptionalLong oldest =
-                complete
-                        ? OptionalLong.of(
-                                others.stream()
-                                        .map(agreed::get)
-                                        .mapToLong(Request::sentAt)
-                                        .min()
-                                        .orElse(now))
-                        : OptionalLong.empty();
+        List<Request> acknowledged =
+                others.stream().filter(agreed::containsKey).map(agreed::get).toList();
+        boolean complete = acknowledged.size() == others.size();
+        long oldestSentAt = acknowledged.stream().mapToLong(Request::sentAt).min().orElse(now);
+        OptionalLong oldest = complete ? OptionalLong.of(oldestSentAt) : OptionalLong.empty();
         Duration lasts =
-                others.stream()
-                        .filter(agreed::containsKey)
-                        .map(name -> agreed.get(name).reliance())
+                acknowledged.stream()
+                        .map(Request::reliance)
                         .min(Comparator.naturalOrder())
-                        .orElse(Acknowledgements.reliance(leader.status().effectiveTtl()));
+                        .orElse(reliance());
         if (complete && since.isPresent() && oldest.getAsLong() - since.getAsLong() >= 0) {
             since = OptionalLong.empty();
         }
         if (again.isPresent()) {
             if (complete && oldest.getAsLong() - again.getAsLong() >= 0) {
                 again = OptionalLong.empty();
-                leader.send(
-                        new LeaseEvent.Reinstated(
-                                leader.question().leader(),
-                                new Acknowledgements(
-                                        OptionalLong.empty(),
-                                        oldest,
-                                        lasts,
-                                        "",
-                                        OptionalLong.of(now))));
+                Acknowledgements all =
+                        new Acknowledgements(
+                                OptionalLong.empty(), oldest, lasts, "", OptionalLong.of(now));
+                leader.send(new LeaseEvent.Reinstated(leader.question().leader(), all));
             }
             return;
         }

@@ -160,13 +160,13 @@ final class LoopDriver implements Loop {
         if (!urgent && !inputs.areUpToDate()) {
             return;
         }
-        if (!inputs.locals.settled()) {
-            // An outdated observation of PostgreSQL may lead to a fence, but to no other action.
-            lease.fenceIfDue();
-            return;
-        }
         try {
-            cycle(urgent);
+            if (inputs.locals.settled()) {
+                cycle(urgent);
+            } else {
+                // An outdated observation of PostgreSQL may lead to a fence, but to nothing else.
+                lease.fenceIfDue();
+            }
         } catch (RuntimeException e) {
             // The loop goes on, but the cycle does not count. If all fail, the lease expires.
             LOG.error("Unexpected exception raised, please report it as a BUG", e);

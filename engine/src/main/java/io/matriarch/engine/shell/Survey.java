@@ -87,34 +87,25 @@ final class Survey {
         }
     }
 
-    /**
-     * A member without a member key may run a primary on another DCS, or without a daemon. No other
-     * response counts.
-     */
+    /** A member without a member key may run a primary on another DCS, or without a daemon. */
     private void askUnregistered(
             Situation known, Set<String> registered, PostgresPort postgres, PeerPort peers) {
         for (Member member : known.term().map(Term::addresses).orElseGet(TreeMap::new).values()) {
             String name = member.name();
-            if (!registered.contains(name) && !name.equals(known.me().name())) {
-                peers.probe(
-                        member,
-                        UNREGISTERED,
-                        await(
-                                status ->
-                                        status.filter(PeerStatus::runningAsPrimary)
-                                                .ifPresent(
-                                                        primary -> responses.put(name, status))));
-                member.connUrl()
-                        .ifPresent(
-                                url ->
-                                        postgres.probeServer(
-                                                url,
-                                                UNREGISTERED,
-                                                await(
-                                                        state ->
-                                                                unregisteredServers.put(
-                                                                        name, state))));
+            if (registered.contains(name) || name.equals(known.me().name())) {
+                continue;
             }
+            peers.probe(member, UNREGISTERED, await(status -> keepIfPrimary(name, status)));
+            if (member.connUrl().isPresent()) {
+                Consumer<ServerState> keep = await(state -> unregisteredServers.put(name, state));
+                postgres.probeServer(member.connUrl().get(), UNREGISTERED, keep);
+            }
+        }
+    }
+
+    private void keepIfPrimary(String name, Optional<PeerStatus> status) {
+        if (status.filter(PeerStatus::runningAsPrimary).isPresent()) {
+            responses.put(name, status);
         }
     }
 

@@ -6,32 +6,23 @@ import io.matriarch.engine.codec.ClusterCodec;
 import io.matriarch.engine.decide.lease.LeaseEvent;
 import io.matriarch.engine.decide.lease.LeaseStatus;
 import io.matriarch.engine.model.ClusterView;
-import io.matriarch.engine.model.HealthProbe;
-import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.PeerStatus;
-import io.matriarch.engine.model.ServerState;
-import io.matriarch.engine.model.Settings;
-import io.matriarch.engine.model.StandbyNames;
-import io.matriarch.engine.model.Term;
 import io.matriarch.engine.port.FailsafeQuestion;
-import io.matriarch.engine.port.FormerMembers;
-import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.PeerPort;
-import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.PostgresPort;
-import io.matriarch.engine.port.StopMode;
 import io.matriarch.spi.Entry;
 import io.matriarch.spi.EntryKind;
 import io.matriarch.spi.Snapshot;
 import io.matriarch.spi.Version;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
@@ -44,7 +35,7 @@ class FailsafeQuestionsTest {
     private final FailsafeKey key =
             new FailsafeKey(
                     lane,
-                    new Untouched(),
+                    portWithDefaults(),
                     new Configuration(
                             ConfigurationTest::options,
                             store,
@@ -134,99 +125,13 @@ class FailsafeQuestionsTest {
         }
     }
 
-    /** Notes what it is given, and is asked for nothing else. */
-    private static final class Untouched implements PostgresPort {
-        @Override
-        public String memberId() {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public Optional<Term> inheritedTerm() {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public void saveTerm(Term term, Runnable done) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public FormerMembers formerMembers() {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public void probeServer(String connUrl, Duration budget, Consumer<ServerState> to) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public void probe(HealthProbe probe, Runnable responded) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public void observe(Consumer<LocalState> to) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public Running start(PostgresAction action, ActionListener listener) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public void fence(StopMode mode, Duration budget, Runnable done) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public void arm(long at, long writesEndAt) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public void guard(long at, long writesEndAt) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public void disarm() {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public void relieve() {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public OptionalLong inheritedLease() {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public void checkpoint(Consumer<Boolean> done) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public void apply(Settings settings, Optional<ClusterView> view) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public void awaitStandbys(StandbyNames names) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public void history(int timeline, Consumer<List<HistoryLine>> to) {
-            throw new UnsupportedOperationException();
-        }
-
-        @Override
-        public void close() {}
+    /** The key uses only the port's default methods. Any other call fails the test. */
+    private static PostgresPort portWithDefaults() {
+        Class<?>[] types = {PostgresPort.class};
+        return (PostgresPort)
+                Proxy.newProxyInstance(
+                        PostgresPort.class.getClassLoader(),
+                        types,
+                        InvocationHandler::invokeDefault);
     }
 }

@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
+import java.util.TreeSet;
 
 /** Problems of the whole cluster, and of members that cannot report their own. */
 final class ClusterChecks {
@@ -86,7 +86,7 @@ final class ClusterChecks {
                             .noPrimary(
                                     Duration.ZERO,
                                     facts.dcs(),
-                                    Problems.lastLeader(s).filter(this::isStateUnknown)));
+                                    Problems.lastLeader(s).filter(this::isUnresponsive)));
         }
         return findings;
     }
@@ -220,33 +220,34 @@ final class ClusterChecks {
     }
 
     private Optional<Finding> leadership(ClusterView cluster) {
-        List<String> primaries =
-                Stream.of(
-                                Stream.of(s.me().name()).filter(name -> s.primary()),
-                                s.peers().keySet().stream().filter(this::runsAsPrimary),
-                                facts.unregisteredServers().keySet().stream()
-                                        .filter(this::stillWrites))
-                        .flatMap(names -> names)
-                        .distinct()
-                        .sorted()
-                        .toList();
+        List<String> primaries = primaries();
         if (primaries.size() > 1) {
             return Optional.of(multiplePrimaries(cluster, primaries));
         }
         Failovers failovers = new Failovers(s);
+        Optional<String> leader = cluster.leader();
         if (!primaries.isEmpty()
                 || facts.leaderServer() == ServerState.PRIMARY
-                || cluster.leader().filter(this::isServing).isPresent()) {
+                || leader.filter(this::isServing).isPresent()) {
             return s.named() ? failovers.noCandidate() : Optional.empty();
         }
-        Optional<String> unknown = cluster.leader().filter(this::isStateUnknown);
-        if (cluster.leader().filter(this::keepsRenewing).isPresent()) {
-            return cluster.leader()
-                    .filter(this::isUnreachableForAll)
-                    .map(failovers::unreachableLeader);
+        if (leader.filter(this::keepsRenewing).isPresent()) {
+            return leader.filter(this::isUnreachableForAll).map(failovers::unreachableLeader);
         }
-        Duration silence = cluster.leader().map(this::silence).orElse(Duration.ZERO);
-        return Optional.of(failovers.noPrimary(silence, facts.dcs(), unknown));
+        Duration silence = leader.map(this::silence).orElse(Duration.ZERO);
+        return Optional.of(
+                failovers.noPrimary(silence, facts.dcs(), leader.filter(this::isUnresponsive)));
+    }
+
+    /** The members that were seen to run a primary, sorted by name. */
+    private List<String> primaries() {
+        Set<String> names = new TreeSet<>();
+        if (s.primary()) {
+            names.add(s.me().name());
+        }
+        s.peers().keySet().stream().filter(this::runsAsPrimary).forEach(names::add);
+        facts.unregisteredServers().keySet().stream().filter(this::stillWrites).forEach(names::add);
+        return List.copyOf(names);
     }
 
     private boolean runsAsPrimary(String name) {
@@ -268,7 +269,7 @@ final class ClusterChecks {
     }
 
     /** Neither the daemon nor the PostgreSQL of that other member has responded in time. */
-    private boolean isStateUnknown(String leader) {
+    private boolean isUnresponsive(String leader) {
         return !leader.equals(s.me().name())
                 && Problems.response(s, leader).isEmpty()
                 && facts.leaderServer() == ServerState.UNKNOWN;

@@ -71,10 +71,10 @@ final class Failovers {
 
     /**
      * @param silence how long the leader's daemon has been unreachable
-     * @param unknown the leader, if all requests to it have timed out
+     * @param unresponsiveLeader the leader, if all requests to it have timed out
      */
-    Finding noPrimary(Duration silence, ProblemFacts.Dcs dcs, Optional<String> unknown) {
-        Finding finding = Finding.of(NO_PRIMARY, summary(unknown)).critical();
+    Finding noPrimary(Duration silence, ProblemFacts.Dcs dcs, Optional<String> unresponsiveLeader) {
+        Finding finding = Finding.of(NO_PRIMARY, summary(unresponsiveLeader)).critical();
         if (s.view().isEmpty() || dcs.writeError().isPresent()) {
             return finding.withEvidence("no member can hold the leader lease without the DCS")
                     .withRemedy(
