@@ -18,7 +18,7 @@ import java.util.OptionalLong;
  * @param holder the last leader key of another member, unless that member released it
  * @param renewedAfter a time before the last renewal that was seen
  * @param dcsBehind the last read showed a DCS that has lost its newest state
- * @param freeSince since when every read has shown that no other member holds the lease
+ * @param freeSince since when the reads have shown that no other member has held the lease
  * @param endedEarly members whose lease ended early, each with the time when that was noticed
  */
 public record LeaseWatch(
@@ -63,13 +63,18 @@ public record LeaseWatch(
             s.term().ifPresent(term -> early.put(term.leader(), s.now()));
         }
 
-        boolean renewed = key.isPresent() && read.filter(b -> differs(b, snapshot)).isPresent();
+        boolean changed = read.filter(before -> differs(before, snapshot)).isPresent();
+        boolean renewed = key.isPresent() && changed;
+        // Another member can have taken and lost the lease between two reads.
+        boolean ledMeanwhile =
+                changed && s.term().filter(term -> !s.isThisMember(term.leader())).isPresent();
+        long free = ledMeanwhile ? s.now() : freeSince.orElse(s.now());
         return new LeaseWatch(
                 Optional.of(snapshot),
                 key.or(() -> holder.filter(last -> !s.hasReleased(last.text()))),
                 renewed ? OptionalLong.of(read.get().sentAt()) : renewedAfter,
                 behind,
-                key.isPresent() ? OptionalLong.empty() : OptionalLong.of(freeSince.orElse(s.now())),
+                key.isPresent() ? OptionalLong.empty() : OptionalLong.of(free),
                 early);
     }
 
