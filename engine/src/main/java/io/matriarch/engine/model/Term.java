@@ -94,6 +94,11 @@ public record Term(
         return number != other.number ? number > other.number : revision > other.revision;
     }
 
+    /** Whether the two are revisions of one term. */
+    public boolean isSameLeadership(Term other) {
+        return number == other.number && leader.equals(other.leader);
+    }
+
     /** The same term, renumbered so that it is newer than the other one. */
     public Term overtaking(Term other) {
         int highest = Math.max(timelines.highest, other.timelines.highest);

@@ -48,7 +48,7 @@ public final class Observations {
                                         wasPrimary,
                                         RespondingPrimaries.update(s),
                                         it.vacancy().update(s, wasPrimary),
-                                        it.leaseWatch().update(s),
+                                        it.leaseWatch().update(s, seen.term()),
                                         it.arrivals().look(s)))
                 .withSynchrony(synchrony(s, seen.term()))
                 .withFollowed(StandbyCluster.followed(s))

@@ -1,6 +1,7 @@
 package io.matriarch.engine.decide.state;
 
 import io.matriarch.engine.decide.lease.LeaseStatus;
+import io.matriarch.engine.model.Term;
 import io.matriarch.spi.Entry;
 import io.matriarch.spi.EntryKind;
 import io.matriarch.spi.Snapshot;
@@ -42,8 +43,8 @@ public record LeaseWatch(
                 Optional.empty(), Optional.empty(), OptionalLong.empty(), false, time, Map.of());
     }
 
-    /** Takes note of the situation's view of the DCS. */
-    public LeaseWatch update(Situation s) {
+    /** Takes note of the situation's view of the DCS, and of a term that it has just adopted. */
+    public LeaseWatch update(Situation s, Optional<Term> termBefore) {
         if (s.view().isEmpty()) {
             return new LeaseWatch(
                     read, holder, renewedAfter, dcsBehind, OptionalLong.empty(), endedEarly);
@@ -67,7 +68,15 @@ public record LeaseWatch(
         boolean renewed = key.isPresent() && changed;
         // Another member can have taken and lost the lease between two reads.
         boolean ledMeanwhile =
-                changed && s.term().filter(term -> !s.isThisMember(term.leader())).isPresent();
+                s.term()
+                        .filter(term -> !s.isThisMember(term.leader()))
+                        .filter(
+                                term ->
+                                        changed
+                                                || termBefore
+                                                        .filter(term::isSameLeadership)
+                                                        .isEmpty())
+                        .isPresent();
         long free = ledMeanwhile ? s.now() : freeSince.orElse(s.now());
         return new LeaseWatch(
                 Optional.of(snapshot),

@@ -1199,6 +1199,11 @@ public final class Situations {
                                                 name,
                                                 new Version("l" + leaderKeyVersion),
                                                 Optional.empty())));
+        if (releasedTerm > 0) {
+            Version version = new Version("s" + releasedTerm);
+            entries.put(
+                    EntryKind.STATUS, new Entry(EntryKind.STATUS, "{}", version, Optional.empty()));
+        }
         return new Snapshot(entries, new TreeMap<>(), readAt);
     }
 

@@ -20,8 +20,12 @@ class LeaseWatchTest {
     /** The watch after b's leader key was read twice, first this many seconds ago. */
     private static LeaseWatch watched(int secondsAgo, boolean renewed) {
         Situations led = member().ledBy("b").renewals(1).readBefore(Duration.ofSeconds(secondsAgo));
-        LeaseWatch first = LeaseWatch.START.update(led.now());
-        return first.update(led.renewals(renewed ? 2 : 1).readBefore(Duration.ZERO).now());
+        LeaseWatch first = updated(LeaseWatch.START, led.now());
+        return updated(first, led.renewals(renewed ? 2 : 1).readBefore(Duration.ZERO).now());
+    }
+
+    private static LeaseWatch updated(LeaseWatch watch, Situation s) {
+        return watch.update(s, s.term());
     }
 
     @ParameterizedTest(name = "{0}")
@@ -36,7 +40,7 @@ class LeaseWatchTest {
             String description, int secondsAgo, boolean renewed, long releasedTerm, boolean early) {
         Situation free = member().knowing(term(3, "b")).released(releasedTerm).now();
 
-        assertThat(watched(secondsAgo, renewed).update(free).endedEarly().containsKey("b"))
+        assertThat(updated(watched(secondsAgo, renewed), free).endedEarly().containsKey("b"))
                 .isEqualTo(early);
     }
 
@@ -44,7 +48,7 @@ class LeaseWatchTest {
     void aDcsThatHasLostItsHistoryEndedTheLeaseEarly() {
         Situation emptied = member().knowing(term(3, "b", branch(2, 1, 500), SyncState.NONE)).now();
 
-        assertThat(LeaseWatch.START.update(emptied).endedEarly()).containsOnlyKeys("b");
+        assertThat(updated(LeaseWatch.START, emptied).endedEarly()).containsOnlyKeys("b");
     }
 
     @ParameterizedTest
@@ -60,16 +64,36 @@ class LeaseWatchTest {
                                 false,
                                 OptionalLong.of(since),
                                 Map.of("b", since))
-                        .update(free);
+                        .update(free, free.term());
 
         assertThat(watch.endedEarly().containsKey("b")).isEqualTo(waits);
         assertThat(watch.isFreeForLessThanALease(free)).isEqualTo(waits);
     }
 
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({
+        "nothing has changed, 3, b, false, false",
+        "the status key was written, 3, b, true, true",
+        "a peer reports a later term, 4, b, false, true",
+        "a peer reports a term of another leader, 3, c, false, true",
+        "this member led, 4, a, true, false"
+    })
+    void theWaitBeginsAgainIfAnotherMemberLedBetweenTwoReads(
+            String description, long number, String leader, boolean written, boolean waits) {
+        Situation before = member().knowing(term(3, "b")).now();
+        long since = Situations.NOW - Duration.ofSeconds(60).toNanos();
+        LeaseWatch watch = updated(LeaseWatch.freeSince(OptionalLong.of(since)), before);
+        Situations later = member().knowing(term(number, leader));
+        Situation after = (written ? later.released(1) : later).now();
+
+        assertThat(watch.update(after, before.term()).isFreeForLessThanALease(after))
+                .isEqualTo(waits);
+    }
+
     @Test
     void theLeaseMayHaveBeenHeldDuringADcsOutage() {
         LeaseWatch watch =
-                LeaseWatch.freeSince(OptionalLong.of(0)).update(member().storeDown().now());
+                updated(LeaseWatch.freeSince(OptionalLong.of(0)), member().storeDown().now());
 
         assertThat(watch.isFreeForLessThanALease(member().now())).isTrue();
     }
