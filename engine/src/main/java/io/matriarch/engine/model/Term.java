@@ -95,7 +95,7 @@ public record Term(
     }
 
     /** Whether the two are revisions of one term. */
-    public boolean isSameLeadership(Term other) {
+    public boolean isSameTerm(Term other) {
         return number == other.number && leader.equals(other.leader);
     }
 

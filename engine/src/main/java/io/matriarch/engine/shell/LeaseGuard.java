@@ -202,9 +202,9 @@ final class LeaseGuard implements FailsafeQuestions.Leader {
 
     // ---- requests to the DCS
 
-    void acquire(Snapshot electedIn, Consumer<StoreAnswer<Outcome<Lease>>> onResponse) {
+    void acquire(LeaseEvent.Acquire election, Consumer<StoreAnswer<Outcome<Lease>>> onResponse) {
         onAcquired = onResponse;
-        send(new LeaseEvent.Acquire(electedIn));
+        send(election);
     }
 
     void release(Optional<Value> status, Consumer<StoreAnswer<Outcome<Outcome.Done>>> onResponse) {

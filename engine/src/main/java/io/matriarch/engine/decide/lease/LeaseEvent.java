@@ -11,8 +11,8 @@ import java.util.Optional;
 /** An input of {@link LeaseMachine#step}. */
 public sealed interface LeaseEvent {
 
-    /** This member has won an election on that snapshot. */
-    record Acquire(Snapshot electedIn) implements LeaseEvent {}
+    /** This member has won an election on that snapshot, at that time. */
+    record Acquire(Snapshot electedIn, long electedAt) implements LeaseEvent {}
 
     /** The HA loop wants a renewal before the next regular one. */
     record RenewSoon() implements LeaseEvent {}

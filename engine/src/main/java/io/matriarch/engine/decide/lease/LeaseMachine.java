@@ -229,7 +229,8 @@ public final class LeaseMachine {
         if (request.isPresent() || status.state() == LeaseState.RELEASING) {
             acquireWaits = true;
         } else {
-            request = Optional.of(new Request(now));
+            // The daemon may have been frozen since the election.
+            request = Optional.of(new Request(event.electedAt()));
             effects.add(new LeaseEffect.SendAcquire(event.electedIn()));
         }
     }

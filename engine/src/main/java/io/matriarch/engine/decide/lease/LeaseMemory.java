@@ -23,6 +23,7 @@ public record LeaseMemory(
     /**
      * An acquisition or renewal without a response yet.
      *
+     * @param sentAt for an acquisition, the time of the election
      * @param obsolete the lease has been forgotten since, so the response does not count
      * @param limit the ttl has changed since, so a granted lease counts only until this instant
      * @param renewalWaits a renewal has become due meanwhile

@@ -43,7 +43,9 @@ public record LeaseWatch(
                 Optional.empty(), Optional.empty(), OptionalLong.empty(), false, time, Map.of());
     }
 
-    /** Takes note of the situation's view of the DCS, and of a term that it has just adopted. */
+    /**
+     * Takes note of the situation's view of the DCS. The second argument is the last cycle's term.
+     */
     public LeaseWatch update(Situation s, Optional<Term> termBefore) {
         if (s.view().isEmpty()) {
             return new LeaseWatch(
@@ -64,19 +66,13 @@ public record LeaseWatch(
             s.term().ifPresent(term -> early.put(term.leader(), s.now()));
         }
 
-        boolean changed = read.filter(before -> differs(before, snapshot)).isPresent();
-        boolean renewed = key.isPresent() && changed;
+        boolean statusWritten = hasChanged(EntryKind.STATUS, snapshot);
+        boolean renewed =
+                key.isPresent() && (statusWritten || hasChanged(EntryKind.LEADER, snapshot));
         // Another member can have taken and lost the lease between two reads.
-        boolean ledMeanwhile =
-                s.term()
-                        .filter(term -> !s.isThisMember(term.leader()))
-                        .filter(
-                                term ->
-                                        changed
-                                                || termBefore
-                                                        .filter(term::isSameLeadership)
-                                                        .isEmpty())
-                        .isPresent();
+        Optional<Term> ofOther = s.term().filter(term -> !s.isThisMember(term.leader()));
+        boolean newTerm = ofOther.flatMap(term -> termBefore.filter(term::isSameTerm)).isEmpty();
+        boolean ledMeanwhile = ofOther.isPresent() && (statusWritten || newTerm);
         long free = ledMeanwhile ? s.now() : freeSince.orElse(s.now());
         return new LeaseWatch(
                 Optional.of(snapshot),
@@ -115,9 +111,8 @@ public record LeaseWatch(
                 .filter(key -> !key.text().isEmpty() && !key.text().equals(s.me().name()));
     }
 
-    /** Both keys are written only together with an acquisition or a renewal. */
-    private static boolean differs(Snapshot before, Snapshot after) {
-        return !before.entry(EntryKind.LEADER).equals(after.entry(EntryKind.LEADER))
-                || !before.entry(EntryKind.STATUS).equals(after.entry(EntryKind.STATUS));
+    /** Only a holder of the lease writes the leader key and {@code /status}. */
+    private boolean hasChanged(EntryKind key, Snapshot snapshot) {
+        return read.filter(before -> !before.entry(key).equals(snapshot.entry(key))).isPresent();
     }
 }

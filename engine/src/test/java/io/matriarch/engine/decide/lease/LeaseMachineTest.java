@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class LeaseMachineTest {
     private static final Duration TTL = Duration.ofSeconds(60);
     private static final Duration TEN_SECONDS = Duration.ofSeconds(10);
-    private static final LeaseEvent ACQUIRE = new LeaseEvent.Acquire(Snapshot.empty(0));
+
     private static final LeaseEvent TIMER = new LeaseEvent.TimerFired();
     private static final StoreAnswer<Outcome<Lease>> NO_RESPONSE =
             new StoreAnswer.Failed<>(StoreAnswer.Kind.OUTCOME_UNKNOWN, "timed out");
@@ -30,7 +30,7 @@ class LeaseMachineTest {
 
     @Test
     void aGrantedLeaseArmsTheFencingBeforeItsEnd() {
-        send(ACQUIRE);
+        send(election());
 
         assertThat(send(new LeaseEvent.AcquireEnded(granted())))
                 .contains(new LeaseEffect.Arm(millis(49_300), millis(59_300)));
@@ -118,12 +118,12 @@ class LeaseMachineTest {
         send(new LeaseEvent.Release(Optional.empty()));
         send(new LeaseEvent.ReleaseEnded(lease, false));
 
-        assertThat(send(ACQUIRE)).isEmpty();
+        assertThat(send(election())).isEmpty();
         assertThat(send(TIMER))
                 .containsExactly(new LeaseEffect.SendRelease(lease, Optional.empty()));
         assertThat(send(new LeaseEvent.ReleaseEnded(lease, true)))
                 .contains(new LeaseEffect.Decide());
-        assertThat(send(ACQUIRE)).hasExactlyElementsOfTypes(LeaseEffect.SendAcquire.class);
+        assertThat(send(election())).hasExactlyElementsOfTypes(LeaseEffect.SendAcquire.class);
     }
 
     /** A renewal creates a missing leader key again, without an election. */
@@ -155,11 +155,25 @@ class LeaseMachineTest {
 
     @Test
     void aLeaseIsFoundIfTheAcquisitionWasSlow() {
-        send(ACQUIRE);
+        send(election());
         now += millis(2_000);
         send(new LeaseEvent.AcquireEnded(granted()));
 
         assertThat(status().found()).isTrue();
+    }
+
+    @Test
+    void aLeaseIsFoundIfTheDaemonWasFrozenAfterTheElection() {
+        LeaseEvent election = election();
+        now += millis(2_000);
+        send(election);
+        send(new LeaseEvent.AcquireEnded(granted()));
+
+        assertThat(status().found()).isTrue();
+    }
+
+    private LeaseEvent election() {
+        return new LeaseEvent.Acquire(Snapshot.empty(0), now);
     }
 
     @Test
@@ -215,7 +229,7 @@ class LeaseMachineTest {
     }
 
     private void lead() {
-        send(ACQUIRE);
+        send(election());
         send(new LeaseEvent.AcquireEnded(granted()));
     }
 

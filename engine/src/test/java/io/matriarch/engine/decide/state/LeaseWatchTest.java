@@ -91,6 +91,16 @@ class LeaseWatchTest {
     }
 
     @Test
+    void theWaitDoesNotBeginAgainWhenThisMemberAcquiresTheLease() {
+        Situations waiting = member().knowing(term(3, "b"));
+        long since = Situations.NOW - Duration.ofSeconds(60).toNanos();
+        LeaseWatch watch = updated(LeaseWatch.freeSince(OptionalLong.of(since)), waiting.now());
+        Situation acquired = waiting.ledBy("a").renewals(1).now();
+
+        assertThat(updated(watch, acquired).isFreeForLessThanALease(acquired)).isFalse();
+    }
+
+    @Test
     void theLeaseMayHaveBeenHeldDuringADcsOutage() {
         LeaseWatch watch =
                 updated(LeaseWatch.freeSince(OptionalLong.of(0)), member().storeDown().now());
