@@ -47,8 +47,7 @@ final class DcsWriter {
     void run(Effect.OnDcs effect, Situation s, Runnable onSuccess) {
         if (effect instanceof Effect.Acquire) {
             lease.acquire(
-                    new LeaseEvent.Acquire(s.cluster().snapshot(), s.now()),
-                    answer -> acquired(s, answer, onSuccess));
+                    s.cluster().snapshot(), s.now(), answer -> acquired(s, answer, onSuccess));
         } else if (effect instanceof Effect.Renew) {
             lease.send(new LeaseEvent.RenewSoon());
         } else if (effect instanceof Effect.StopRenewing) {

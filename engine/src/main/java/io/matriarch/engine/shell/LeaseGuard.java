@@ -202,9 +202,10 @@ final class LeaseGuard implements FailsafeQuestions.Leader {
 
     // ---- requests to the DCS
 
-    void acquire(LeaseEvent.Acquire election, Consumer<StoreAnswer<Outcome<Lease>>> onResponse) {
+    void acquire(
+            Snapshot electedIn, long electedAt, Consumer<StoreAnswer<Outcome<Lease>>> onResponse) {
         onAcquired = onResponse;
-        send(election);
+        send(new LeaseEvent.Acquire(electedIn, electedAt));
     }
 
     void release(Optional<Value> status, Consumer<StoreAnswer<Outcome<Outcome.Done>>> onResponse) {

@@ -241,7 +241,7 @@ public final class LeaseMachine {
         if (granted.isPresent() && !ended.obsolete()) {
             renewals = renewals.withStopped(false);
             effects.add(new LeaseEffect.ReportInterruption());
-            hold(granted.get(), now - ended.sentAt() > ELECTION_VALID.toNanos(), ended);
+            hold(granted.get(), now - ended.startedAt() > ELECTION_VALID.toNanos(), ended);
         }
         resumeAcquire();
     }
@@ -402,7 +402,7 @@ public final class LeaseMachine {
 
     /** A lease counts from its request, so the time that a slow response took must not be added. */
     private void setTimerAfter(Request ended, Duration interval) {
-        setTimer(Duration.ofNanos(Math.max(0, ended.sentAt() + interval.toNanos() - now)));
+        setTimer(Duration.ofNanos(Math.max(0, ended.startedAt() + interval.toNanos() - now)));
     }
 
     private boolean haveWritesEnded() {
@@ -412,7 +412,8 @@ public final class LeaseMachine {
     private Request endRequest() {
         Request ended = request.orElseThrow();
         request = Optional.empty();
-        renewals = renewals.withSlow(now - ended.sentAt() > context.retryTimeout().toNanos() / 2);
+        renewals =
+                renewals.withSlow(now - ended.startedAt() > context.retryTimeout().toNanos() / 2);
         return ended;
     }
 

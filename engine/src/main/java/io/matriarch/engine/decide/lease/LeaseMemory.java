@@ -23,26 +23,26 @@ public record LeaseMemory(
     /**
      * An acquisition or renewal without a response yet.
      *
-     * @param sentAt for an acquisition, the time of the election
+     * @param startedAt for an acquisition, the time of the election
      * @param obsolete the lease has been forgotten since, so the response does not count
      * @param limit the ttl has changed since, so a granted lease counts only until this instant
      * @param renewalWaits a renewal has become due meanwhile
      */
-    record Request(long sentAt, boolean obsolete, OptionalLong limit, boolean renewalWaits) {
-        Request(long sentAt) {
-            this(sentAt, false, OptionalLong.empty(), false);
+    record Request(long startedAt, boolean obsolete, OptionalLong limit, boolean renewalWaits) {
+        Request(long startedAt) {
+            this(startedAt, false, OptionalLong.empty(), false);
         }
 
         Request madeObsolete() {
-            return new Request(sentAt, true, limit, false);
+            return new Request(startedAt, true, limit, false);
         }
 
         Request limitedTo(long instant) {
-            return new Request(sentAt, obsolete, OptionalLong.of(instant), renewalWaits);
+            return new Request(startedAt, obsolete, OptionalLong.of(instant), renewalWaits);
         }
 
         Request withRenewalWaiting() {
-            return new Request(sentAt, obsolete, limit, true);
+            return new Request(startedAt, obsolete, limit, true);
         }
     }
 
