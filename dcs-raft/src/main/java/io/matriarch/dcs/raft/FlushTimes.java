@@ -106,6 +106,15 @@ final class FlushTimes {
         longest = Write.NONE;
     }
 
+    /**
+     * The next period ends early when the running write reaches the limit. Otherwise writes that
+     * are a little longer than the limit could all end between two checks.
+     */
+    synchronized Duration nextPeriod(Duration usual, Duration stallLimit) {
+        Duration left = stallLimit.minusNanos(measure().length());
+        return left.isNegative() || left.isZero() || left.compareTo(usual) > 0 ? usual : left;
+    }
+
     /** The longest recent write, including a running one. */
     synchronized Duration worst() {
         measure();

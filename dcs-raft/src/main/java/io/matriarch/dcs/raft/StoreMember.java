@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcTlsConfig;
@@ -233,9 +234,10 @@ final class StoreMember implements AutoCloseable, RatisMachine.Events {
         LeaderHandover handover = new LeaderHandover(settings, probes);
         while (!isOver()) {
             Optional<RaftServer.Division> member = division();
+            Duration pause = LOOK;
             if (member.isPresent()) {
                 probes.run(member.get(), monitor.updateContacts(member.get()));
-                checkHealth(member.get(), handover);
+                pause = checkHealth(member.get(), handover);
             }
             // Read first: the library also closes a member that was removed.
             boolean ended = member.filter(StoreMember::hasEnded).isPresent();
@@ -248,25 +250,28 @@ final class StoreMember implements AutoCloseable, RatisMachine.Events {
             if (ended) {
                 stoppedUnexpectedly();
             }
-            awaitEvent();
+            awaitEvent(pause);
         }
     }
 
-    private void checkHealth(RaftServer.Division member, LeaderHandover handover)
+    /** Returns the time until the next check. */
+    private Duration checkHealth(RaftServer.Division member, LeaderHandover handover)
             throws IOException {
         // Until it runs, the member may not have opened its log.
-        if (member.getInfo().getLifeCycleState() == LifeCycle.State.RUNNING) {
-            FlushTimes flushes = machine(member).flushes();
-            flushes.endPeriod(
-                    member.getRaftLog()::getFlushIndex, member.getRaftLog().getNextIndex() - 1);
-            handover.run(
-                    member, flushes.sustained(new HealthLimits(settings.electionMin()).stall()));
+        if (member.getInfo().getLifeCycleState() != LifeCycle.State.RUNNING) {
+            return LOOK;
         }
+        Duration stall = new HealthLimits(settings.electionMin()).stall();
+        FlushTimes flushes = machine(member).flushes();
+        flushes.endPeriod(
+                member.getRaftLog()::getFlushIndex, member.getRaftLog().getNextIndex() - 1);
+        handover.run(member, flushes.sustained(stall));
+        return flushes.nextPeriod(LOOK, stall);
     }
 
-    private synchronized void awaitEvent() throws InterruptedException {
+    private synchronized void awaitEvent(Duration timeout) throws InterruptedException {
         if (!isOver()) {
-            wait(LOOK.toMillis());
+            TimeUnit.NANOSECONDS.timedWait(this, timeout.toNanos());
         }
     }
 

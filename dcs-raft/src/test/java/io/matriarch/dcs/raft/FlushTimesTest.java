@@ -46,6 +46,17 @@ class FlushTimesTest {
         assertThat(times.worst()).hasMillis(worst);
     }
 
+    @ParameterizedTest(name = "{0} ms into a write")
+    @CsvSource({"0, 1000", "400, 1000", "700, 800", "1400, 100", "1500, 1000", "1900, 1000"})
+    void endsAPeriodWhenTheRunningWriteStalls(int running, int period) {
+        times.endPeriod(() -> flushed, flushed);
+        times.started(flushed + 1);
+        millis += running;
+
+        assertThat(times.nextPeriod(Duration.ofSeconds(1), Duration.ofMillis(1500)))
+                .hasMillis(period);
+    }
+
     private void write(String write) {
         long appended = flushed + 1;
         if (!write.contains("!")) {
