@@ -136,8 +136,8 @@ final class LeaseGuard implements FailsafeQuestions.Leader {
     // ---- fencing
 
     /**
-     * Sets the HA loop's timer, which fires first. The port sets the timer on the separate thread
-     * and the guardian; for an inherited lease it sets only that timer.
+     * Sets the HA loop's timer, which fires first. The port sets the deadman timer and the
+     * guardian; for an inherited lease, the guardian keeps its deadline.
      */
     private void arm(long stopAt, long writesEndAt) {
         if (!isFencingAllowed()) {
@@ -151,11 +151,11 @@ final class LeaseGuard implements FailsafeQuestions.Leader {
         failsafe.prepare();
         deadlineTimer.cancel();
         Duration left = Duration.ofNanos(Math.max(0, stopAt - scheduler.nanos()));
-        deadlineTimer = scheduler.after(left, this::fenceIfDue);
+        deadlineTimer = scheduler.after(left, this::sendDeadlineEvent);
     }
 
     /** {@code Safety.atDeadline} decides, and its effect comes back to {@link #fence}. */
-    void fenceIfDue() {
+    void sendDeadlineEvent() {
         Optional<Situation> now = loop.situation();
         if (now.isPresent() && !ended) {
             loop.send(new Event.LeaseDeadline(now.get(), inputs.locals.settled()));

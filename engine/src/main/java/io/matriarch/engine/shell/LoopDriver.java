@@ -165,7 +165,7 @@ final class LoopDriver implements Loop {
                 cycle(urgent);
             } else {
                 // An outdated observation of PostgreSQL may lead to a fence, but to nothing else.
-                lease.fenceIfDue();
+                lease.sendDeadlineEvent();
             }
         } catch (RuntimeException e) {
             // The loop goes on, but the cycle does not count. If all fail, the lease expires.

@@ -209,7 +209,10 @@ public final class LeaseMachine {
         effects.add(new LeaseEffect.Warn("could not renew the leader lease: " + reason));
     }
 
-    /** The next cycle runs at once, and stops the primary. */
+    /**
+     * The next cycle runs at once, and stops the primary. Only the HA loop's timer is cancelled:
+     * the deadman timer and the guardian stay armed.
+     */
     private void renewalRefused(String reason) {
         enter(LeaseState.REFUSED, Optional.empty(), false);
         effects.add(new LeaseEffect.CancelDeadline());

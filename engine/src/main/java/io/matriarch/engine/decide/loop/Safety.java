@@ -81,6 +81,7 @@ public final class Safety {
             return Step.of(s.memory());
         }
         if (!StandbyCluster.allowsWrites(s) && !s.mayTakeWrites()) {
+            // The leader of a standby cluster accepts no writes, so it may outlive its lease.
             return Step.of(s.memory(), new Effect.DisarmGuardian());
         }
         if (!observed && Maintenance.allowsFencing(s, false) && isLeaseEnding(s)) {
