@@ -83,6 +83,9 @@ enum Fault {
                 description.equals(failure.toString())
                         ? ErrorText.of(failure)
                         : description.replaceFirst("^[A-Z_]+: ", "");
+        if (text.startsWith("Channel shutdown")) {
+            return "closed the connection after an earlier failure";
+        }
         if (text.startsWith("io exception")) {
             Throwable root = failure;
             while (root.getCause() != null) {

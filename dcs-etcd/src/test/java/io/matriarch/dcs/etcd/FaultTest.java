@@ -30,6 +30,9 @@ class FaultTest {
                         .withCause(new ConnectException("Connection refused"))
                         .asRuntimeException();
         assertThat(Fault.text(withCause)).isEqualTo("Connection refused");
+        Status discarded = Status.UNAVAILABLE.withDescription("Channel shutdownNow invoked");
+        assertThat(Fault.text(discarded.withCause(new ConnectException()).asRuntimeException()))
+                .isEqualTo("closed the connection after an earlier failure");
         Throwable unsent = new TimeoutException("nothing was sent before the deadline");
         assertThat(Fault.text(unsent)).isEqualTo("nothing was sent before the deadline");
         assertThat(Fault.said(unsent)).isFalse();

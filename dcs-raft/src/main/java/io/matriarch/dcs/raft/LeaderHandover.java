@@ -3,7 +3,6 @@ package io.matriarch.dcs.raft;
 import io.matriarch.dcs.raft.HandoverAttempts.Action;
 import io.matriarch.dcs.raft.HandoverPolicy.Follower;
 import io.matriarch.dcs.raft.HandoverPolicy.Handover;
-import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -117,11 +116,14 @@ final class LeaderHandover {
                         .whenComplete(LeaderHandover::logFailure);
     }
 
-    /** A transfer that has worked can time out too: the member may not learn of its new leader. */
+    /**
+     * A transfer that has worked can time out too: the member may not learn of its new leader. One
+     * that has failed shows as the next attempt.
+     */
     private static void logFailure(RaftClientReply reply, Throwable thrown) {
         Throwable failure = thrown == null ? reply.getException() : thrown;
         if (failure != null) {
-            LOG.info("the change of the Raft leader was not confirmed: {}", ErrorText.of(failure));
+            LOG.debug("the change of the Raft leader was not confirmed", failure);
         }
     }
 }

@@ -5,6 +5,7 @@ import io.matriarch.backend.HostAddresses;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.nio.channels.ClosedChannelException;
 import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -32,7 +33,10 @@ import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.exceptions.GroupMismatchException;
+import org.apache.ratis.protocol.exceptions.LeaderNotReadyException;
+import org.apache.ratis.protocol.exceptions.LeaderSteppingDownException;
 import org.apache.ratis.protocol.exceptions.NotLeaderException;
+import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.thirdparty.io.grpc.ConnectivityState;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
@@ -197,7 +201,17 @@ final class Wire implements AutoCloseable {
         if (failure == null) {
             return "request failed";
         }
+        if (failure instanceof ServerNotReadyException) {
+            return "the Raft member is starting or stopping";
+        }
+        if (failure instanceof LeaderNotReadyException
+                || failure instanceof LeaderSteppingDownException) {
+            return "the Raft leader is changing";
+        }
         Status status = Status.fromThrowable(failure);
+        if (status.getCause() instanceof ClosedChannelException) {
+            return "connection closed";
+        }
         if (status.getCause() instanceof ConnectTimeoutException) {
             return "connection timed out";
         }

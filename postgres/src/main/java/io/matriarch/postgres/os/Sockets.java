@@ -2,6 +2,7 @@ package io.matriarch.postgres.os;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -37,6 +38,9 @@ public final class Sockets {
             return files.flatMap(file -> ProcFs.link(pid, "fd/" + file.getFileName()).stream())
                     .filter(all::contains)
                     .collect(Collectors.toSet());
+        } catch (NoSuchFileException e) {
+            // The process has exited.
+            return Set.of();
         } catch (IOException e) {
             throw new ProcFs.Unreadable(open, e);
         }

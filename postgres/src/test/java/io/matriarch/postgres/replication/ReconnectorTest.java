@@ -153,6 +153,14 @@ class ReconnectorTest {
         }
     }
 
+    @Test
+    void aProcessThatHasExitedHasNoConnections() throws Exception {
+        Process process = new ProcessBuilder("true").start();
+        process.waitFor();
+
+        assertThat(Sockets.established(process.pid())).isEmpty();
+    }
+
     private static void restart(Node a, Node b) {
         a.mustRun(new PostgresAction.Stop(StopMode.IMMEDIATE, false, Optional.empty(), "crash"));
         eventually().until(() -> !streams(b));

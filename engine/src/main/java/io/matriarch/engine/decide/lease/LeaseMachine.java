@@ -206,7 +206,9 @@ public final class LeaseMachine {
             setTimerAfter(ended, retryDelay());
         }
         effects.add(new LeaseEffect.Decide());
-        effects.add(new LeaseEffect.Warn("could not renew the leader lease: " + reason));
+        // Most backends begin their message in the same way.
+        String prefix = "could not renew the leader lease: ";
+        effects.add(new LeaseEffect.Warn(reason.startsWith(prefix) ? reason : prefix + reason));
     }
 
     /**

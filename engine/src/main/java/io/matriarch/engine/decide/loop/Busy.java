@@ -3,6 +3,7 @@ package io.matriarch.engine.decide.loop;
 import static io.matriarch.engine.decide.rules.Move.say;
 import static io.matriarch.engine.decide.rules.Rule.rule;
 
+import io.matriarch.engine.decide.lease.LeaseState;
 import io.matriarch.engine.decide.rules.Effect;
 import io.matriarch.engine.decide.rules.Move;
 import io.matriarch.engine.decide.rules.Rule;
@@ -36,7 +37,9 @@ final class Busy {
     private Busy() {}
 
     static Move awaitAsLeader(Situation s) {
-        return say(s, "updated leader lock during " + title(s));
+        return s.lease().state() == LeaseState.UNCONFIRMED
+                ? say(s, title(s) + " in progress; the DCS has not confirmed the leader lease")
+                : say(s, "updated leader lock during " + title(s));
     }
 
     private static String title(Situation s) {

@@ -78,7 +78,7 @@ final class WithoutDcs {
     private static Move continueUnderLease(Situation s) {
         long seconds = Duration.ofNanos(s.lease().stopAt() - s.now()).toSeconds();
         String message =
-                "DCS is not accessible; accepting writes for at most " + seconds + " more seconds";
+                "DCS is not accessible; accepting writes for less than " + (seconds + 1) + " s";
         String objection = s.lease().acknowledgements().objection();
         return say(s, objection.isEmpty() ? message : message + ", because " + objection)
                 .lookAgainSoon();

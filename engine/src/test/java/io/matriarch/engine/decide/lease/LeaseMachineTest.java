@@ -51,6 +51,16 @@ class LeaseMachineTest {
     }
 
     @Test
+    void aFailedRenewalIsLoggedWithOnePrefix() {
+        lead();
+        String message = "could not renew the leader lease: timed out";
+
+        assertThat(renew(NO_RESPONSE)).contains(new LeaseEffect.Warn(message));
+        assertThat(renew(new StoreAnswer.Failed<>(StoreAnswer.Kind.OUTCOME_UNKNOWN, message)))
+                .contains(new LeaseEffect.Warn(message));
+    }
+
+    @Test
     void aSlowDcsGetsAThirdOfTheTtlUntilItIsFastAgain() {
         lead();
         assertThat(send(TIMER)).contains(new LeaseEffect.SendRenewal(TEN_SECONDS));

@@ -1450,6 +1450,15 @@ class DeciderTest {
     }
 
     @Test
+    void aBusyLeaderReportsOnlyAConfirmedRenewal() {
+        Situations busy = leading().doing(STOP, Optional.empty());
+
+        assertThat(busy.decide().message()).startsWith("updated leader lock during ");
+        assertThat(busy.leaseUnconfirmed().decide().message())
+                .endsWith("the DCS has not confirmed the leader lease");
+    }
+
+    @Test
     void theStopBeginsBeforeTheLeaseCanPassOn() {
         LeaseStatus lease = member().leaseProvenBefore(Duration.ZERO).now().lease();
 

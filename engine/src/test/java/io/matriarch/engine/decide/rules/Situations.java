@@ -517,6 +517,11 @@ public final class Situations {
         return this;
     }
 
+    public Situations leaseUnconfirmed() {
+        lease = new LeaseStatus(LeaseState.UNCONFIRMED, lease.lease(), lease.effectiveTtl(), false);
+        return this;
+    }
+
     public Situations leaseRefused() {
         lease =
                 new LeaseStatus(

@@ -1,0 +1,21 @@
+package io.matriarch.dcs.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.channels.ClosedChannelException;
+import org.apache.ratis.protocol.exceptions.LeaderSteppingDownException;
+import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.junit.jupiter.api.Test;
+
+class WireTest {
+    @Test
+    void describesFailuresWithoutTheInternalsOfRatis() {
+        assertThat(Wire.reason(new ServerNotReadyException("a@group-1 is not in [RUNNING]")))
+                .isEqualTo("the Raft member is starting or stopping");
+        assertThat(Wire.reason(new LeaderSteppingDownException("a@group-1 is stepping down")))
+                .isEqualTo("the Raft leader is changing");
+        Status closed = Status.UNAVAILABLE.withCause(new ClosedChannelException());
+        assertThat(Wire.reason(closed.asException())).isEqualTo("connection closed");
+    }
+}
