@@ -170,6 +170,9 @@ final class StoreMember implements AutoCloseable, RatisMachine.Events {
                                         ControlService.of(
                                                 newest, this::report, this::requestRecovery))
                                 .intercept(new Forwarding.ServerSide(wire, this::otherLeader))
+                                .intercept(
+                                        new FormerLeaderInterceptor(
+                                                this::otherLeader, settings.electionMax()))
                                 .intercept(new VoteInterceptor(this::syncVote)));
         RaftServer.Builder builder = RaftServer.newBuilder();
         if (known) {

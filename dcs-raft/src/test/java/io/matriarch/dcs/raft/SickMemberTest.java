@@ -18,6 +18,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
+import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
+import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
+import org.apache.ratis.util.ProtoUtils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -113,6 +119,48 @@ class SickMemberTest {
                 () -> cluster.leader().orElse(leader) != leader || soon.passed());
         assertThat(soon.passed()).as("the leader has not handed over").isFalse();
         assertThat(keepsItsLeader(4)).isTrue();
+    }
+
+    /** A third of these elections would go to the former leader, so six are run. */
+    @Test
+    void aLeaderDoesNotWinTheElectionAfterAFailedHandover() {
+        for (int round = 0; round < 6; round++) {
+            int former = cluster.leader().orElseThrow();
+            int successor = (former + 1) % ALL.size();
+            int other = (former + 2) % ALL.size();
+            long term = latestTerm() + 1;
+            requestVoteWithEmptyLog(other, successor, term);
+            requestVoteWithEmptyLog(successor, other, term);
+            requestVoteWithEmptyLog(successor, former, term);
+
+            await("another election", () -> latestTerm() > term);
+            assertThat(write(within(LEASE_RESERVE_SECONDS))).isInstanceOf(Reply.Done.class);
+            assertThat(cluster.leader().orElseThrow()).isNotEqualTo(former);
+            assertThat(keepsItsLeader(1)).isTrue();
+        }
+    }
+
+    private void requestVoteWithEmptyLog(int candidate, int voter, long term) {
+        Address address = addresses.get(voter);
+        ManagedChannel channel =
+                NettyChannelBuilder.forAddress(address.host(), address.port())
+                        .usePlaintext()
+                        .build();
+        resources.add(channel::shutdownNow);
+        RaftRpcRequestProto.Builder header =
+                RaftRpcRequestProto.newBuilder()
+                        .setRequestorId(Group.id(addresses.get(candidate)).toByteString())
+                        .setReplyId(Group.id(address).toByteString())
+                        .setRaftGroupId(
+                                ProtoUtils.toRaftGroupIdProtoBuilder(
+                                        cluster.division(voter).getGroup().getGroupId()));
+        RequestVoteRequestProto request =
+                RequestVoteRequestProto.newBuilder()
+                        .setServerRequest(header)
+                        .setCandidateTerm(term)
+                        .build();
+        var reply = RaftServerProtocolServiceGrpc.newBlockingStub(channel).requestVote(request);
+        assertThat(reply.getServerReply().getSuccess()).isFalse();
     }
 
     @Test
