@@ -129,9 +129,11 @@ class DeadDaemonTest {
             Signals.freeze(daemon.pid());
             daemon.children().forEach(ProcessHandle::destroyForcibly);
             try {
-                await().atMost(PATIENCE)
-                        .until(() -> writers.ledger().firstOfOthers(leader, struck).isPresent());
+                // The lease has expired, and the election has found the old primary.
+                String refusal = "Primary (" + leader + ") is still alive";
+                await().atMost(PATIENCE).until(() -> lab.logs().contains(refusal));
                 assertThat(server.haveEnded()).isFalse();
+                assertThat(writers.ledger().firstOfOthers(leader, struck)).isEmpty();
             } finally {
                 Signals.thaw(daemon.pid());
                 writers.stop();
