@@ -107,12 +107,16 @@ final class FlushTimes {
     }
 
     /**
-     * The next period ends early when the running write reaches the limit. Otherwise writes that
-     * are a little longer than the limit could all end between two checks.
+     * The next period ends early when the running write reaches a limit. Otherwise writes that are
+     * a little longer than the limit could all end between two checks.
      */
-    synchronized Duration nextPeriod(Duration usual, Duration stallLimit) {
-        Duration left = stallLimit.minusNanos(measure().length());
-        return left.isNegative() || left.isZero() || left.compareTo(usual) > 0 ? usual : left;
+    synchronized Duration nextPeriod(Duration usual, Duration... limits) {
+        long running = measure().length();
+        return Duration.ofNanos(
+                Arrays.stream(limits)
+                        .mapToLong(limit -> limit.toNanos() - running)
+                        .filter(left -> left > 0)
+                        .reduce(usual.toNanos(), Math::min));
     }
 
     /** The longest recent write, including a running one. */

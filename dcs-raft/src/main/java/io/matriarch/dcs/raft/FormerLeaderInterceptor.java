@@ -7,6 +7,7 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
@@ -22,18 +23,17 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
  * short lease to become ready.
  */
 final class FormerLeaderInterceptor implements ServerInterceptor {
-    private record FormerLeader(RaftPeerId id, long rejectedUntil) {}
+    private record FormerLeader(RaftPeerId id, long term, long rejectedUntil) {}
 
-    private final Supplier<Optional<Address>> leader;
+    private final Supplier<Optional<DivisionInfo>> member;
     private final Duration duration;
     private volatile Optional<FormerLeader> former = Optional.empty();
 
     /**
-     * @param leader the member that this one follows
      * @param electionMax the other voters get twice this time to elect one of themselves
      */
-    FormerLeaderInterceptor(Supplier<Optional<Address>> leader, Duration electionMax) {
-        this.leader = leader;
+    FormerLeaderInterceptor(Supplier<Optional<DivisionInfo>> member, Duration electionMax) {
+        this.member = member;
         this.duration = electionMax.multipliedBy(2);
     }
 
@@ -70,21 +70,38 @@ final class FormerLeaderInterceptor implements ServerInterceptor {
     }
 
     private boolean admit(Object request) {
-        if (request instanceof RequestVoteRequestProto vote && vote.getPreVote()) {
-            return !isFormerLeader(RaftPeerId.valueOf(vote.getServerRequest().getRequestorId()));
-        }
-        if (request instanceof RequestVoteRequestProto
-                || request instanceof StartLeaderElectionRequestProto) {
-            long until = System.nanoTime() + duration.toNanos();
-            leader.get()
-                    .ifPresent(it -> former = Optional.of(new FormerLeader(Group.id(it), until)));
+        if (request instanceof RequestVoteRequestProto vote) {
+            if (vote.getPreVote()) {
+                return former.filter(it -> isRejected(vote, it)).isEmpty();
+            }
+            member.get().filter(info -> replacesLeader(vote, info)).ifPresent(this::rememberLeader);
+        } else if (request instanceof StartLeaderElectionRequestProto) {
+            member.get().ifPresent(this::rememberLeader);
         }
         return true;
     }
 
-    private boolean isFormerLeader(RaftPeerId candidate) {
-        return former.filter(it -> it.id().equals(candidate))
-                .filter(it -> System.nanoTime() - it.rejectedUntil() < 0)
-                .isPresent();
+    /** A late request of an earlier election does not, nor does one of the leader itself. */
+    private static boolean replacesLeader(RequestVoteRequestProto vote, DivisionInfo info) {
+        return vote.getCandidateTerm() > info.getCurrentTerm()
+                && !candidate(vote).equals(info.getLeaderId());
+    }
+
+    private void rememberLeader(DivisionInfo info) {
+        long term = info.getCurrentTerm();
+        long until = System.nanoTime() + duration.toNanos();
+        Optional.ofNullable(info.getLeaderId())
+                .ifPresent(id -> former = Optional.of(new FormerLeader(id, term, until)));
+    }
+
+    /** An entry of a later term shows that the election is over, and this is another one. */
+    private static boolean isRejected(RequestVoteRequestProto preVote, FormerLeader leader) {
+        return candidate(preVote).equals(leader.id())
+                && preVote.getCandidateLastEntry().getTerm() <= leader.term()
+                && System.nanoTime() - leader.rejectedUntil() < 0;
+    }
+
+    private static RaftPeerId candidate(RequestVoteRequestProto vote) {
+        return RaftPeerId.valueOf(vote.getServerRequest().getRequestorId());
     }
 }

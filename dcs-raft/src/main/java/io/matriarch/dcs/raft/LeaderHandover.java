@@ -116,10 +116,7 @@ final class LeaderHandover {
                         .whenComplete(LeaderHandover::logFailure);
     }
 
-    /**
-     * A transfer that has worked can time out too: the member may not learn of its new leader. One
-     * that has failed shows as the next attempt.
-     */
+    /** A transfer that has worked can time out too: the member may not learn of its new leader. */
     private static void logFailure(RaftClientReply reply, Throwable thrown) {
         Throwable failure = thrown == null ? reply.getException() : thrown;
         if (failure != null) {

@@ -172,7 +172,8 @@ final class StoreMember implements AutoCloseable, RatisMachine.Events {
                                 .intercept(new Forwarding.ServerSide(wire, this::otherLeader))
                                 .intercept(
                                         new FormerLeaderInterceptor(
-                                                this::otherLeader, settings.electionMax()))
+                                                () -> division().map(RaftServer.Division::getInfo),
+                                                settings.electionMax()))
                                 .intercept(new VoteInterceptor(this::syncVote)));
         RaftServer.Builder builder = RaftServer.newBuilder();
         if (known) {
@@ -269,7 +270,8 @@ final class StoreMember implements AutoCloseable, RatisMachine.Events {
         flushes.endPeriod(
                 member.getRaftLog()::getFlushIndex, member.getRaftLog().getNextIndex() - 1);
         handover.run(member, flushes.sustained(stall));
-        return flushes.nextPeriod(LOOK, stall);
+        // Beside older members, the policy waits for the second limit.
+        return flushes.nextPeriod(LOOK, stall, settings.electionMax());
     }
 
     private synchronized void awaitEvent(Duration timeout) throws InterruptedException {

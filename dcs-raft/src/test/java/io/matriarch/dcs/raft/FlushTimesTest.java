@@ -47,13 +47,17 @@ class FlushTimesTest {
     }
 
     @ParameterizedTest(name = "{0} ms into a write")
-    @CsvSource({"0, 1000", "400, 1000", "700, 800", "1400, 100", "1500, 1000", "1900, 1000"})
+    @CsvSource({"0, 1000", "400, 1000", "700, 800", "1400, 100", "1500, 500", "2000, 1000"})
     void endsAPeriodWhenTheRunningWriteStalls(int running, int period) {
         times.endPeriod(() -> flushed, flushed);
         times.started(flushed + 1);
         millis += running;
 
-        assertThat(times.nextPeriod(Duration.ofSeconds(1), Duration.ofMillis(1500)))
+        assertThat(
+                        times.nextPeriod(
+                                Duration.ofSeconds(1),
+                                Duration.ofMillis(1500),
+                                Duration.ofSeconds(2)))
                 .hasMillis(period);
     }
 
