@@ -5,6 +5,7 @@ import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.Properties;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -21,30 +22,34 @@ public final class CommitWriter implements Runnable {
             "insert into commits values (?)"
                     + " returning substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8)";
     private static final String READ_ONLY = "25006";
-    private static final long PAUSE_MILLIS = 50;
+    private static final Duration USUAL_PAUSE = Duration.ofMillis(50);
     private static final long RECONNECT_MILLIS = 200;
 
     private final String member;
     private final String address;
     private final String password;
     private final String sessionOptions;
+    private final Duration pause;
     private final Consumer<Commit> acknowledged;
     private long attempts;
 
     CommitWriter(String member, String address, String password, Consumer<Commit> acknowledged) {
-        this(member, address, password, "", acknowledged);
+        this(member, address, password, "", USUAL_PAUSE, acknowledged);
     }
 
     /**
      * @param sessionOptions such as {@code -c synchronous_commit=local}
+     * @param pause the time between two attempts to commit
      */
     public CommitWriter(
             String member,
             String address,
             String password,
             String sessionOptions,
+            Duration pause,
             Consumer<Commit> acknowledged) {
         this.sessionOptions = sessionOptions;
+        this.pause = pause;
         this.member = member;
         this.address = address;
         this.password = password;
@@ -101,7 +106,7 @@ public final class CommitWriter implements Runnable {
                         throw e;
                     }
                 }
-                TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+                TimeUnit.MILLISECONDS.sleep(pause.toMillis());
             }
         }
     }

@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.Security;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
@@ -16,6 +17,9 @@ import java.util.Map;
 final class WriterProcess {
     /** The name of a writer whose commits do not wait for a standby, and so may be lost. */
     static final String ASYNCHRONOUS = "async";
+
+    /** A cluster has nine writers. At a higher rate they need more CPU than its daemons. */
+    private static final Duration PAUSE = Duration.ofMillis(200);
 
     private final Process process;
     private final Path output;
@@ -40,6 +44,7 @@ final class WriterProcess {
                             serverOf(writer) + ":" + NetworkCluster.POSTGRES,
                             NetworkCluster.PASSWORD,
                             writer.endsWith(ASYNCHRONOUS) ? "-c synchronous_commit=local" : "",
+                            PAUSE,
                             commit -> System.out.println(commit.toLine()));
             new Thread(task, writer).start();
         }
