@@ -18,9 +18,9 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 /**
  * Rejects the pre-votes of a leader for a while after an election to replace it has begun.
  *
- * <p>The successor in a handover can lose its election, because the leader may append one more
- * entry meanwhile. The sick leader must not win the next one: with a slow disk, it needs most of a
- * short lease to become ready.
+ * <p>The successor in a handover can lose its election if it is slow, or if the leader runs an
+ * older release, which appends entries meanwhile. The sick leader must not win the next one: with a
+ * slow disk, it needs most of a short lease to become ready.
  */
 final class FormerLeaderInterceptor implements ServerInterceptor {
     private record FormerLeader(RaftPeerId id, long term, long rejectedUntil) {}

@@ -13,6 +13,7 @@ import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.util.LifeCycle;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,22 +25,40 @@ final class LeaderHandover {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderHandover.class);
 
     private final RaftSettings settings;
+    private final HealthLimits limits;
     private final PeerProbes probes;
     private final HandoverAttempts attempts;
     private CompletableFuture<?> lastRequest = CompletableFuture.completedFuture(null);
 
     LeaderHandover(RaftSettings settings, PeerProbes probes) {
         this.settings = settings;
+        this.limits = new HealthLimits(settings.electionMin());
         this.probes = probes;
         this.attempts = new HandoverAttempts(settings.electionMin());
     }
 
-    /** Waits for neither the disk nor the network. */
-    void run(RaftServer.Division member, Duration flushTime) throws IOException {
-        if (!lastRequest.isDone()) {
-            return;
+    /**
+     * Measures the member's disk, and hands over if it is a sick leader. Waits for neither the disk
+     * nor the network.
+     *
+     * @return the time until the next check, at most the usual interval
+     */
+    Duration check(RaftServer.Division member, Duration usualInterval) throws IOException {
+        // Until it runs, the member may not have opened its log.
+        if (member.getInfo().getLifeCycleState() != LifeCycle.State.RUNNING) {
+            return usualInterval;
         }
-        HandoverPolicy policy = policy(member, flushTime);
+        FlushTimes flushes = RatisMachine.of(member).flushes();
+        flushes.endPeriod(
+                member.getRaftLog()::getFlushIndex, member.getRaftLog().getNextIndex() - 1);
+        HandoverPolicy policy = policy(member, flushes.sustained(limits.stall()));
+        if (lastRequest.isDone()) {
+            apply(policy, member);
+        }
+        return flushes.nextPeriod(usualInterval, limits.stall(), policy.stallLimit());
+    }
+
+    private void apply(HandoverPolicy policy, RaftServer.Division member) throws IOException {
         Optional<Handover> handover = policy.decide();
         if (handover.isEmpty()) {
             attempts.recovered();
@@ -75,7 +94,7 @@ final class LeaderHandover {
                 settings.self().orElseThrow(),
                 member.getRaftConf().getAllPeers().size(),
                 flushTime,
-                new HealthLimits(settings.electionMin()).slowFlush(),
+                limits.slowFlush(),
                 settings.electionMax(),
                 followers);
     }

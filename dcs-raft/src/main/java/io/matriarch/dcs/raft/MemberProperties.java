@@ -62,8 +62,9 @@ final class MemberProperties {
     private static void log(RaftProperties properties) {
         RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf("4MB"));
         RaftServerConfigKeys.Log.setPreallocatedSize(properties, SizeInBytes.valueOf("16KB"));
-        // Each entry is followed by one about it; without these a change of the members may hang.
-        RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, true);
+        // Ratis would log each commit, even during a transfer of the leadership. The successor
+        // would then lack that entry, and lose its election.
+        RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
         RaftServerConfigKeys.Log.setWriteBufferSize(properties, SizeInBytes.valueOf("2MB"));
         RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 2);
         RaftServerConfigKeys.Log.setSegmentCacheSizeMax(properties, SizeInBytes.valueOf("8MB"));

@@ -25,6 +25,7 @@ import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.protocol.GroupInfoReply;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -89,6 +90,15 @@ final class MemberSurvey {
 
         long commitIndex() {
             return info.map(reply -> reply.getLogInfoProto().getCommitted().getIndex()).orElse(-1L);
+        }
+
+        /** Unlike the commit index, this survives a restart. The log is empty after a snapshot. */
+        TermIndex lastEntry() {
+            return info.map(GroupInfoReply::getLogInfoProto).stream()
+                    .flatMap(log -> Stream.of(log.getLastEntry(), log.getLastSnapshot()))
+                    .map(TermIndex::valueOf)
+                    .max(Comparator.naturalOrder())
+                    .orElse(TermIndex.INITIAL_VALUE);
         }
     }
 
@@ -225,7 +235,7 @@ final class MemberSurvey {
     List<Response> voters() {
         return responses.values().stream()
                 .filter(response -> !response.voters().isEmpty())
-                .max(Comparator.comparingLong(Response::commitIndex))
+                .max(Comparator.comparing(Response::lastEntry))
                 .map(Response::voters)
                 .orElse(configured)
                 .stream()

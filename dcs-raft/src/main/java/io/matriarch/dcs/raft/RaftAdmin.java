@@ -200,7 +200,7 @@ final class RaftAdmin implements AutoCloseable {
         List<Address> survivors =
                 voters.stream()
                         .filter(Response::isRunning)
-                        .sorted(Comparator.comparingLong(Response::commitIndex).reversed())
+                        .sorted(Comparator.comparing(Response::lastEntry).reversed())
                         .map(Response::address)
                         .toList();
         if (survivors.isEmpty()) {

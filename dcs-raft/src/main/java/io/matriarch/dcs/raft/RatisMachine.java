@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientRequest;
@@ -20,6 +19,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.exceptions.StateMachineException;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.server.storage.RaftStorageDirectory;
 import org.apache.ratis.statemachine.SnapshotInfo;
@@ -58,6 +58,10 @@ final class RatisMachine extends BaseStateMachine {
 
     RatisMachine(Events events) {
         this.events = events;
+    }
+
+    static RatisMachine of(RaftServer.Division member) {
+        return (RatisMachine) member.getStateMachine();
     }
 
     @Override
@@ -174,17 +178,31 @@ final class RatisMachine extends BaseStateMachine {
     public synchronized CompletableFuture<Message> applyTransaction(TransactionContext context) {
         LogEntryProto entry = context.getLogEntry();
         long index = entry.getIndex();
-        byte[] request = entry.getStateMachineLogEntry().getLogData().toByteArray();
-        Machine.Applied applied = machine.apply(index, RequestCodec.decode(request));
+        Machine.Applied applied = machine.apply(index, request(entry));
         gap.applied();
         updateLastAppliedTermIndex(entry.getTerm(), index);
         watchers.applied(index, machine.now(), applied.changes());
         return CompletableFuture.completedFuture(message(ReplyCodec.encode(applied.reply())));
     }
 
-    /** Reads the applied state, which can be outdated. */
-    synchronized <T> T inspect(Function<Machine, T> reader) {
-        return reader.apply(machine);
+    /** A copy of the state with all entries of the log, including those that are not committed. */
+    synchronized Machine stateAtEndOf(RaftLog log) throws IOException {
+        Machine copy = SnapshotCodec.decode(SnapshotCodec.encode(machine));
+        long end = log.getNextIndex();
+        for (long index = getLastAppliedTermIndex().getIndex() + 1; index < end; index++) {
+            LogEntryProto entry = log.get(index);
+            if (entry == null) {
+                throw new IOException("entry " + index + " has just been removed");
+            }
+            if (entry.hasStateMachineLogEntry()) {
+                copy.apply(index, request(entry));
+            }
+        }
+        return copy;
+    }
+
+    private static Request request(LogEntryProto entry) {
+        return RequestCodec.decode(entry.getStateMachineLogEntry().getLogData().toByteArray());
     }
 
     private static Message message(byte[] bytes) {

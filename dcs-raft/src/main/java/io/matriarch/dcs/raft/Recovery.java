@@ -31,16 +31,15 @@ record Recovery(GroupIdentity group, Map<String, Map<String, String>> keys) {
     /**
      * @param survivor empty if the member has no Raft data
      */
-    static Recovery from(Optional<RaftServer.Division> survivor, GroupIdentity group) {
-        return new Recovery(
-                group,
-                survivor.map(member -> (RatisMachine) member.getStateMachine())
-                        .map(machine -> machine.inspect(Recovery::keptKeys))
-                        .orElse(Map.of()));
-    }
-
-    private static Map<String, Map<String, String>> keptKeys(Machine machine) {
-        return machine.values(KEPT_KEYS);
+    static Recovery from(Optional<RaftServer.Division> survivor, GroupIdentity group)
+            throws IOException {
+        if (survivor.isEmpty()) {
+            return new Recovery(group, Map.of());
+        }
+        // After a restart, the survivor does not know which of its entries were committed.
+        RaftServer.Division member = survivor.get();
+        Machine state = RatisMachine.of(member).stateAtEndOf(member.getRaftLog());
+        return new Recovery(group, state.values(KEPT_KEYS));
     }
 
     /**
@@ -72,11 +71,6 @@ record Recovery(GroupIdentity group, Map<String, Map<String, String>> keys) {
 
     private static long commitIndex(Optional<RaftServer.Division> member) {
         return member.map(division -> division.getRaftLog().getLastCommittedIndex()).orElse(-1L);
-    }
-
-    /** Whether the member has committed entries that it has not applied yet, as after a start. */
-    static boolean isReplaying(RaftServer.Division member) {
-        return member.getInfo().getLastAppliedIndex() < member.getRaftLog().getLastCommittedIndex();
     }
 
     /**

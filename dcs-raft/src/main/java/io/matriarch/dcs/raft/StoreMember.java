@@ -202,16 +202,13 @@ final class StoreMember implements AutoCloseable, RatisMachine.Events {
     private void syncVote() {
         RaftServer.Division member =
                 division().orElseThrow(() -> new IllegalStateException(self + " has stopped"));
-        machine(member).syncVote();
-    }
-
-    private static RatisMachine machine(RaftServer.Division member) {
-        return (RatisMachine) member.getStateMachine();
+        RatisMachine.of(member).syncVote();
     }
 
     private Optional<VoterReport> report() {
         return division()
-                .map(member -> new VoterReport(machine(member).flushes().worst(), probes.links()));
+                .map(RatisMachine::of)
+                .map(machine -> new VoterReport(machine.flushes().worst(), probes.links()));
     }
 
     private Optional<Address> otherLeader() {
@@ -241,7 +238,7 @@ final class StoreMember implements AutoCloseable, RatisMachine.Events {
             Duration pause = LOOK;
             if (member.isPresent()) {
                 probes.run(member.get(), monitor.updateContacts(member.get()));
-                pause = checkHealth(member.get(), handover);
+                pause = handover.check(member.get(), LOOK);
             }
             // Read first: the library also closes a member that was removed.
             boolean ended = member.filter(StoreMember::hasEnded).isPresent();
@@ -256,22 +253,6 @@ final class StoreMember implements AutoCloseable, RatisMachine.Events {
             }
             awaitEvent(pause);
         }
-    }
-
-    /** Returns the time until the next check. */
-    private Duration checkHealth(RaftServer.Division member, LeaderHandover handover)
-            throws IOException {
-        // Until it runs, the member may not have opened its log.
-        if (member.getInfo().getLifeCycleState() != LifeCycle.State.RUNNING) {
-            return LOOK;
-        }
-        Duration stall = new HealthLimits(settings.electionMin()).stall();
-        FlushTimes flushes = machine(member).flushes();
-        flushes.endPeriod(
-                member.getRaftLog()::getFlushIndex, member.getRaftLog().getNextIndex() - 1);
-        handover.run(member, flushes.sustained(stall));
-        // Beside older members, the policy waits for the second limit.
-        return flushes.nextPeriod(LOOK, stall, settings.electionMax());
     }
 
     private synchronized void awaitEvent(Duration timeout) throws InterruptedException {
@@ -313,10 +294,11 @@ final class StoreMember implements AutoCloseable, RatisMachine.Events {
         if (!member.equals(division())) {
             return Optional.of("its Raft server has just started or stopped; try again");
         }
-        if (member.filter(Recovery::isReplaying).isPresent()) {
-            return Optional.of("it is still reading its Raft log; try again");
+        try {
+            recovery = Optional.of(Recovery.from(member, next));
+        } catch (IOException e) {
+            return Optional.of("could not read its Raft log: " + ErrorText.of(e) + "; try again");
         }
-        recovery = Optional.of(Recovery.from(member, next));
         notifyAll();
         return Optional.empty();
     }

@@ -220,13 +220,25 @@ final class InProcessCluster implements AutoCloseable {
 
     /** Waits until a running member has applied this key. */
     void awaitKey(int member, String key) {
-        RatisMachine machine = (RatisMachine) division(member).getStateMachine();
+        await(address(member) + " has received the key " + key, () -> hasReceived(member, key));
+        long last = division(member).getRaftLog().getNextIndex() - 1;
         await(
-                address(member) + " has the key " + key,
-                () ->
-                        machine.inspect(state -> state.values(List.of(key)))
-                                .getOrDefault(PATH, Map.of())
-                                .containsKey(key));
+                address(member) + " has applied the key " + key,
+                () -> division(member).getInfo().getLastAppliedIndex() >= last);
+    }
+
+    private boolean hasReceived(int member, String key) {
+        RaftServer.Division division = division(member);
+        try {
+            return RatisMachine.of(division)
+                    .stateAtEndOf(division.getRaftLog())
+                    .values(List.of(key))
+                    .getOrDefault(PATH, Map.of())
+                    .containsKey(key);
+        } catch (IOException e) {
+            // A snapshot is replacing the log. The caller polls.
+            return false;
+        }
     }
 
     private static Deadline patience() {

@@ -211,6 +211,26 @@ class RaftAdminTest {
         assertThat(config()).contains("new");
     }
 
+    /** A clean stop writes a snapshot, which is all that a member applies without a quorum. */
+    @Test
+    void aRecoveryUsesTheLogOfACrashedSurvivorRatherThanAnOlderSnapshot() throws Exception {
+        int fourth = cluster.startAnother();
+        cluster.awaitLog(fourth, WAITING);
+        admin.add(address(fourth));
+        write(EntryKind.CONFIG, "outdated");
+        awaitReplication();
+        cluster.stop(0);
+        write(EntryKind.CONFIG, "kept");
+        cluster.crash(1);
+        List.of(2, fourth).forEach(cluster::stop);
+        List.of(0, 1).forEach(cluster::start);
+        List.of(0, 1).forEach(member -> cluster.awaitLog(member, "embedded Raft started"));
+
+        assertThat(admin.survivors()).containsExactly(address(1), address(0));
+        recover(admin, address(1));
+        assertThat(config()).contains("kept");
+    }
+
     @Test
     void aSurvivorRejoinsThroughAVoterThatItsConfigurationLacks() throws Exception {
         int added = cluster.startAnother();

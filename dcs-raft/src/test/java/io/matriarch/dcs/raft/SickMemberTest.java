@@ -3,12 +3,14 @@ package io.matriarch.dcs.raft;
 import static io.matriarch.dcs.raft.InProcessCluster.await;
 import static io.matriarch.dcs.raft.RaftCluster.within;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.matriarch.conformance.proxy.FaultProxy;
 import io.matriarch.dcs.raft.machine.Clock;
 import io.matriarch.dcs.raft.machine.Command;
 import io.matriarch.dcs.raft.machine.Reply;
+import io.matriarch.spi.DcsException;
 import io.matriarch.spi.Deadline;
 import io.matriarch.spi.Ticker;
 import java.net.InetSocketAddress;
@@ -21,6 +23,11 @@ import java.util.Optional;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.TransferLeadershipRequest;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.util.ProtoUtils;
@@ -119,6 +126,29 @@ class SickMemberTest {
                 () -> cluster.leader().orElse(leader) != leader || soon.passed());
         assertThat(soon.passed()).as("the leader has not handed over").isFalse();
         assertThat(keepsItsLeader(4)).isTrue();
+    }
+
+    /** If one more entry reached the other voter, that voter would reject the successor. */
+    @Test
+    void aLeaderAppendsNothingDuringAHandover() throws Exception {
+        int successor = (leader + 1) % ALL.size();
+        proxies[successor].blackHole();
+        RaftServer.Division member = cluster.division(leader);
+        RaftLog log = member.getRaftLog();
+        SlowDisk disk = new SlowDisk(member, Duration.ofMinutes(1));
+        resources.add(disk);
+        assertThatThrownBy(() -> write(within(1))).isInstanceOf(DcsException.class);
+        RaftPeerId id = Group.id(addresses.get(successor));
+        member.getRaftServer()
+                .transferLeadershipAsync(
+                        new TransferLeadershipRequest(
+                                ClientId.randomId(), member.getId(), Group.ID, 0, id, 60_000));
+        assertThatThrownBy(() -> write(within(1))).hasMessageContaining("leader is changing");
+        long last = log.getNextIndex() - 1;
+        disk.close();
+
+        await("the entries are applied", () -> member.getInfo().getLastAppliedIndex() >= last);
+        assertThat(log.getNextIndex() - 1).isEqualTo(last);
     }
 
     /** A third of these elections would go to the former leader, so six are run. */

@@ -17,7 +17,7 @@ final class SlowDisk implements AutoCloseable {
     private final CountDownLatch closed = new CountDownLatch(1);
 
     SlowDisk(RaftServer.Division member, Duration delay) {
-        LogDirectory directory = ((RatisMachine) member.getStateMachine()).logDirectory();
+        LogDirectory directory = RatisMachine.of(member).logDirectory();
         Daemons.thread("slow-disk", () -> hold(directory, delay)).start();
     }
 
