@@ -86,7 +86,7 @@ final class AdminCalls {
     }
 
     private static Release release(Address member, Throwable failure) {
-        LOG.debug("could not ask {} for its Raft group: {}", member, Wire.reason(failure));
+        LOG.debug("could not ask {} for its Raft group: {}", member, CallFailures.reason(failure));
         return Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED
                 ? Release.OLD
                 : Release.UNKNOWN;
@@ -142,7 +142,7 @@ final class AdminCalls {
                 return Optional.empty();
             }
             abandonIfBroken(member, admin, e);
-            throw new IOException(member + ": " + Wire.reason(told), e);
+            throw new IOException(member + ": " + CallFailures.reason(told), e);
         }
     }
 
@@ -223,7 +223,7 @@ final class AdminCalls {
     }
 
     private static IOException notDone(Address member, Throwable told) {
-        String message = member + ": " + Wire.reason(told);
+        String message = member + ": " + CallFailures.reason(told);
         if (told instanceof ReconfigurationInProgressException) {
             return new Busy(message, told);
         }

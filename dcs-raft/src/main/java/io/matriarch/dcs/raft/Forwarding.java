@@ -124,7 +124,7 @@ final class Forwarding {
             }
             String reason =
                     "could not forward the request to Raft leader %s: %s"
-                            .formatted(leader, Wire.reason(status.asException()));
+                            .formatted(leader, CallFailures.reason(status.asException()));
             client.close(FAILED.toStatus().withDescription(reason), new Metadata());
         }
     }

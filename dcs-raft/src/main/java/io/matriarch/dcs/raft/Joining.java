@@ -323,7 +323,8 @@ final class Joining {
                                 ClientId.randomId(), server.getId(), 1, group));
         if (!reply.isSuccess()) {
             throw new IOException(
-                    "could not initialize the Raft group: " + Wire.reason(reply.getException()));
+                    "could not initialize the Raft group: "
+                            + CallFailures.reason(reply.getException()));
         }
     }
 }

@@ -164,7 +164,7 @@ final class MemberSurvey {
         int before = responses.size();
         for (Address member : members) {
             if (!responses.containsKey(member)) {
-                responses.put(member, Response.failed(member, Wire.TIMED_OUT));
+                responses.put(member, Response.failed(member, CallFailures.TIMED_OUT));
                 Daemons.thread("raft-survey", () -> to.add(ask(wire, member, deadline))).start();
             }
         }
@@ -215,7 +215,8 @@ final class MemberSurvey {
         boolean replaces =
                 later.error().isEmpty()
                         || !earlier.isRunning()
-                                && (later.isRunning() || earlier.error().equals(Wire.TIMED_OUT));
+                                && (later.isRunning()
+                                        || earlier.error().equals(CallFailures.TIMED_OUT));
         return replaces ? later : earlier;
     }
 

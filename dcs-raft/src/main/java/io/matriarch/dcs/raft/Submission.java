@@ -322,7 +322,7 @@ final class Submission {
                 return failed.detail();
             }
             return last == null || isUnresponsive(member)
-                    ? member + ": " + Wire.TIMED_OUT
+                    ? member + ": " + CallFailures.TIMED_OUT
                     : "embedded Raft has no leader";
         }
 

@@ -2,23 +2,17 @@ package io.matriarch.dcs.raft;
 
 import io.matriarch.backend.Daemons;
 import io.matriarch.backend.HostAddresses;
-import io.matriarch.spi.ErrorText;
 import java.io.IOException;
-import java.net.ConnectException;
-import java.nio.channels.ClosedChannelException;
-import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import javax.net.ssl.SSLException;
 import org.apache.ratis.client.impl.ClientProtoUtils;
 import org.apache.ratis.grpc.GrpcTlsConfig;
 import org.apache.ratis.grpc.GrpcUtil;
@@ -33,10 +27,7 @@ import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.exceptions.GroupMismatchException;
-import org.apache.ratis.protocol.exceptions.LeaderNotReadyException;
-import org.apache.ratis.protocol.exceptions.LeaderSteppingDownException;
 import org.apache.ratis.protocol.exceptions.NotLeaderException;
-import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.thirdparty.io.grpc.ConnectivityState;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
@@ -45,11 +36,9 @@ import org.apache.ratis.thirdparty.io.grpc.netty.NegotiationType;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelOption;
-import org.apache.ratis.thirdparty.io.netty.channel.ConnectTimeoutException;
 import org.apache.ratis.thirdparty.io.netty.channel.EventLoopGroup;
 import org.apache.ratis.thirdparty.io.netty.channel.nio.NioEventLoopGroup;
 import org.apache.ratis.thirdparty.io.netty.channel.socket.nio.NioSocketChannel;
-import org.apache.ratis.thirdparty.io.netty.handler.ssl.NotSslRecordException;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -69,12 +58,6 @@ final class Wire implements AutoCloseable {
 
     /** Allows one lost SYN. Netty's default is 30 s, in which a name is not resolved again. */
     private static final Duration CONNECT = Duration.ofSeconds(2);
-
-    /** The reason of a call that ran out of time. The member may be running. */
-    static final String TIMED_OUT = "request timed out";
-
-    /** What the JDK says when the other side ends a handshake. */
-    private static final String ALERT = "fatal alert";
 
     /** How a request goes through the store. */
     enum Way {
@@ -196,36 +179,6 @@ final class Wire implements AutoCloseable {
         return answer;
     }
 
-    /** Describes a failed call without gRPC's status codes and connection details. */
-    static String reason(Throwable failure) {
-        if (failure == null) {
-            return "request failed";
-        }
-        if (failure instanceof ServerNotReadyException) {
-            return "the Raft member is starting or stopping";
-        }
-        if (failure instanceof LeaderNotReadyException
-                || failure instanceof LeaderSteppingDownException) {
-            return "the Raft leader is changing";
-        }
-        Status status = Status.fromThrowable(failure);
-        if (status.getCause() instanceof ClosedChannelException) {
-            return "connection closed";
-        }
-        if (status.getCause() instanceof ConnectTimeoutException) {
-            return "connection timed out";
-        }
-        if (status.getCode() == Forwarding.FAILED) {
-            return status.getDescription();
-        }
-        return switch (status.getCode()) {
-            case DEADLINE_EXCEEDED -> TIMED_OUT;
-            case UNAVAILABLE ->
-                    status.getCause() == null ? "connection lost" : ErrorText.of(status.getCause());
-            default -> ErrorText.of(failure);
-        };
-    }
-
     private RaftClientRequestProto request(Address member, Way way, byte[] message) {
         return ClientProtoUtils.toRaftClientRequestProto(
                 RaftClientRequest.newBuilder()
@@ -322,7 +275,7 @@ final class Wire implements AutoCloseable {
                 if (!leaderAtFault) {
                     abandon(member, channel);
                 }
-                answer.complete(failed(failure));
+                answer.complete(CallFailures.classify(member, failure));
             } else {
                 // The member itself says that it cannot: it starts, or it ends.
                 answer.complete(rejected(told));
@@ -335,7 +288,7 @@ final class Wire implements AutoCloseable {
                 admin.identify(member, HANDSHAKE);
                 return new Answer.Failed(Failure.UNKNOWN, member + " is not in the Raft group");
             }
-            return new Answer.Failed(Failure.UNKNOWN, member + ": " + reason(error));
+            return new Answer.Failed(Failure.UNKNOWN, member + ": " + CallFailures.reason(error));
         }
 
         @Override
@@ -360,34 +313,6 @@ final class Wire implements AutoCloseable {
                         Optional.ofNullable(other.getSuggestedLeader()).map(RaftPeer::getAddress));
             }
             return rejected(reply.getException());
-        }
-
-        /** A connection that is cut during a handshake is an exception of TLS, too. */
-        private static boolean tellsOfTrust(SSLException broken) {
-            for (Throwable cause = broken; cause != null; cause = cause.getCause()) {
-                if (cause instanceof CertificateException
-                        || cause instanceof NotSslRecordException
-                        || Objects.toString(cause.getMessage(), "").contains(ALERT)) {
-                    return true;
-                }
-            }
-            return false;
-        }
-
-        private Answer failed(Throwable failure) {
-            for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-                if (cause instanceof ConnectTimeoutException) {
-                    return new Answer.Failed(Failure.NOT_SENT, member + ": " + reason(failure));
-                }
-                if (cause instanceof ConnectException) {
-                    return new Answer.Failed(Failure.NOT_SENT, member + ": connection refused");
-                }
-                if (cause instanceof SSLException broken && tellsOfTrust(broken)) {
-                    return new Answer.Failed(
-                            Failure.NOT_TRUSTED, member + ": " + cause.getMessage());
-                }
-            }
-            return new Answer.Failed(Failure.UNKNOWN, member + ": " + reason(failure));
         }
     }
 

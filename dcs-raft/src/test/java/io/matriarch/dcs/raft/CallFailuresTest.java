@@ -8,14 +8,18 @@ import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.junit.jupiter.api.Test;
 
-class WireTest {
+class CallFailuresTest {
     @Test
     void describesFailuresWithoutTheInternalsOfRatis() {
-        assertThat(Wire.reason(new ServerNotReadyException("a@group-1 is not in [RUNNING]")))
+        assertThat(
+                        CallFailures.reason(
+                                new ServerNotReadyException("a@group-1 is not in [RUNNING]")))
                 .isEqualTo("the Raft member is starting or stopping");
-        assertThat(Wire.reason(new LeaderSteppingDownException("a@group-1 is stepping down")))
+        assertThat(
+                        CallFailures.reason(
+                                new LeaderSteppingDownException("a@group-1 is stepping down")))
                 .isEqualTo("the Raft leader is changing");
         Status closed = Status.UNAVAILABLE.withCause(new ClosedChannelException());
-        assertThat(Wire.reason(closed.asException())).isEqualTo("connection closed");
+        assertThat(CallFailures.reason(closed.asException())).isEqualTo("connection closed");
     }
 }
