@@ -18,6 +18,13 @@ public sealed interface StoreAnswer<T> {
         MISCONFIGURED
     }
 
+    /** "could not ACTION: reason". Most backends begin their own message in the same way. */
+    default String couldNot(String action) {
+        String prefix = "could not " + action + ": ";
+        String reason = describe();
+        return reason.startsWith(prefix) ? reason : prefix + reason;
+    }
+
     /** For a log line: why the request failed or was refused. */
     default String describe() {
         if (this instanceof Failed<T> failed) {

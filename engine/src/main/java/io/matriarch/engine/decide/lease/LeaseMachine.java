@@ -177,7 +177,7 @@ public final class LeaseMachine {
         } else if (granted.isPresent()) {
             renewed(granted.get(), ended);
         } else if (response.answer().isEmpty()) {
-            renewalFailed(response.describe(), ended);
+            renewalFailed(response.couldNot("renew the leader lease"), ended);
         } else {
             renewalRefused(response.describe());
         }
@@ -200,15 +200,13 @@ public final class LeaseMachine {
     }
 
     /** The deadline of the last granted lease stays armed. */
-    private void renewalFailed(String reason, Request ended) {
+    private void renewalFailed(String message, Request ended) {
         if (status.held()) {
             enter(LeaseState.UNCONFIRMED, status.lease(), status.found());
             setTimerAfter(ended, retryDelay());
         }
         effects.add(new LeaseEffect.Decide());
-        // Most backends begin their message in the same way.
-        String prefix = "could not renew the leader lease: ";
-        effects.add(new LeaseEffect.Warn(reason.startsWith(prefix) ? reason : prefix + reason));
+        effects.add(new LeaseEffect.Warn(message));
     }
 
     /**
