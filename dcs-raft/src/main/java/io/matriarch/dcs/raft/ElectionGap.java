@@ -8,7 +8,7 @@ import java.util.function.LongSupplier;
 
 /**
  * Lets a new Raft leader add the time of its election to the replicated clock. The gap begins when
- * this member applied the last entry of the earlier leaders. Every lease in the log was requested
+ * this member received the last entry of the earlier leaders. Every lease in the log was requested
  * before that, and no tick has counted the time since. A lease that is requested now must not lose
  * that time, so the gap's ticks are admitted only before all other entries of the term.
  *
@@ -46,8 +46,8 @@ final class ElectionGap {
         notifyAll();
     }
 
-    /** Call for each applied entry, and for a loaded snapshot. */
-    synchronized void applied() {
+    /** Call for each entry that comes from another leader or from disk, and for a snapshot. */
+    synchronized void received() {
         if (state != State.COUNTING) {
             countedUntil = nanos.getAsLong();
         }
@@ -77,6 +77,7 @@ final class ElectionGap {
     synchronized boolean admit(Request request) {
         if (!request.process().equals(PROCESS)) {
             state = State.CLOSED;
+            received();
             notifyAll();
             return true;
         }

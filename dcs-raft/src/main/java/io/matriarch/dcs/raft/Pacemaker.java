@@ -21,6 +21,7 @@ final class Pacemaker implements AutoCloseable {
     private final Thread thread;
     private boolean leads;
     private Duration electionGap = Duration.ZERO;
+    private boolean tickRequested;
     private boolean closed;
 
     Pacemaker(LocalProposal proposal) {
@@ -43,6 +44,12 @@ final class Pacemaker implements AutoCloseable {
         notifyAll();
     }
 
+    /** The followers learn of a commit only with the next entry, so their watches wait for it. */
+    synchronized void tickNow() {
+        tickRequested = true;
+        notifyAll();
+    }
+
     private synchronized long takeElectionGap() {
         long nanos = electionGap.toNanos();
         electionGap = Duration.ZERO;
@@ -57,9 +64,10 @@ final class Pacemaker implements AutoCloseable {
     }
 
     private synchronized boolean pause(long millis) throws InterruptedException {
-        if (leads && !closed) {
+        if (leads && !closed && !tickRequested) {
             wait(Math.max(1, millis));
         }
+        tickRequested = false;
         return leads && !closed;
     }
 

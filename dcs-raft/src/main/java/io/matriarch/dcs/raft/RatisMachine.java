@@ -11,6 +11,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -43,6 +44,9 @@ final class RatisMachine extends BaseStateMachine {
 
         /** Another member leads, or nobody. */
         void follows();
+
+        /** This member has applied a change that clients watch for. */
+        void watchedKeyChanged();
 
         /** The log cannot be written any more. */
         void broken(Throwable cause);
@@ -142,7 +146,7 @@ final class RatisMachine extends BaseStateMachine {
 
     private synchronized void restore(SnapshotFiles.Saved saved) {
         machine = saved.machine();
-        gap.applied();
+        gap.received();
         setLastAppliedTermIndex(saved.last());
         watchers.restart(saved.last().getIndex(), machine.now());
     }
@@ -164,6 +168,13 @@ final class RatisMachine extends BaseStateMachine {
         return context;
     }
 
+    /** Ratis calls this when a follower appends the entry, or else before it applies the entry. */
+    @Override
+    public TransactionContext startTransaction(LogEntryProto entry, RaftPeerRole role) {
+        gap.received();
+        return super.startTransaction(entry, role);
+    }
+
     /** Ratis calls this on the leader, in the order of the log. */
     @Override
     public TransactionContext preAppendTransaction(TransactionContext context) throws IOException {
@@ -179,9 +190,10 @@ final class RatisMachine extends BaseStateMachine {
         LogEntryProto entry = context.getLogEntry();
         long index = entry.getIndex();
         Machine.Applied applied = machine.apply(index, request(entry));
-        gap.applied();
         updateLastAppliedTermIndex(entry.getTerm(), index);
-        watchers.applied(index, machine.now(), applied.changes());
+        if (watchers.applied(index, machine.now(), applied.changes())) {
+            events.watchedKeyChanged();
+        }
         return CompletableFuture.completedFuture(message(ReplyCodec.encode(applied.reply())));
     }
 

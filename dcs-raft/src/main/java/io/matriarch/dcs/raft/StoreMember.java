@@ -394,6 +394,11 @@ final class StoreMember implements AutoCloseable, RatisMachine.Events {
     }
 
     @Override
+    public void watchedKeyChanged() {
+        pacemaker.tickNow();
+    }
+
+    @Override
     public synchronized void broken(Throwable cause) {
         if (!broken && !closed) {
             LOG.error(

@@ -45,8 +45,8 @@ final class Watchers {
         List.copyOf(waiting).forEach(this::answer);
     }
 
-    /** Notes what an entry changed. */
-    synchronized void applied(long index, long clock, List<Change> changes) {
+    /** Notes what an entry changed, and returns whether that includes a watched key. */
+    synchronized boolean applied(long index, long clock, List<Change> changes) {
         applied = index;
         now = clock;
         boolean any = false;
@@ -62,6 +62,7 @@ final class Watchers {
         if (any) {
             tell();
         }
+        return any;
     }
 
     /** Members rewrite their records all the time; who is there changes rarely. */

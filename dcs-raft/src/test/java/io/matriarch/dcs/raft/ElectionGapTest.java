@@ -21,13 +21,14 @@ class ElectionGapTest {
     @CsvSource({
         "an election, wait wait elected reign tick tick, 2",
         "not more than has passed, wait elected reign tick tick, 1",
-        "its own entries are applied meanwhile, wait wait elected reign tick applied tick, 2",
-        "an earlier entry is applied late, wait wait elected applied reign tick, 0",
+        "its own entries are read meanwhile, wait wait elected reign tick received tick, 2",
+        "an earlier entry is read late, wait wait elected received reign tick, 0",
         "a lease comes first, wait wait elected claim reign tick, 0",
         "a lease comes between, wait wait elected reign tick claim tick, 1",
         "another member leads, wait wait elected reign deposed tick, 0",
-        "a tick from an earlier term, wait wait elected reign deposed applied elected tick, 0",
-        "all of it from an earlier term, wait wait elected deposed applied elected reign tick, 0",
+        "a tick from an earlier term, wait wait elected reign deposed received elected tick, 0",
+        "all of it from an earlier term, wait wait elected deposed received elected reign tick, 0",
+        "a lease from its own earlier term, wait elected claim deposed elected reign tick, 0",
         "no time counts twice, wait elected reign tick elected reign tick, 1"
     })
     void countsOnlyTimeAfterEveryLeaseInTheLog(String name, String events, int ticks) {
@@ -51,7 +52,7 @@ class ElectionGapTest {
             case "wait" -> now += TICK;
             case "elected" -> gap.leaderChanged(true);
             case "deposed" -> gap.leaderChanged(false);
-            case "applied" -> gap.applied();
+            case "received" -> gap.received();
             case "reign" -> admit(ElectionGap.PROCESS, new Command.Reign(1));
             case "tick" ->
                     admittedTicks +=

@@ -56,6 +56,9 @@ class RatisMachineTest {
         public void follows() {}
 
         @Override
+        public void watchedKeyChanged() {}
+
+        @Override
         public void broken(Throwable cause) {}
     }
 

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.matriarch.conformance.proxy.FaultProxy;
 import io.matriarch.dcs.raft.machine.Clock;
 import io.matriarch.dcs.raft.machine.Command;
+import io.matriarch.dcs.raft.machine.Poll;
 import io.matriarch.dcs.raft.machine.Reply;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.Deadline;
@@ -17,6 +18,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -219,24 +221,35 @@ class SickMemberTest {
         assertThat(soon.passed()).as("the follower has not caught up").isFalse();
     }
 
-    /** An election is not counted if the old leader left an uncommitted entry, so three may run. */
     @Test
     void theReplicatedClockCountsAnElection() {
-        List<Duration> lags = new ArrayList<>();
-        while (lags.size() < 3 && lags.stream().allMatch(lag -> lag.toMillis() > 600)) {
-            int stopped = cluster.leader().orElseThrow();
-            long start = System.nanoTime();
-            long before = replicatedClock();
-            cluster.stop(stopped);
-            long counted = replicatedClock() - before;
-            lags.add(Duration.ofNanos(System.nanoTime() - start - counted));
-            cluster.start(stopped);
-            cluster.awaitLog(stopped, "embedded Raft started");
-            awaitStableLeader();
+        long start = System.nanoTime();
+        long before = replicatedClock();
+        cluster.stop(leader);
+        long counted = replicatedClock() - before;
+
+        Duration lag = Duration.ofNanos(System.nanoTime() - start - counted);
+        assertThat(lag).isBetween(Clock.MARGIN.negated(), Clock.MARGIN);
+    }
+
+    /** Each write follows the entry that announced the last one, so a tick is a period away. */
+    @Test
+    void aWatchOnAFollowerDoesNotWaitForTheNextRegularTick() {
+        Wire wire = connect(Map.of());
+        Address follower = addresses.get((leader + 1) % ALL.size());
+        List<Duration> delays = new ArrayList<>();
+        for (int round = 0; round < 11; round++) {
+            long since = cluster.division(leader).getRaftLog().getNextIndex() - 1;
+            byte[] poll = new Poll("/test", since, "watcher", 30_000).encode();
+            var news = wire.send(follower, Wire.Way.MEMBER, poll, Duration.ofMinutes(1));
+            write("config", "version " + round, within(30));
+            long written = System.nanoTime();
+            assertThat(news.join()).isInstanceOf(Wire.Answer.Content.class);
+            delays.add(Duration.ofNanos(System.nanoTime() - written));
         }
 
-        assertThat(lags).allMatch(lag -> lag.plus(Clock.MARGIN).toNanos() > 0, "never ahead");
-        assertThat(lags).anyMatch(lag -> lag.toMillis() <= 600);
+        Collections.sort(delays);
+        assertThat(delays.get(delays.size() / 2)).isLessThan(Clock.PERIOD.dividedBy(2));
     }
 
     /** The first requests of a new process can be slow. */
@@ -253,8 +266,12 @@ class SickMemberTest {
     }
 
     private Reply write(Deadline deadline) {
+        return write("key", "x", deadline);
+    }
+
+    private Reply write(String key, String value, Deadline deadline) {
         Command put =
-                new Command.Put("/test", "key", Optional.of("x"), new Command.Condition.Always());
+                new Command.Put("/test", key, Optional.of(value), new Command.Condition.Always());
         return client.write(put, "write", deadline).reply();
     }
 

@@ -18,7 +18,7 @@ import java.time.Duration;
  * proposer was frozen for minutes in between, because a longer interval is cut to {@link #LONGEST}
  * when it is applied. Ticks of another reign are void, whoever thaws and sends them.
  *
- * <p>A new leader may first count the time since it applied the last entry of the leaders before.
+ * <p>A new leader may first count the time since it received the last entry of the leaders before.
  * That interval lies after s for each claim in the log, and the leader appends no claim before the
  * ticks that count it.
  *
