@@ -30,12 +30,12 @@ final class CallFailures {
         if (failure == null) {
             return "request failed";
         }
-        if (failure instanceof ServerNotReadyException) {
-            return "the Raft member is starting or stopping";
-        }
         if (failure instanceof LeaderNotReadyException
                 || failure instanceof LeaderSteppingDownException) {
             return "the Raft leader is changing";
+        }
+        if (failure instanceof ServerNotReadyException) {
+            return "the Raft member is starting or stopping";
         }
         Status status = Status.fromThrowable(failure);
         if (status.getCause() instanceof ClosedChannelException) {

@@ -75,7 +75,9 @@ final class FormerLeaderInterceptor implements ServerInterceptor {
                 return former.filter(it -> isRejected(vote, it)).isEmpty();
             }
             member.get().filter(info -> replacesLeader(vote, info)).ifPresent(this::rememberLeader);
-        } else if (request instanceof StartLeaderElectionRequestProto) {
+        } else if (request instanceof StartLeaderElectionRequestProto start
+                && start.hasLeaderLastEntry()) {
+            // Without an entry, it is a keepalive of RatisChannels.
             member.get().ifPresent(this::rememberLeader);
         }
         return true;

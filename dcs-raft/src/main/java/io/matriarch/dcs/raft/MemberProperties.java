@@ -41,6 +41,10 @@ final class MemberProperties {
         GrpcConfigKeys.Server.setBossGroupSize(properties, 1);
         GrpcConfigKeys.Server.setWorkerGroupSize(properties, 2);
         RaftServerConfigKeys.Rpc.setRequestTimeout(properties, time(settings.connectionTimeout()));
+        // A second connection would cost a new leader one more TLS handshake with each follower.
+        GrpcConfigKeys.Server.setHeartbeatChannel(properties, false);
+        // Ratis sends heartbeats at this interval to a follower whose disk is slow.
+        RaftServerConfigKeys.Log.Appender.setWaitTimeMin(properties, time(Duration.ofMillis(5)));
         // By default, the leader soon calls a follower that was down only every 5 s.
         RaftServerConfigKeys.Log.Appender.setRetryPolicy(
                 properties, "1ms,10, 1s," + Integer.MAX_VALUE);

@@ -1,7 +1,5 @@
 package io.matriarch.dcs.raft;
 
-import io.matriarch.backend.Daemons;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -10,14 +8,14 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The calls that a member makes to each other member about once a second. They discover a newer
- * Raft group, measure the links, and bring the followers' reports to the leader. Thread-safe.
+ * Raft group, measure the links, and bring the followers' reports to the leader. One thread runs
+ * them, and any thread may read the results.
  */
 final class PeerProbes {
     private static final Logger LOG = LoggerFactory.getLogger(PeerProbes.class);
@@ -25,12 +23,14 @@ final class PeerProbes {
     private static final Duration REPORT_WAIT = Duration.ofMillis(200);
 
     private final Wire wire;
+    private final RatisChannels channels;
     private final Duration heartbeatTimeout;
     private final Map<Address, ProbeHistory> histories = new ConcurrentHashMap<>();
     private final Map<Address, VoterReport> reports = new ConcurrentHashMap<>();
 
     PeerProbes(Wire wire, Duration heartbeatTimeout) {
         this.wire = wire;
+        this.channels = new RatisChannels(heartbeatTimeout);
         this.heartbeatTimeout = heartbeatTimeout;
     }
 
@@ -44,7 +44,9 @@ final class PeerProbes {
                     histories.computeIfAbsent(
                             peer, key -> new ProbeHistory(new HealthLimits(heartbeatTimeout)));
             if (history.takeRecovery()) {
-                reconnect(member, peer);
+                channels.reconnect(member, peer);
+            } else if (history.state(System.nanoTime()) != LinkState.DOWN) {
+                channels.keepOpen(member, peer);
             }
             probe(peer, history, leads, responses);
         }
@@ -68,26 +70,6 @@ final class PeerProbes {
                             reports.compute(peer, (key, old) -> response.report().orElse(null));
                             done.countDown();
                         });
-    }
-
-    /**
-     * Replaces Ratis's channels to a member that is reachable again. Ratis keeps a dead connection
-     * for as long as TCP retransmits, and a channel caches the address of a host name for 30 s.
-     */
-    private void reconnect(RaftServer.Division member, Address peer) {
-        RaftPeerId id = Group.id(peer);
-        if (FollowerProgress.responding(member, heartbeatTimeout).containsKey(peer)) {
-            return;
-        }
-        IOException cause = new IOException(peer + " was unreachable");
-        // Closing a channel waits for its calls, for several seconds.
-        Daemons.thread(
-                        "raft-reconnect",
-                        () ->
-                                member.getRaftServer()
-                                        .getServerRpc()
-                                        .handleException(id, cause, true))
-                .start();
     }
 
     Map<Address, LinkState> links() {

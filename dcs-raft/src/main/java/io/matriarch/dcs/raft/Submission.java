@@ -41,8 +41,8 @@ final class Submission {
     /** The longest wait for one member before the others are asked too. */
     static final Duration PROMPT = Duration.ofMillis(250);
 
-    /** How often the members are asked. Nothing notifies a client of the end of an election. */
-    private static final Duration ROUND = Duration.ofMillis(100);
+    /** Even a call with a short deadline asks the members no more often than this. */
+    private static final Duration SHORTEST_ROUND = Duration.ofMillis(100);
 
     /** The longest wait on one connection before the request is sent on a new one. */
     private static final Duration LONGEST_SILENCE = Duration.ofMillis(1500);
@@ -153,7 +153,7 @@ final class Submission {
         private final String what;
         private final boolean writes;
         private final long sentAt = ticker.nanos();
-        private final Duration lateAfter = third(deadline, ROUND, PROMPT);
+        private final Duration lateAfter = third(deadline, SHORTEST_ROUND, PROMPT);
         private final Duration resendAfter = third(deadline, PROMPT, LONGEST_SILENCE);
         private final Route first =
                 retryDirectly.passed() ? Route.direct(lastRoute.member()) : lastRoute;
@@ -206,7 +206,8 @@ final class Submission {
             Stream.concat(members.stream(), wire.knownMembers().stream())
                     .map(Route::direct)
                     .forEach(this::send);
-            nextRound = Optional.of(after(ROUND));
+            // Nothing notifies a client of the end of an election.
+            nextRound = Optional.of(after(lateAfter));
         }
 
         /** Sends a copy, unless the route has a recent one. */

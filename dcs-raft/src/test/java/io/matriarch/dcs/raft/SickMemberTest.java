@@ -130,6 +130,18 @@ class SickMemberTest {
         assertThat(keepsItsLeader(4)).isTrue();
     }
 
+    /** Each of the two other members has one connection for its probes, and one for Ratis. */
+    @Test
+    void allVotersAreConnectedBeforeAnElectionNeedsIt() {
+        long term = latestTerm();
+        ALL.forEach(member -> proxies[member].reset());
+
+        await(
+                "each member has four connections",
+                () -> ALL.stream().allMatch(member -> proxies[member].connections() == 4));
+        assertThat(latestTerm()).isEqualTo(term);
+    }
+
     /** If one more entry reached the other voter, that voter would reject the successor. */
     @Test
     void aLeaderAppendsNothingDuringAHandover() throws Exception {
