@@ -11,6 +11,8 @@ import io.matriarch.dcs.raft.machine.Clock;
 import io.matriarch.dcs.raft.machine.Command;
 import io.matriarch.dcs.raft.machine.Poll;
 import io.matriarch.dcs.raft.machine.Reply;
+import io.matriarch.dcs.raft.machine.Request;
+import io.matriarch.dcs.raft.machine.RequestCodec;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.Deadline;
 import io.matriarch.spi.Ticker;
@@ -140,6 +142,32 @@ class SickMemberTest {
                 "each member has four connections",
                 () -> ALL.stream().allMatch(member -> proxies[member].connections() == 4));
         assertThat(latestTerm()).isEqualTo(term);
+    }
+
+    @Test
+    void aFormerLeaderWithManyUncommittedEntriesCatchesUpQuickly() {
+        int entries = 200;
+        List<Integer> others = ALL.stream().filter(member -> member != leader).toList();
+        others.forEach(member -> proxies[member].cut());
+        RaftLog isolated = cluster.division(leader).getRaftLog();
+        long end = isolated.getNextIndex() + entries;
+        Wire wire = connect(Map.of());
+        byte[] read = RequestCodec.encode(new Request("", 0, 0, new Command.Read("")));
+        for (int entry = 0; entry < entries; entry++) {
+            wire.send(addresses.get(leader), Wire.Way.LOG, read, Duration.ofMinutes(1));
+        }
+        await("the leader has appended the entries", () -> isolated.getNextIndex() >= end);
+        cluster.stop(leader);
+        others.forEach(member -> proxies[member].heal());
+        for (int entry = 0; entry < entries; entry++) {
+            write(within(30));
+        }
+        // The next leader looks for the last common entry from the end of its log.
+        int second = cluster.leader().orElseThrow();
+        cluster.stop(second);
+        cluster.start(leader);
+
+        assertThat(write(within(30))).isInstanceOf(Reply.Done.class);
     }
 
     /** If one more entry reached the other voter, that voter would reject the successor. */
