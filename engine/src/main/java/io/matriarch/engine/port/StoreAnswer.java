@@ -18,9 +18,8 @@ public sealed interface StoreAnswer<T> {
         MISCONFIGURED
     }
 
-    /** "could not ACTION: reason". Most backends begin their own message in the same way. */
-    default String couldNot(String action) {
-        String prefix = "could not " + action + ": ";
+    /** The reason after this prefix, which most backends already put before their own message. */
+    default String describe(String prefix) {
         String reason = describe();
         return reason.startsWith(prefix) ? reason : prefix + reason;
     }

@@ -110,7 +110,7 @@ final class DcsWriter {
     private void written(
             EntryKind key, Optional<Value> value, StoreAnswer<Outcome<Version>> answer) {
         if (answer.answer().isEmpty()) {
-            LOG.warn(answer.couldNot("write the /" + key.key() + " key"));
+            LOG.warn(answer.describe("could not write the /" + key.key() + " key: "));
             scheduler.after(RETRY, loop::poll);
         } else if (applied(answer).isPresent()) {
             backOff.succeeded(key);
@@ -176,7 +176,7 @@ final class DcsWriter {
 
     private void released(StoreAnswer<Outcome<Outcome.Done>> answer, Runnable onSuccess) {
         if (answer.answer().isEmpty()) {
-            LOG.warn("{}; retrying", answer.couldNot("release the leader lease"));
+            LOG.warn("{}; retrying", answer.describe("could not release the leader lease: "));
         } else if (applied(answer).isPresent()) {
             LOG.info("Leader key released");
             onSuccess.run();

@@ -110,7 +110,7 @@ final class Publisher {
         if (answer.answer().filter(Outcome::isApplied).isPresent()) {
             applied.accept(me);
         } else {
-            LOG.warn(answer.couldNot("write the member key"));
+            LOG.warn(answer.describe("could not write the member key: "));
             published = Optional.empty();
         }
         attempted.accept(me);

@@ -233,7 +233,7 @@ final class TimelineHistory {
             written = Optional.of(new Written(timeline, lines, scheduler.nanos()));
             busy = false;
         } else {
-            LOG.warn(answer.couldNot("write the /history key"));
+            LOG.warn(answer.describe("could not write the /history key: "));
             pause(RETRY);
         }
     }

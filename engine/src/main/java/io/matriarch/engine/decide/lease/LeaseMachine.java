@@ -177,7 +177,7 @@ public final class LeaseMachine {
         } else if (granted.isPresent()) {
             renewed(granted.get(), ended);
         } else if (response.answer().isEmpty()) {
-            renewalFailed(response.couldNot("renew the leader lease"), ended);
+            renewalFailed(response.describe("could not renew the leader lease: "), ended);
         } else {
             renewalRefused(response.describe());
         }
