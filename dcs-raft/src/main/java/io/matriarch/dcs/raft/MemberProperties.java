@@ -69,6 +69,9 @@ final class MemberProperties {
         // Ratis would log each commit, even during a transfer of the leadership. The successor
         // would then lack that entry, and lose its election.
         RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
+        // With this on, a follower drops a request that begins at the same index as one that it is
+        // still flushing, and acknowledges all entries of that request.
+        RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
         RaftServerConfigKeys.Log.setWriteBufferSize(properties, SizeInBytes.valueOf("2MB"));
         RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 2);
         RaftServerConfigKeys.Log.setSegmentCacheSizeMax(properties, SizeInBytes.valueOf("8MB"));

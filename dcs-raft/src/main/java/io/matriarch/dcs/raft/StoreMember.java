@@ -174,7 +174,7 @@ final class StoreMember implements AutoCloseable, RatisMachine.Events {
                                         new FormerLeaderInterceptor(
                                                 () -> division().map(RaftServer.Division::getInfo),
                                                 settings.electionMax()))
-                                .intercept(new LogConflictInterceptor(this::division))
+                                .intercept(new AppendReplyInterceptor(this::division))
                                 .intercept(new VoteInterceptor(this::syncVote)));
         RaftServer.Builder builder = RaftServer.newBuilder();
         if (known) {

@@ -2,6 +2,7 @@ package io.matriarch.dcs.raft;
 
 import io.matriarch.backend.Daemons;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.server.RaftServer;
@@ -15,10 +16,12 @@ final class SlowDisk implements AutoCloseable {
     private static final long RELEASE_MICROS = 500;
 
     private final CountDownLatch closed = new CountDownLatch(1);
+    private final CompletableFuture<Void> held = new CompletableFuture<>();
 
     SlowDisk(RaftServer.Division member, Duration delay) {
         LogDirectory directory = RatisMachine.of(member).logDirectory();
         Daemons.thread("slow-disk", () -> hold(directory, delay)).start();
+        held.join();
     }
 
     private void hold(LogDirectory directory, Duration delay) {
@@ -26,6 +29,7 @@ final class SlowDisk implements AutoCloseable {
             boolean ended = false;
             while (!ended) {
                 synchronized (directory) {
+                    held.complete(null);
                     ended = closed.await(delay.toMillis(), TimeUnit.MILLISECONDS);
                 }
                 ended |= closed.await(RELEASE_MICROS, TimeUnit.MICROSECONDS);
