@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Counts commits record by record. It leaves out the transactions that hold no user data: those of
- * ANALYZE and VACUUM, and the daemon's own probes.
+ * Counts commits record by record. It leaves out only the daemon's own probes. Even a transaction
+ * that shows nothing but an ANALYZE may have loaded rows before the range.
  */
 final class CommitTally {
     /** Bounds the memory. Beyond it, commits are still counted but relations may be missing. */
@@ -25,7 +25,6 @@ final class CommitTally {
     private static final int COMMIT_PREPARED = 0x0130;
     private static final int ABORT_PREPARED = 0x0140;
     private static final int CREATE_FILE = 0x0210;
-    private static final int TRUNCATE_FILE = 0x0220;
     private static final int MULTI_INSERT = 0x0950;
     private static final int INSERT = 0x0A00;
     private static final int DELETE = 0x0A10;
@@ -34,13 +33,10 @@ final class CommitTally {
     private static final int LOGICAL_MESSAGE = 0x1500;
     private static final int TYPE_MASK = 0x70;
 
-    /** pg_statistic, pg_statistic_ext_data and their TOAST tables. */
-    private static final Set<Integer> STATISTICS = Set.of(2619, 2840, 3429, 3430);
-
     private static final int MESSAGE_HEADER = 24;
     private static final ByteBuffer OWN_PREFIX = StandardCharsets.US_ASCII.encode("matriarch\0");
 
-    /** The relations of each open transaction. An empty set means that it only did maintenance. */
+    /** The relations of each open transaction. An empty set means that it is a probe. */
     private final Map<Integer, Set<RelationFile>> open = new HashMap<>();
 
     private final Map<RelationFile, Long> commitsByRelation = new LinkedHashMap<>();
@@ -53,9 +49,9 @@ final class CommitTally {
         switch (record.resourceManager() << Byte.SIZE | record.info() & TYPE_MASK) {
             case COMMIT, COMMIT_PREPARED -> commit(TransactionEnd.read(record));
             case ABORT, ABORT_PREPARED -> TransactionEnd.read(record).xids().forEach(open::remove);
-            case INSERT, MULTI_INSERT, UPDATE, HOT_UPDATE, DELETE -> change(record);
+            case INSERT, MULTI_INSERT, UPDATE, HOT_UPDATE, DELETE ->
+                    relationsOf(record).add(RecordLayout.relation(record));
             case CREATE_FILE -> create(record);
-            case TRUNCATE_FILE -> relationsOf(record);
             case LOGICAL_MESSAGE -> message(record);
             default -> {}
         }
@@ -65,14 +61,6 @@ final class CommitTally {
         return open.size() < MAX_ENTRIES
                 ? open.computeIfAbsent(record.xid(), xid -> new HashSet<>())
                 : open.getOrDefault(record.xid(), new HashSet<>());
-    }
-
-    private void change(WalRecord record) {
-        Set<RelationFile> relations = relationsOf(record);
-        RelationFile file = RecordLayout.relation(record);
-        if (!STATISTICS.contains(file.filenode())) {
-            relations.add(file);
-        }
     }
 
     private void create(WalRecord record) {

@@ -194,11 +194,25 @@ class DiscardedCommitsTest {
     }
 
     @Test
+    void loadThatOnlyAnalyzesAfterTheForkIsKept() throws Exception {
+        try (Connection load = a.connect("postgres");
+                Statement statement = load.createStatement()) {
+            statement.execute("BEGIN; INSERT INTO t SELECT generate_series(1, 1000)");
+            insert(a, "replicated", b);
+            promote(b);
+            statement.execute("ANALYZE t; COMMIT");
+        }
+        assertRewinds(a, b);
+        assertThat(root()).exists();
+        assertThat(onlyRecord(a).count()).isOne();
+        assertThat(onlyRecord(a).keptFiles()).isPositive();
+    }
+
+    @Test
     void nothingIsRecordedWithoutACommit() throws Exception {
         reinitialize(b, a);
         promote(b);
         a.sql("BEGIN; INSERT INTO t VALUES (1); ROLLBACK");
-        a.sql("ANALYZE t");
         assertRewinds(a, b);
         assertThat(root()).doesNotExist();
         assertThat(b.home.resolve("data.discarded")).doesNotExist();

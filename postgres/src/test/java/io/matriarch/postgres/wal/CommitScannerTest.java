@@ -113,10 +113,7 @@ class CommitScannerTest {
     }
 
     @Test
-    void maintenanceAndOwnProbesAreNotCounted() throws Exception {
-        node.sql("INSERT INTO b SELECT generate_series(1, 9999); DELETE FROM b");
-        begin();
-        node.sql("VACUUM ANALYZE a, b");
+    void ownProbesAreNotCounted() throws Exception {
         node.sql("SELECT pg_logical_emit_message(true, 'matriarch', '')");
         assertThat(scan().count()).isZero();
         node.sql("SELECT pg_logical_emit_message(true, 'outbox', '')");
