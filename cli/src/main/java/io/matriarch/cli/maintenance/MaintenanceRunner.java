@@ -59,7 +59,7 @@ public final class MaintenanceRunner {
                     confirm(force, QUESTION, procedure);
                     new RunStore(session, surroundings.nap()).replace(earlier, order);
                 }
-                return new RunFollower(surroundings, session, plan.delegation.get()).follow();
+                return new RunFollower(surroundings, session, plan).follow();
             }
             if (plan.steps.isEmpty() && earlier.isEmpty()) {
                 return Verdict.DONE;

@@ -33,7 +33,7 @@ public final class Plan {
      */
     public record Delegation(
             Directive.Write order,
-            Function<ClusterView, List<MemberProgress>> members,
+            Function<ClusterView, Map<String, MemberProgress>> members,
             Function<MaintenanceRun, Optional<String>> deviation) {
         MaintenanceRun run() {
             return order.run().orElseThrow();

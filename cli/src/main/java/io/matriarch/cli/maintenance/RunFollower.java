@@ -10,6 +10,8 @@ import io.matriarch.engine.model.MaintenanceRun;
 import io.matriarch.engine.procedure.MemberProgress;
 import io.matriarch.spi.DcsException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -19,6 +21,7 @@ import java.util.Set;
 final class RunFollower {
     private static final Duration POLL = Duration.ofMillis(250);
     private static final Duration DCS_LIMIT = Duration.ofMinutes(5);
+    private static final Duration LONGEST_SILENCE = Duration.ofMinutes(1);
 
     private final Surroundings surroundings;
     private final Console console;
@@ -26,12 +29,14 @@ final class RunFollower {
     private final Plan.Delegation delegation;
     private final Set<String> printed = new HashSet<>();
     private final Set<String> revisions = new HashSet<>();
+    private Duration silence = Duration.ZERO;
 
-    RunFollower(Surroundings surroundings, CtlSession session, Plan.Delegation delegation) {
+    RunFollower(Surroundings surroundings, CtlSession session, Plan plan) {
         this.surroundings = surroundings;
         this.console = surroundings.console();
         this.session = session;
-        this.delegation = delegation;
+        this.delegation = plan.delegation.orElseThrow();
+        printed.addAll(plan.notes);
     }
 
     /** Returns when the run has ended, or needs the operator. */
@@ -49,10 +54,15 @@ final class RunFollower {
             if (!stored.get().equals(run)) {
                 run = stored.get();
                 print(run);
-                printWarnings(delegation.members().apply(view));
+                printWarnings(delegation.members().apply(view).values());
             }
             if (!run.isRunByDaemons() || run.error().isPresent()) {
                 return verdict(run.error(), run, " " + run.hint());
+            }
+            silence = silence.plus(POLL);
+            if (silence.compareTo(LONGEST_SILENCE) >= 0) {
+                silence = Duration.ZERO;
+                console.line("      still waiting for " + awaited(view));
             }
         }
     }
@@ -62,7 +72,7 @@ final class RunFollower {
      * configuration.
      */
     private Verdict removed(MaintenanceRun last, ClusterView view) {
-        List<MemberProgress> members = delegation.members().apply(view);
+        Collection<MemberProgress> members = delegation.members().apply(view).values();
         printWarnings(members);
         boolean unfinished = members.stream().anyMatch(member -> !member.state().isEmpty());
         return verdict(
@@ -70,6 +80,34 @@ final class RunFollower {
                         .filter(any -> unfinished),
                 last,
                 "");
+    }
+
+    /** The running steps, or else the members that neither lead nor stream. */
+    private String awaited(ClusterView view) {
+        List<String> items = new ArrayList<>();
+        delegation
+                .members()
+                .apply(view)
+                .forEach(
+                        (name, progress) ->
+                                progress.running()
+                                        .ifPresent(
+                                                step ->
+                                                        items.add(
+                                                                "step \"%s\" on %s"
+                                                                        .formatted(
+                                                                                step.split(" ")[0],
+                                                                                name))));
+        if (items.isEmpty()) {
+            view.members().values().stream()
+                    .filter(member -> !view.isInService(member.name()))
+                    .forEach(
+                            member ->
+                                    items.add(
+                                            "%s (%s, not streaming)"
+                                                    .formatted(member.name(), member.state())));
+        }
+        return items.isEmpty() ? "the daemons" : String.join(", ", items);
     }
 
     private Verdict verdict(Optional<String> error, MaintenanceRun run, String hint) {
@@ -89,7 +127,7 @@ final class RunFollower {
         }
     }
 
-    private void printWarnings(List<MemberProgress> members) {
+    private void printWarnings(Collection<MemberProgress> members) {
         members.stream()
                 .filter(member -> revisions.contains(member.revision()))
                 .flatMap(member -> member.warnings().stream())
@@ -97,7 +135,8 @@ final class RunFollower {
     }
 
     private void printOnce(String line) {
-        if (printed.add(line)) {
+        if (printed.add(line.strip())) {
+            silence = Duration.ZERO;
             console.line(line);
         }
     }

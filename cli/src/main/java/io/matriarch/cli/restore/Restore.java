@@ -6,10 +6,9 @@ import io.matriarch.cli.maintenance.Plan;
 import io.matriarch.cli.maintenance.Procedure;
 import io.matriarch.cli.maintenance.ProcedureApi;
 import io.matriarch.cli.maintenance.StepFailure;
+import io.matriarch.engine.codec.Fields;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.MaintenanceRun;
-import io.matriarch.engine.model.Member;
-import io.matriarch.engine.model.SyncSites;
 import io.matriarch.engine.procedure.Directive;
 import io.matriarch.engine.procedure.MemberProgress;
 import io.matriarch.engine.restore.RestoreOrder;
@@ -28,7 +27,7 @@ import java.util.function.Consumer;
 
 /** Checks the members, and turns the command into an order for the daemons. */
 public record Restore(CtlSession session, RestoreOptions options) implements Procedure {
-    private static final Duration CHECK_LIMIT = Duration.ofMinutes(10);
+    static final Duration CHECK_LIMIT = Duration.ofMinutes(10);
 
     @Override
     public String name() {
@@ -83,13 +82,12 @@ public record Restore(CtlSession session, RestoreOptions options) implements Pro
                                             && run.error().isEmpty()
                                             && RestoreOrder.in(run.data()).asksForTheSameAs(order));
             if (planner.current().filter(last -> last.attempt() == order.attempt()).isEmpty()) {
-                addConsequences(order, view, plan);
-                warnOfMissingStandby(order, picture, plan);
+                new Consequences(order, picture, options, api(view)).addTo(plan);
             }
             return plan.delegate(
                     new Plan.Delegation(
                             watched.map(Directive.Write::of).orElseGet(order::begin),
-                            now -> List.copyOf(progress(now, any -> {}).values()),
+                            now -> progress(now, any -> {}),
                             run -> deviation(order, run)));
         } catch (RestorePlanner.Refusal | StepFailure e) {
             failures.forEach(plan::obstacle);
@@ -127,116 +125,44 @@ public record Restore(CtlSession session, RestoreOptions options) implements Pro
 
     /** Takes the first candidate that passes the check. */
     private RestoreOrder recover(RestorePlanner planner, RestoreTarget target, Plan plan) {
-        ClusterView view = planner.view();
-        Optional<StepFailure> first = Optional.empty();
-        for (String host :
-                options.member()
-                        .or(() -> planner.current().map(RestoreOrder::host))
-                        .map(List::of)
-                        .orElseGet(planner::candidates)) {
+        boolean promote = options.action() == RestoreOptions.Action.PROMOTE;
+        Optional<String> chosen =
+                options.member().or(() -> planner.current().map(RestoreOrder::host));
+        List<String> rejections = new ArrayList<>();
+        for (String host : chosen.map(List::of).orElseGet(planner::candidates)) {
+            if (promote && chosen.isEmpty() && planner.mustNotLead(host)) {
+                rejections.add(
+                        "%1$s has the tag nofailover; start another member, or add --member %1$s"
+                                .formatted(host));
+                continue;
+            }
             String id = UUID.randomUUID().toString();
             RestoreOrder order =
                     options.action() == RestoreOptions.Action.TEST
                             ? planner.test(id, host, target)
-                            : planner.recover(
-                                    id,
-                                    host,
-                                    target,
-                                    options.action() == RestoreOptions.Action.PROMOTE);
+                            : planner.recover(id, host, target, promote);
             try {
                 if (!order.cutover().isUnderWay()) {
-                    plan.note(
-                            host
-                                    + " restores "
-                                    + api(view)
-                                            .post(
-                                                    host,
-                                                    "check",
-                                                    Map.of(
-                                                            "target",
-                                                            target.toJson(),
-                                                            "promote",
-                                                            order.goal().isCutover()),
-                                                    CHECK_LIMIT)
-                                            .get("source")
-                                    + ".");
+                    check(order, planner.view(), plan);
                 }
+                rejections.forEach(reason -> plan.note("Passed over " + reason + "."));
                 return order;
             } catch (StepFailure e) {
-                first = first.or(() -> Optional.of(e));
+                rejections.add(e.getMessage());
             }
         }
-        throw first.orElseGet(
-                () ->
-                        new StepFailure(
-                                "no member can run the restore; check the name of the cluster, and start the daemons"));
+        throw new StepFailure(
+                rejections.isEmpty()
+                        ? "no member can run the restore; check the name of the cluster, and start the daemons"
+                        : rejections.get(0));
     }
 
-    private void addConsequences(RestoreOrder order, ClusterView view, Plan plan) {
-        if (order.goal() == RestoreOrder.Goal.CANCEL && options.skipped().contains(order.host())) {
-            plan.note(
-                    "Commits that only "
-                            + order.host()
-                            + " has WILL BE LOST. If no leader is elected, run matriarchctl failover with the former primary as the candidate.");
-        } else if (order.goal() == RestoreOrder.Goal.ABANDON) {
-            plan.note(
-                    "Any member may then be elected, also one with the data that was given up. No file in DATA_DIR.restore is deleted but the state of the restore.");
-        } else if (order.goal() == RestoreOrder.Goal.REMOVE && order.cutover().hasSwitched()) {
-            plan.note("After this, only a new restore can bring the other data back.");
-        } else if (order.goal().isCutover() && view.systemId().isEmpty()) {
-            plan.note(
-                    "The DCS has no cluster, so the dynamic configuration is taken from the backup.");
-        } else if (order.goal().isCutover()) {
-            plan.note(
-                    order.cutover().hasSwitched()
-                            ? "All commits since the last cutover WILL BE LOST"
-                                    + commits(order, view)
-                                    + "."
-                            : "All commits after %s WILL BE LOST. %s keeps its present data for --rollback."
-                                    .formatted(order.target().describe(), order.host()));
-            if (order.goal() == RestoreOrder.Goal.PROMOTE && !order.cutover().hadPrimary()) {
-                plan.note(
-                        "There is no primary, so the data that "
-                                + order.host()
-                                + " keeps may lack the latest commits.");
-            }
-            plan.note(
-                    "Logical replication consumers and standby clusters will be ahead of this cluster. Stop them now, and set them up again afterwards.");
-        }
-    }
-
-    private static void warnOfMissingStandby(
-            RestoreOrder order, ClusterPicture picture, Plan plan) {
-        Map<String, Member> members = picture.view().members();
-        if (order.goal().isCutover()) {
-            SyncSites.missingStandby(
-                            picture.settings().synchronous(),
-                            members.get(order.host()),
-                            members.values())
-                    .ifPresent(warning -> plan.note(warning + "."));
-        }
-    }
-
-    private String commits(RestoreOrder order, ClusterView view) {
-        try {
-            return view.leader()
-                    .filter(any -> order.cutover().timeline() > 0)
-                    .map(
-                            leader ->
-                                    ": so far "
-                                            + api(view)
-                                                    .post(
-                                                            leader,
-                                                            "commits",
-                                                            Map.of(
-                                                                    "timeline",
-                                                                    order.cutover().timeline()),
-                                                            CHECK_LIMIT)
-                                                    .get("summary"))
-                    .orElse("");
-        } catch (StepFailure e) {
-            return " (could not count them on " + e.getMessage() + ")";
-        }
+    private void check(RestoreOrder order, ClusterView view, Plan plan) {
+        Map<String, Object> request =
+                Map.of("target", order.target().toJson(), "promote", order.goal().isCutover());
+        Fields response = new Fields(api(view).post(order.host(), "check", request, CHECK_LIMIT));
+        plan.note(order.host() + " restores " + response.required("source") + ".");
+        response.texts("notes").forEach(plan::note);
     }
 
     private static Optional<String> deviation(RestoreOrder given, MaintenanceRun run) {

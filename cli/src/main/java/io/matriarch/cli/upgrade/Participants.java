@@ -32,7 +32,7 @@ final class Participants {
     private final Set<String> skipped;
     private final Map<String, UpgradeState> states = new TreeMap<>();
     private final Map<String, String> failures = new TreeMap<>();
-    private final List<MemberProgress> responses = new ArrayList<>();
+    private final Map<String, MemberProgress> responses = new TreeMap<>();
 
     /**
      * Asks all registered members for their state.
@@ -47,7 +47,7 @@ final class Participants {
             response.failure().ifPresent(reason -> failures.put(response.member(), reason));
             if (response.failure().isEmpty()) {
                 MemberProgress progress = MemberProgress.of(response.json());
-                responses.add(progress);
+                responses.put(response.member(), progress);
                 UpgradeCodec.state(progress.state())
                         .ifPresent(state -> states.put(response.member(), state));
             }
@@ -62,7 +62,7 @@ final class Participants {
         return members.stream().filter(name -> !skipped.contains(name)).toList();
     }
 
-    List<MemberProgress> responses() {
+    Map<String, MemberProgress> responses() {
         return responses;
     }
 

@@ -7,10 +7,13 @@ import io.matriarch.cli.client.ClusterPicture;
 import io.matriarch.cli.terminal.CtlError;
 import io.matriarch.cli.terminal.Verdict;
 import io.matriarch.engine.model.MaintenanceRun;
+import io.matriarch.engine.procedure.Directive;
+import io.matriarch.engine.procedure.MemberProgress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -87,6 +90,46 @@ class MaintenanceRunnerTest {
         assertThat(cluster.runner().cancel(working(), true)).isEqualTo(Verdict.DONE);
         assertThat(cluster.runner().run(other, true)).isEqualTo(Verdict.DONE);
         assertThat(ran).containsExactly("a", "x");
+    }
+
+    @Test
+    void aLongStepOfTheDaemonsIsNamedOnceAMinute() {
+        MaintenanceRun run =
+                new MaintenanceRun(
+                        "test",
+                        "",
+                        List.of(new MaintenanceRun.Step("a", "first", false)),
+                        Map.of(),
+                        Optional.of(MaintenanceRun.DAEMONS),
+                        Optional.empty(),
+                        Optional.empty());
+        MemberProgress busy =
+                new MemberProgress(
+                        Map.of(), "", Optional.of("analyze"), Optional.empty(), 0, List.of());
+        Plan.Delegation delegation =
+                new Plan.Delegation(
+                        Directive.Write.of(run),
+                        view -> Map.of("pg2", busy),
+                        any -> Optional.empty());
+        AtomicLong millis = new AtomicLong();
+        cluster.nap =
+                duration -> {
+                    if (millis.addAndGet(duration.toMillis()) > 150_000) {
+                        throw new InterruptedException();
+                    }
+                };
+
+        assertThatThrownBy(
+                        () ->
+                                cluster.runner()
+                                        .run(
+                                                new Planned(
+                                                        "test", plan -> plan.delegate(delegation)),
+                                                true))
+                .isInstanceOf(InterruptedException.class);
+        assertThat(cluster.output().lines())
+                .filteredOn(line -> line.contains("still waiting for step \"analyze\" on pg2"))
+                .hasSize(2);
     }
 
     @Test

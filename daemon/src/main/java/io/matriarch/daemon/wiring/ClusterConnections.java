@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 
 /** The DCS and the other members, as the steps of a procedure use them. */
@@ -37,13 +38,16 @@ class ClusterConnections implements ProcedureCluster {
         this.client = client;
     }
 
+    /** One request that times out must not fail a step. */
     @Override
     public ClusterView read() throws IOException {
-        try {
-            return store.read();
-        } catch (DcsException e) {
-            throw new IOException("could not read the DCS: " + e.getMessage(), e);
-        }
+        AtomicReference<ClusterView> view = new AtomicReference<>();
+        retry(
+                () -> {
+                    view.set(store.read());
+                    return Optional.empty();
+                });
+        return view.get();
     }
 
     @Override

@@ -292,7 +292,7 @@ public final class MemberProcess {
             LocalPostgres postgres, HaMember member, ClusterStore store, DecisionLane decision) {
         return new RestoreService(
                 postgres.procedures(),
-                new RestoreConnections(member, store, () -> client),
+                new RestoreConnections(member, store, () -> client, () -> local.config().poolers()),
                 decision,
                 () -> local.config().restore());
     }

@@ -17,13 +17,8 @@ interface MemberSteps {
     /** See {@link MemberProgress#state}. */
     Map<String, Object> state() throws IOException;
 
-    /**
-     * See {@link MemberProgress#activity}. The default is for steps that show their progress in the
-     * state.
-     */
-    default long activity() {
-        return 0;
-    }
+    /** See {@link MemberProgress#activity}. */
+    long activity();
 
     boolean serverRuns();
 

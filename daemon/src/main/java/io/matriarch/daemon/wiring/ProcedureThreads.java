@@ -51,7 +51,7 @@ final class ProcedureThreads implements ProcedurePort, AutoCloseable {
 
     @Override
     public void read(Consumer<Optional<ClusterView>> to) {
-        request(cluster::read, to);
+        request(cluster.store::read, to);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.matriarch.daemon.wiring;
 import io.matriarch.engine.codec.ClusterStore;
 import io.matriarch.engine.codec.Fields;
 import io.matriarch.engine.codec.MaintenanceRunCodec;
+import io.matriarch.engine.config.PoolersConfig;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.port.MemberControl;
@@ -19,8 +20,20 @@ import java.util.function.Supplier;
 final class RestoreConnections extends ClusterConnections implements RestoreCluster {
     private static final Duration ARCHIVE_LIMIT = Duration.ofSeconds(90);
 
-    RestoreConnections(MemberControl member, ClusterStore store, Supplier<RestClient> client) {
+    private final Supplier<Optional<PoolersConfig>> poolers;
+
+    RestoreConnections(
+            MemberControl member,
+            ClusterStore store,
+            Supplier<RestClient> client,
+            Supplier<Optional<PoolersConfig>> poolers) {
         super("/restore", member, store, client);
+        this.poolers = poolers;
+    }
+
+    @Override
+    public Optional<String> poolerRole() {
+        return poolers.get().map(config -> config.login().get("user"));
     }
 
     @Override

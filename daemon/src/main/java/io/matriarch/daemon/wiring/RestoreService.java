@@ -10,6 +10,8 @@ import io.matriarch.postgres.LocalProcedures;
 import io.matriarch.postgres.restore.MemberRestore;
 import java.io.IOException;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -50,12 +52,16 @@ final class RestoreService extends ProcedureService {
 
     private Map<String, Object> query(Fields request) throws IOException, SQLException {
         return switch (request.required("step")) {
-            case "check" ->
-                    Map.of(
-                            "source",
-                            restore.check(
-                                    RestoreTarget.of(request.child("target")),
-                                    request.truthy("promote")));
+            case "check" -> {
+                List<String> notes = new ArrayList<>();
+                String source =
+                        restore.check(
+                                RestoreTarget.of(request.child("target")),
+                                request.truthy("promote"),
+                                notes::add);
+                yield Map.of("source", source, "notes", notes);
+            }
+            case "effects" -> Map.of("notes", restore.effects());
             case "archive" -> Map.of("position", restore.archiveWal().toString());
             case "commits" -> Map.of("summary", restore.commitsSince(request.integer("timeline")));
             default ->

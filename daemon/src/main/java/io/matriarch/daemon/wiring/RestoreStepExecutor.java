@@ -62,6 +62,11 @@ record RestoreStepExecutor(MemberRestore restore, MemberControl member) implemen
     }
 
     @Override
+    public long activity() {
+        return restore.activity();
+    }
+
+    @Override
     public boolean serverRuns() {
         return restore.serverRuns();
     }

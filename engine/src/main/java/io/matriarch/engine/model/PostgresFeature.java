@@ -50,6 +50,8 @@ public enum PostgresFeature {
     DATABASE_COLLATION_VERSION(15),
     /** The flags of a page image in WAL name its compression method. */
     WAL_COMPRESSION_METHODS(15),
+    /** The header of a prepared transaction counts the statistics that it drops. */
+    PREPARE_HAS_STATISTICS(15),
     /** Logical slots with {@code failover}, and their synchronization to standbys. */
     FAILOVER_SLOTS(17),
     /** The libpq option {@code sslnegotiation}. */

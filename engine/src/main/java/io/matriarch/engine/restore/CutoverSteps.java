@@ -23,7 +23,7 @@ final class CutoverSteps {
                     isHost
                                     || f.hasDone(f.me(), RestoreStep.REJOIN)
                                     || f.hasDone(f.me(), RestoreStep.RELEASE)
-                            ? Optional.empty()
+                            ? verify(f)
                             : rejoin(f);
         };
     }
@@ -84,6 +84,12 @@ final class CutoverSteps {
         return view.timeline() == timeline && !view.status().optime().after(f.raw().position())
                 ? f.firstOpen(RestoreStep.RESUME_POOLERS, RestoreStep.RELEASE)
                 : f.firstOpen(RestoreStep.RESUME_POOLERS);
+    }
+
+    private static Optional<Directive> verify(RestoreFacts f) {
+        return f.isVerifying() && f.leaderSince(f.cutover().timeline()).equals(Optional.of(f.me()))
+                ? f.firstOpen(RestoreStep.VERIFY)
+                : Optional.empty();
     }
 
     /** A member keeps its data until there is a primary to replace it from. */

@@ -62,6 +62,16 @@ record RestoreFacts(RunFacts raw, RestoreOrder order, Map<String, RestoreState> 
         return all(name -> hasDone(name, RestoreStep.HOLD));
     }
 
+    /** The member is back in the HA loop, and leads or streams. */
+    boolean hasRejoined(String member) {
+        return state(member).isPresent() && isReleased(member) && raw.view().isInService(member);
+    }
+
+    /** All members have rejoined, so only the check of the WAL archive is left. */
+    boolean isVerifying() {
+        return raw.run().isDone(RestoreStep.REJOIN.text());
+    }
+
     List<String> primaries() {
         return order.members().stream()
                 .filter(name -> state(name).filter(RestoreState::primary).isPresent())

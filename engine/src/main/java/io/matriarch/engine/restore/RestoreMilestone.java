@@ -57,14 +57,16 @@ record RestoreMilestone(String id, String title, Predicate<RestoreFacts> isReach
                         "start " + data + " as the primary, on a new timeline",
                         f -> f.cutover().hasReached(Cutover.Stage.RESUMED)),
                 new RestoreMilestone(
-                        "rejoin",
+                        RestoreStep.REJOIN.text(),
                         "rewind or clone the other members",
+                        f -> f.all(f::hasRejoined) && f.raw().isSettled()),
+                new RestoreMilestone(
+                        RestoreStep.VERIFY.text(),
+                        "check that the leader archives its WAL",
                         f ->
-                                f.all(
-                                                name ->
-                                                        f.state(name).isPresent()
-                                                                && f.isReleased(name)
-                                                                && f.raw().view().isInService(name))
+                                order.members().stream()
+                                                .anyMatch(
+                                                        name -> f.hasDone(name, RestoreStep.VERIFY))
                                         && f.raw().isSettled()));
     }
 

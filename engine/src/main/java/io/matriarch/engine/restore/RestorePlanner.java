@@ -84,15 +84,18 @@ public record RestorePlanner(
         Optional<String> site = view.leaderMember().flatMap(Member::site);
         return responses.keySet().stream()
                 .sorted(
-                        Comparator.comparing(
-                                        (String name) ->
-                                                view.members().get(name).tags().nofailover()
-                                                        || !getsAllWal(name))
+                        Comparator.comparing(this::mustNotLead)
+                                .thenComparing(name -> !getsAllWal(name))
                                 .thenComparing(view::isLeader)
                                 .thenComparing(
                                         name -> !view.members().get(name).placement().isIn(site))
                                 .thenComparing(view.sync()::names))
                 .toList();
+    }
+
+    /** Only the operator's choice makes such a member the leader. */
+    public boolean mustNotLead(String name) {
+        return view.members().get(name).tags().nofailover() && !view.isLeader(name);
     }
 
     /** The last WAL of a primary that shuts down does not reach the archive. */

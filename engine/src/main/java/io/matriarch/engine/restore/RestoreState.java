@@ -83,7 +83,16 @@ public record RestoreState(
     public Map<String, Object> toJson() {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put(RestoreOrder.KEY, order.toJson());
-        json.put("done", done.stream().map(RestoreStep::name).toList());
+        // Earlier releases refuse a state whose list has a step that they do not know.
+        json.put(
+                "done",
+                done.stream()
+                        .filter(step -> step != RestoreStep.VERIFY)
+                        .map(RestoreStep::name)
+                        .toList());
+        if (done.contains(RestoreStep.VERIFY)) {
+            json.put("verified", true);
+        }
         json.put("held", held);
         json.put("primary", primary);
         checkpoint.ifPresent(position -> json.put("checkpoint", position.toString()));
@@ -102,7 +111,7 @@ public record RestoreState(
             return Optional.empty();
         }
         Fields json = new Fields(stored);
-        return Optional.of(
+        RestoreState state =
                 new RestoreState(
                         RestoreOrder.in(stored),
                         json.texts("done").stream().map(RestoreStep::valueOf).toList(),
@@ -110,6 +119,7 @@ public record RestoreState(
                         json.truthy("primary"),
                         json.text("checkpoint").map(Lsn::parse),
                         json.integer("timeline"),
-                        json.text("report").orElse("")));
+                        json.text("report").orElse(""));
+        return Optional.of(json.truthy("verified") ? state.after(RestoreStep.VERIFY) : state);
     }
 }

@@ -3,7 +3,6 @@ package io.matriarch.engine.restore;
 import io.matriarch.engine.model.MaintenanceRun;
 import io.matriarch.engine.model.RestoreTestResult;
 import io.matriarch.engine.procedure.Directive;
-import io.matriarch.engine.procedure.MemberProgress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +27,9 @@ final class RestoreStatus {
                 && (f.order().recovers() || f.order().goal().isCutover())) {
             return Optional.of(failed(f, failure.get()));
         }
+        if (failure.isPresent() && f.isVerifying()) {
+            return Optional.of(notArchiving(f, failure.get()));
+        }
         // Only the first member that is registered in the DCS writes the status.
         if (!f.order().members().stream()
                 .filter(f.raw().view().members()::containsKey)
@@ -45,14 +47,11 @@ final class RestoreStatus {
 
     private static MaintenanceRun withProgress(RestoreFacts f) {
         List<MaintenanceRun.Step> steps = new ArrayList<>();
-        Optional<String> running =
-                Optional.ofNullable(f.raw().members().get(f.host()))
-                        .flatMap(MemberProgress::running)
-                        .map(label -> RestoreStep.ofLabel(label).text());
         boolean done = true;
         for (RestoreMilestone milestone : RestoreMilestone.of(f.order())) {
+            boolean current = done;
             done &= f.raw().run().isDone(milestone.id()) || milestone.isReached().test(f);
-            String detail = !done && running.equals(Optional.of(milestone.id())) ? report(f) : "";
+            String detail = current && !done ? StepDetail.of(f, milestone) : "";
             steps.add(
                     new MaintenanceRun.Step(
                             milestone.id(),
@@ -79,6 +78,17 @@ final class RestoreStatus {
                         && f.order().target().kind() == RestoreTarget.Kind.END
                 ? recordingTest(f, write, error)
                 : write;
+    }
+
+    /** The cutover ends regardless, so that a broken repository does not block the next command. */
+    private static Directive notArchiving(RestoreFacts f, String failure) {
+        RestoreOrder order = f.order();
+        Optional<String> error = Optional.of(f.me() + " could not archive its WAL: " + failure);
+        String hint =
+                "The cluster runs on the %s data, but its new commits are in no backup. Fix the cause, and check again with: matriarchctl restore %s"
+                        .formatted(order.incoming().text(), option(order));
+        return order.with(f.cutover().endedOn(order.incoming()))
+                .storeIn(f.raw().run().released(error).withStatus(error, hint));
     }
 
     private static Directive recordingTest(
@@ -130,6 +140,10 @@ final class RestoreStatus {
         return possible ? ", or with " + opposite(order) + " to go back" : "";
     }
 
+    private static String option(RestoreOrder order) {
+        return order.goal() == RestoreOrder.Goal.PROMOTE ? "--promote" : "--rollback";
+    }
+
     private static String opposite(RestoreOrder order) {
         return order.goal() == RestoreOrder.Goal.PROMOTE ? "--rollback" : "--promote";
     }
@@ -172,7 +186,7 @@ final class RestoreStatus {
                 f.cutover().stage() != Cutover.Stage.RESUMED
                         || f.leaderSince(f.cutover().timeline()).isEmpty();
         if (f.order().goal().isCutover() && !(needsHost && lost.contains(f.host()))) {
-            return f.order().goal() == RestoreOrder.Goal.PROMOTE ? "--promote" : "--rollback";
+            return option(f.order());
         }
         if (f.cutover().isUnderWay()) {
             return f.cutover().serves(DataSet.RESTORED) && !lost.contains(f.host())
@@ -182,13 +196,11 @@ final class RestoreStatus {
         return f.cutover().serves(DataSet.RESTORED) ? "--finish" : "--discard";
     }
 
-    /** A rewind reports no progress, and its time grows with the database. */
     static Optional<String> stall(RestoreFacts f) {
-        boolean rejoining =
-                f.raw().members().values().stream()
-                        .flatMap(member -> member.running().stream())
-                        .anyMatch(label -> RestoreStep.ofLabel(label) == RestoreStep.REJOIN);
-        return Optional.of("no progress for " + STALL_LIMIT.toMinutes() + " minutes")
-                .filter(any -> !rejoining && f.raw().hasStalledFor(STALL_LIMIT));
+        String step = f.raw().run().next().map(MaintenanceRun.Step::title).orElse("");
+        return Optional.of(
+                        "no progress for %d minutes in step \"%s\""
+                                .formatted(STALL_LIMIT.toMinutes(), step))
+                .filter(any -> f.raw().hasStalledFor(STALL_LIMIT));
     }
 }

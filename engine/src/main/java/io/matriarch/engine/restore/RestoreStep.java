@@ -18,10 +18,12 @@ public enum RestoreStep {
     SWITCH,
     START,
     RESUME_POOLERS,
-    /** Rewinds or clones from the leader, and ends the hold. */
+    /** Rewinds or clones until the member can stream from the leader, and ends the hold. */
     REJOIN,
     /** Ends the hold. */
     RELEASE,
+    /** Shows that the leader archives its WAL. */
+    VERIFY,
     /** Deletes the data that is not in use, and the member's state. */
     REMOVE;
 

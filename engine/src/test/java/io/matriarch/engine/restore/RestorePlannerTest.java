@@ -34,6 +34,14 @@ class RestorePlannerTest {
         assertThat(planner().candidates()).containsExactly("b", "c", "a");
     }
 
+    @Test
+    void prefersAMemberThatMayLeadToOneThatStreams() {
+        cluster.publishing("c", Map.of("nofailover", true));
+        cluster.publishing("b", Map.of("nostream", true));
+
+        assertThat(planner().candidates()).containsExactly("a", "b", "c");
+    }
+
     /** The shutdown checkpoint is not archived, so the cutover would stop the primary in vain. */
     @Test
     void doesNotPromoteOnAStandbyThatReadsOnlyTheArchive() {

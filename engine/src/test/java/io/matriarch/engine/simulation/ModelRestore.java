@@ -11,6 +11,7 @@ import io.matriarch.engine.restore.DataSet;
 import io.matriarch.engine.restore.RestoreOrder;
 import io.matriarch.engine.restore.RestoreState;
 import io.matriarch.engine.restore.RestoreStep;
+import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -74,6 +75,7 @@ final class ModelRestore extends ModelSteps {
                 becomePrimary();
             }
             case RESUME_POOLERS -> {}
+            case VERIFY -> then(() -> require(node.noise("archive").chance(0.8), "not archived"));
             case REJOIN -> rejoin(arguments.required("leader"));
             case RELEASE -> {
                 disk.isStarted = false;
@@ -139,14 +141,18 @@ final class ModelRestore extends ModelSteps {
         then(() -> require(leader != null && view().isLeader(name), "the leader has changed"));
         if (leader != null) {
             stop();
-            act(
-                    server.hasData() && node.noise("rejoin").chance(0.5)
-                            ? new PostgresAction.Rewind(leader)
-                            : new PostgresAction.Reinitialize(
-                                    leader,
-                                    true,
-                                    new Upstream(name, leader.connUrl().orElseThrow()),
-                                    "restore"));
+            Upstream upstream = new Upstream(name, leader.connUrl().orElseThrow());
+            boolean rewinds = server.hasData() && node.noise("rejoin").chance(0.6);
+            if (rewinds) {
+                act(new PostgresAction.Rewind(leader));
+                act(
+                        new PostgresAction.StartStandby(
+                                Optional.of(upstream), Duration.ofMinutes(1), "restore"));
+            }
+            // A rewound standby can find that the WAL since the fork has expired.
+            if (!rewinds || node.noise("expired WAL").chance(0.3)) {
+                act(new PostgresAction.Reinitialize(leader, true, upstream, "restore"));
+            }
             awaitHaLoop();
         }
     }

@@ -27,12 +27,13 @@ public final class ConfigLine {
                                         + Pattern.quote(name)
                                         + "\\s*=\\s*'((?:[^'\\\\]|\\\\.|'')*)'")
                         .matcher(file);
-        return line.find()
-                ? Optional.of(
-                        ESCAPED.matcher(line.group(1))
-                                .replaceAll(
-                                        found -> Matcher.quoteReplacement(plain(found.group(1)))))
-                : Optional.empty();
+        return line.find() ? Optional.of(unescape(line.group(1))) : Optional.empty();
+    }
+
+    /** The value of the text between two quotes. */
+    static String unescape(String quoted) {
+        return ESCAPED.matcher(quoted)
+                .replaceAll(found -> Matcher.quoteReplacement(plain(found.group(1))));
     }
 
     private static String plain(String escaped) {

@@ -47,12 +47,7 @@ public final class RestoreCommand {
         return of(config).filter(command -> config.site().isEmpty());
     }
 
-    /** Recovery with this command finds only the timelines that {@code pg_wal} has. */
-    public static String withoutHistoryFiles(String command) {
-        return NO_HISTORY_FILES + command;
-    }
-
-    /** The same for a member's standby, which also obeys the {@link #PAUSE_FILE}. */
+    /** Recovery with this command finds only the timelines in pg_wal, and obeys the pause file. */
     static String forStandby(String command) {
         return STANDBY_PREFIX + command;
     }

@@ -3,9 +3,9 @@ package io.matriarch.postgres.diagnostics;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.WalPosition;
 import io.matriarch.engine.port.PostgresStatus;
+import io.matriarch.postgres.server.BackupLabel;
 import io.matriarch.postgres.server.ControlFile;
 import io.matriarch.postgres.server.Instance;
-import io.matriarch.postgres.server.ServerFiles;
 import io.matriarch.postgres.server.WalDirectory;
 import io.matriarch.postgres.server.WalDirectory.Timeline;
 import io.matriarch.postgres.server.WalReader;
@@ -15,16 +15,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Finds the position from which a standby has to stream, also if it accepts no queries. */
 final class StandbyWal {
-    /** The name of the WAL file begins with the timeline. */
-    private static final Pattern BACKUP_START =
-            Pattern.compile("START WAL LOCATION: (\\S+) \\(file (\\p{XDigit}{8})");
-
     private final Instance instance;
     private Optional<WalPosition> scanned = Optional.empty();
 
@@ -89,14 +83,10 @@ final class StandbyWal {
         }
     }
 
-    /** PostgreSQL renames backup_label once it has found the checkpoint that the file names. */
-    private WalPosition recoveryStart() throws IOException {
-        Matcher label =
-                BACKUP_START.matcher(
-                        ServerFiles.read(instance.dataPath().resolve("backup_label")).orElse(""));
-        if (label.find()) {
-            return WalPosition.withoutHistory(
-                    Integer.parseInt(label.group(2), 16), Lsn.parse(label.group(1)));
+    WalPosition recoveryStart() throws IOException {
+        Optional<BackupLabel> label = BackupLabel.read(instance.dataPath());
+        if (label.isPresent()) {
+            return WalPosition.withoutHistory(label.get().timeline(), label.get().start());
         }
         return ControlFile.head(instance)
                 .map(head -> WalPosition.withoutHistory(head.timeline(), head.checkpoint()))

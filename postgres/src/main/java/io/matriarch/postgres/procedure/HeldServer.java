@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -89,8 +90,14 @@ public final class HeldServer {
         return instance.postmaster().isPresent();
     }
 
+    public boolean acceptsConnections() {
+        return PostmasterFile.read(instance.dataPath()).filter(PostmasterFile::ready).isPresent()
+                && isRunning();
+    }
+
     public Connection connect() throws SQLException {
-        return Sql.unhurried(Addresses.local(instance.config(), instance.config().superuser()));
+        return PatientLogin.connect(
+                Addresses.local(instance.config(), instance.config().superuser()), List.of());
     }
 
     public ActionResult attempt(PostgresAction action, Cancellation cancellation) {

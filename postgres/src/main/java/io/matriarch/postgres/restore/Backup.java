@@ -41,10 +41,13 @@ record Backup(
         return found;
     }
 
+    boolean isAfterTimeOf(RestoreTarget target) {
+        return target.time().filter(time -> time.toInstant().isBefore(finishedAt)).isPresent();
+    }
+
     /** Why this backup cannot reach the target along these timelines. */
     Optional<String> objection(RestoreTarget target, WalDirectory.Timeline branch) {
-        if (target.time().filter(time -> time.toInstant().isBefore(finishedAt)).isPresent()
-                || target.lsn().filter(end::after).isPresent()) {
+        if (isAfterTimeOf(target) || target.lsn().filter(end::after).isPresent()) {
             return Optional.of(
                     "it was finished after the target, at %s (LSN %s)"
                             .formatted(target.show(finishedAt), end));

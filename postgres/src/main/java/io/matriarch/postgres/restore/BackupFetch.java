@@ -14,15 +14,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
-import java.time.LocalDateTime;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -44,6 +41,11 @@ record BackupFetch(
         return new RestoredFiles(directory);
     }
 
+    /** Reads the WAL archive for a server in this data directory. */
+    ArchiveProbe archive(Path data) throws IOException {
+        return new ArchiveProbe(programs, tool.restoreCommand(data), tool.lastNotFoundCode());
+    }
+
     private Path copy() {
         return directory.aside(DataSet.RESTORED);
     }
@@ -58,8 +60,12 @@ record BackupFetch(
                         () -> new IOException("could not determine the version of PostgreSQL"));
     }
 
-    /** Chooses the backup, and checks what can be checked without restoring it. */
-    RestoreSource plan(RestoreTarget target) throws IOException {
+    /**
+     * Chooses the backup, and checks what can be checked without restoring it.
+     *
+     * @param notes gets what the operator should know about the choice
+     */
+    RestoreSource plan(RestoreTarget target, Consumer<String> notes) throws IOException {
         SideServer.requireShortPath(directory);
         tool.restoreCommand(copy());
         if (!files().hasBegun() && Files.exists(copy())) {
@@ -74,7 +80,8 @@ record BackupFetch(
                     "a restore beside live tablespaces needs PostgreSQL 12.9, 13.5 or later");
         }
         RestoreSource source =
-                RestoreSource.choose(target, tool, major(), cluster.read(), directory.data());
+                new BackupChoice(target, tool, major(), cluster.read(), directory.data())
+                        .choose(notes);
         Map<String, Path> homes = homes(source);
         disks(homes.values()).check();
         homes.remove(RestoredFiles.WAL);
@@ -146,7 +153,7 @@ record BackupFetch(
 
     /** Keeps the copy that is there if replay can go on from it. Its server must not run. */
     void fetchOrReuse(RestoreTarget target) throws IOException {
-        RestoreSource source = plan(target);
+        RestoreSource source = plan(target, log::info);
         Optional<RestoredCopy> before = RestoredCopy.read(directory);
         if (before.isEmpty()
                 || !continues(before.get(), withTimelineOfCopy(source, target), target)) {
@@ -164,6 +171,7 @@ record BackupFetch(
                         source.backup().map(Backup::label),
                         source.timeline(),
                         target,
+                        Optional.empty(),
                         Optional.empty())
                 .save(directory);
     }
@@ -251,21 +259,13 @@ record BackupFetch(
         String prefix = "cannot use the restored backup: ";
         if (new DataDirectory(copy()).major() != major()) {
             throw new IOException(
-                    prefix
-                            + RestoreSource.otherVersion(
-                                    new DataDirectory(copy()).major(), major()));
+                    prefix + BackupChoice.otherVersion(new DataDirectory(copy()).major(), major()));
         }
-        Map<String, String> control = programs.controlData(copy());
         if (target.backup().isEmpty()
-                && RestoreSource.isForeign(
-                        Optional.of(control.get("Database system identifier")), cluster.read())) {
-            throw new IOException(prefix + RestoreSource.otherCluster("NAME"));
+                && BackupChoice.isForeign(Optional.of(programs.systemId(copy())), cluster.read())) {
+            throw new IOException(prefix + BackupChoice.otherCluster("NAME"));
         }
-        Instant checkpoint =
-                LocalDateTime.parse(
-                                control.get("Time of latest checkpoint"),
-                                DateTimeFormatter.ofPattern("EEE MMM ppd HH:mm:ss uuuu", Locale.US))
-                        .toInstant(ZoneOffset.UTC);
+        Instant checkpoint = programs.checkpointTime(copy());
         if (target.time().filter(time -> time.toInstant().isBefore(checkpoint)).isPresent()) {
             throw new IOException(
                     prefix

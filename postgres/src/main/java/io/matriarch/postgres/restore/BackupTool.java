@@ -18,6 +18,16 @@ interface BackupTool {
 
     Backup describe(String label) throws IOException;
 
+    /** The repositories whose backups {@link #labels} has left out. */
+    default List<String> unreadableRepositories() throws IOException {
+        return List.of();
+    }
+
+    /** The version that archives to the repository now, if it is known to be a later cluster. */
+    default Optional<String> upgradeAfter(Backup backup) throws IOException {
+        return Optional.empty();
+    }
+
     /**
      * What to restore, and where.
      *

@@ -44,10 +44,14 @@ record Barman(RestoreConfig config, String server, RestorePrograms programs) imp
     public Backup describe(String label) throws IOException {
         Fields backup = query("show-backup", server, label).child(server);
         Fields base = backup.child("base_backup_information");
+        // The names differ between versions, and an incremental backup is smaller than its cluster.
         long bytes =
-                base.number("disk_usage_bytes")
-                        .or(() -> base.number("backup_size_bytes"))
-                        .orElse(0L);
+                Stream.of(
+                                backup.number("cluster_size_bytes"),
+                                base.number("disk_usage_bytes"),
+                                base.number("backup_size_bytes"))
+                        .flatMap(Optional::stream)
+                        .reduce(0L, Math::max);
         return new Backup(
                 label,
                 OffsetDateTime.parse(base.required("end_time").replace(' ', 'T')).toInstant(),

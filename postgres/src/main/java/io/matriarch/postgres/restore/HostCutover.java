@@ -1,10 +1,10 @@
 package io.matriarch.postgres.restore;
 
 import io.matriarch.engine.codec.MaintenanceRunCodec;
+import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.restore.DataSet;
-import io.matriarch.postgres.bootstrap.RestoredRoles;
+import io.matriarch.engine.restore.RestoreTarget;
 import io.matriarch.postgres.conf.ConfigFiles;
-import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.procedure.FileTree;
 import io.matriarch.postgres.procedure.OperatorFiles;
 import io.matriarch.postgres.server.ControlFile;
@@ -12,13 +12,11 @@ import io.matriarch.postgres.server.DataDirectory;
 import io.matriarch.postgres.server.DynamicCache;
 import io.matriarch.postgres.server.Instance;
 import io.matriarch.postgres.server.TimelinePlaceholders;
-import io.matriarch.postgres.sql.Sql;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
+import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -27,8 +25,6 @@ import java.util.Set;
 
 /** The restoring member's steps that put the other data set into service. */
 record HostCutover(PointInTimeRecovery recovery, SideServer incoming, RestoreCluster cluster) {
-    private static final String SYSTEM_ID = "Database system identifier";
-
     private RestoreDirectory directory() {
         return incoming.directory();
     }
@@ -57,6 +53,10 @@ record HostCutover(PointInTimeRecovery recovery, SideServer incoming, RestoreClu
                                 + incoming.data().resolve("patroni.dynamic.json"));
             }
             startIncoming();
+            recovery.warnings().addAll(check());
+            if (incoming.acceptsLogins()) {
+                incoming.checkpoint(); // Leaves little to write while the cluster has no primary.
+            }
             incoming.programs().sync(incoming.data());
         }
         if (incoming.set() == DataSet.PREVIOUS) {
@@ -77,6 +77,14 @@ record HostCutover(PointInTimeRecovery recovery, SideServer incoming, RestoreClu
                 Math.max(knownTimeline, copy.timeline()));
     }
 
+    private List<String> check() throws IOException, SQLException {
+        return new CutoverCheck(incoming)
+                .run(
+                        isOtherCluster()
+                                ? instance().setup().effective().apply(settingsOfIncoming())
+                                : instance().configured());
+    }
+
     private void emptyWalDirectory() throws IOException {
         Path link = incoming.data().resolve(RestoredFiles.WAL);
         if (Files.isSymbolicLink(link)) {
@@ -93,34 +101,23 @@ record HostCutover(PointInTimeRecovery recovery, SideServer incoming, RestoreClu
      * Starts the incoming data as a standby that has all WAL that it is to keep, and gets no more.
      */
     private void startIncoming() throws IOException, SQLException {
-        if (!new DataDirectory(incoming.data()).standbyConfigured()
-                || Files.exists(incoming.data().resolve("promote"))) {
-            incoming.kill(); // An earlier daemon has begun the promotion.
+        boolean settled = incoming.isSettled();
+        if (!settled) {
+            incoming.kill(); // An earlier daemon may have begun the promotion.
         }
         TimelinePlaceholders.removeUnused(incoming.data());
-        if (incoming.set() == DataSet.RESTORED
-                && SideTimelines.newest(incoming.data())
-                        <= RestoredCopy.require(directory()).timeline()) {
+        if (RestoredCopy.unpromoted(incoming).isPresent()) {
             recovery.resume();
-            return;
-        }
-        if (!incoming.isRunning()) {
-            incoming.start(Map.of());
-        }
-        while (!incoming.isOpen()) {
-            if (!incoming.isRunning()) {
-                throw incoming.failure();
-            }
-            incoming.pause(Cancellation.TICK);
+        } else if (!settled) {
+            incoming.replayLocalWal();
+            incoming.gate().settle();
         }
     }
 
     private boolean isOtherCluster() throws IOException {
-        return !cluster.read().systemId().equals(Optional.of(systemId(incoming.data())));
-    }
-
-    private String systemId(Path data) throws IOException {
-        return incoming.programs().controlData(data).get(SYSTEM_ID);
+        return !cluster.read()
+                .systemId()
+                .equals(Optional.of(incoming.programs().systemId(incoming.data())));
     }
 
     private Map<String, Object> settingsOfIncoming() {
@@ -131,15 +128,25 @@ record HostCutover(PointInTimeRecovery recovery, SideServer incoming, RestoreClu
     int switchOver(int highestTimeline) throws IOException, SQLException {
         DataSwitch directories = new DataSwitch(directory());
         instance().termFile().suspend();
+        Optional<DataSet> active = directories.settle().filter(set -> set != incoming.set());
+        if (active.isPresent()) {
+            directory().write(serviceFile(active.get()), Map.of("until", Instant.now().toString()));
+        }
         SideServer outgoing =
                 new SideServer(directory(), incoming.programs(), directories.deactivate());
-        promote(highestTimeline);
+        startIncoming();
+        new SidePromotion(incoming, recovery.warnings()).run(highestTimeline, mark());
+        if (incoming.set() == DataSet.RESTORED) {
+            SideTimelines.deleteAbandonedSegments(
+                    incoming, RestoredCopy.require(directory()).timeline());
+        }
         incoming.restoreConfiguration();
         outgoing.restoreConfiguration();
         if (isOtherCluster()) {
             cluster.replaceSettings(settingsOfIncoming());
         } else if (outgoing.set() != incoming.set()
-                && ControlFile.beginsWith(outgoing.data(), systemId(incoming.data()))) {
+                && ControlFile.beginsWith(
+                        outgoing.data(), incoming.programs().systemId(incoming.data()))) {
             OperatorFiles.replace(outgoing.data(), incoming.data(), extensionData(outgoing.data()));
             new DataDirectory(incoming.data()).removeRecoverySignals();
         }
@@ -174,48 +181,33 @@ record HostCutover(PointInTimeRecovery recovery, SideServer incoming, RestoreClu
         return names;
     }
 
-    /** Ends recovery where no client can connect, so that the real start needs none. */
-    private void promote(int highestTimeline) throws IOException, SQLException {
-        startIncoming();
-        SideTimelines.skipThrough(instance(), incoming.data(), highestTimeline);
-        try (Connection connection = incoming.connect();
-                Statement statement = connection.createStatement()) {
-            statement.execute("SELECT pg_catalog.pg_promote(false)");
-            while (resume(connection)) {
-                incoming.pause(Cancellation.TICK);
-            }
-            RestoredRoles.renew(connection, instance().configured());
-        }
-        incoming.stop();
-        if (!incoming.programs()
-                .controlData(incoming.data())
-                .get("Database cluster state")
-                .equals("shut down")) {
-            throw incoming.failure();
-        }
-        SideTimelines.correctParents(instance(), incoming.data());
-        DataSwitch.allowTablespaceChanges(incoming.data(), true);
-        for (Path link : DataSwitch.links(incoming.data())) {
-            // Replay of DROP TABLESPACE could not remove the link.
-            if (FileTree.entries(link).isEmpty()) {
-                Files.delete(link);
-            }
-        }
+    /** It says until when this data set was in service. */
+    private static String serviceFile(DataSet set) {
+        return set.text() + ".json";
     }
 
-    /**
-     * Returns whether the server is still in recovery. PostgreSQL 12 is not promoted while it is
-     * paused.
-     */
-    private boolean resume(Connection connection) throws SQLException {
-        try {
-            Sql.column(connection, "SELECT pg_catalog.pg_wal_replay_resume()");
-        } catch (SQLException e) {
-            // The promotion is under way or over.
-            if (!"55000".equals(e.getSQLState())) {
-                throw e;
-            }
-        }
-        return Sql.column(connection, "SELECT pg_catalog.pg_is_in_recovery()").contains("t");
+    /** Empty if the cutover gives up no archived commit. */
+    private Optional<CutoverMark> mark() throws IOException {
+        Optional<RestoredCopy> copy =
+                RestoredCopy.read(directory()).filter(any -> incoming.set() == DataSet.RESTORED);
+        ClusterView view = cluster.read();
+        Optional<Integer> replaced =
+                view.systemId()
+                                .filter(id -> ControlFile.beginsWith(incoming.data(), id))
+                                .isPresent()
+                        ? Optional.of(view.timeline()).filter(timeline -> timeline > 0)
+                        : copy.filter(it -> it.target().kind() != RestoreTarget.Kind.END)
+                                .map(RestoredCopy::timeline);
+        Optional<Instant> dataAsOf =
+                directory()
+                        .read(serviceFile(incoming.set()))
+                        .text("until")
+                        .map(Instant::parse)
+                        .or(() -> copy.flatMap(RestoredCopy::dataAsOf));
+        Instant time =
+                dataAsOf.isPresent()
+                        ? dataAsOf.get()
+                        : incoming.programs().checkpointTime(incoming.data());
+        return replaced.map(timeline -> new CutoverMark(Instant.now(), timeline, time));
     }
 }

@@ -11,11 +11,13 @@ import io.matriarch.engine.restore.RestoreTarget;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.procedure.HeldServer;
 import io.matriarch.postgres.server.Instance;
+import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -58,16 +60,33 @@ public final class MemberRestore {
         return instance.lastSeen().isPresent();
     }
 
-    /** Says which backup the target would be restored from, and changes nothing. */
-    public String check(RestoreTarget target, boolean promote) throws IOException {
+    /** Changes while a rewind or a base backup makes progress. */
+    public long activity() {
+        return StandbyRejoin.transferredBytes();
+    }
+
+    /**
+     * Says which backup the target would be restored from, and changes nothing.
+     *
+     * @param notes gets what the operator should know about that choice
+     */
+    public String check(RestoreTarget target, boolean promote, Consumer<String> notes)
+            throws IOException {
         if (promote) {
             new DataSwitch(directory).requireSameMounts();
         }
-        return backups(
-                        new RestorePrograms(
-                                instance, UUID.randomUUID().toString(), new Cancellation()))
-                .plan(target)
-                .describe(target);
+        return backups(programsOfRequest()).plan(target, notes).describe(target);
+    }
+
+    /** What the restored data would do as the primary. Empty unless its server is at the target. */
+    public List<String> effects() throws IOException, SQLException {
+        SideServer restored = new SideServer(directory, programsOfRequest(), DataSet.RESTORED);
+        return restored.isSettled() ? new CutoverCheck(restored).effects() : List.of();
+    }
+
+    /** A request can run beside a step. */
+    private RestorePrograms programsOfRequest() {
+        return new RestorePrograms(instance, UUID.randomUUID().toString(), new Cancellation());
     }
 
     /** See {@link PrimaryRequests#archiveWal}. */
@@ -88,15 +107,22 @@ public final class MemberRestore {
         directory.begin(order);
         RestoreState state = state().orElseThrow();
         LiveSteps live = new LiveSteps(instance, directory, server, cluster, cancellation);
+        if ((step == RestoreStep.REPLAY || step == RestoreStep.PREPARE) && !server.isRunning()) {
+            server.configure(); // The operator may have changed a setting for the restored data.
+        }
         switch (step) {
             case FETCH -> {
                 recovery(warnings).fetch(order);
                 directory.report("");
             }
-            case REPLAY -> directory.report(recovery(warnings).replay(order));
+            case REPLAY -> {
+                String access = recovery(warnings).replay(order);
+                directory.update(
+                        it -> it.after(step).reporting(order.goal().isCutover() ? "" : access));
+            }
             case PREPARE -> {
-                directory.report("");
                 live.requireReplay(order);
+                live.saveRoles(directory.aside(order.incoming()), warnings);
                 recordTimeline(
                         cutover(order, warnings)
                                 .prepare(Math.max(state.timeline(), cluster.read().timeline())));
@@ -110,7 +136,12 @@ public final class MemberRestore {
             }
             case START -> server.becomePrimary(HeldServer.START_LIMIT, cancellation);
             case RESUME_POOLERS -> {}
-            case REJOIN -> live.rejoin(arguments.required("leader"), warnings);
+            case REJOIN ->
+                    new StandbyRejoin(programs(), directory, server, cluster, warnings)
+                            .run(arguments.required("leader"));
+            case VERIFY ->
+                    new PrimaryRequests(instance, server)
+                            .verifyArchiving(this::absenceInArchive, warnings);
             case RELEASE -> {
                 new DataSwitch(directory).settle();
                 server.awaitHaLoop();
@@ -121,6 +152,19 @@ public final class MemberRestore {
             }
         }
         directory.update(it -> it.after(step));
+    }
+
+    /** Only a member with a restore section can read the archive as a restore does. */
+    private Optional<String> absenceInArchive(String segment) {
+        try {
+            return config.get().isEmpty()
+                    ? Optional.empty()
+                    : backups(programs())
+                            .archive(directory.data())
+                            .absence(directory.data(), segment);
+        } catch (IOException e) {
+            return Optional.of(ErrorText.of(e));
+        }
     }
 
     private void recordTimeline(int number) throws IOException {

@@ -79,6 +79,28 @@ final class PgBackRest implements BackupTool {
                         .toList());
     }
 
+    @Override
+    public List<String> unreadableRepositories() throws IOException {
+        return info().children("repo").stream()
+                .filter(
+                        repository ->
+                                repository.child("status").integer("code") > LAST_READABLE_STATUS)
+                .map(repository -> "repo" + repository.integer("key"))
+                .toList();
+    }
+
+    @Override
+    public Optional<String> upgradeAfter(Backup backup) throws IOException {
+        return info().children("db").stream()
+                .filter(
+                        database ->
+                                database.integer("repo-key")
+                                        == archives.get(backup.label()).repository)
+                .max(Comparator.comparing(database -> database.integer("id")))
+                .filter(current -> !current.text("system-id").equals(backup.systemId()))
+                .map(current -> current.required("version"));
+    }
+
     /** pgBackRest rounds the time down to a second. */
     private static Instant finishedAt(Fields backup) {
         return Instant.ofEpochSecond(Long.parseLong(backup.child("timestamp").required("stop")));

@@ -49,23 +49,26 @@ record PointInTimeRecovery(
     String replay(RestoreOrder order) throws IOException, SQLException {
         RestoreTarget target = order.target();
         try {
-            WalReplay.Status status =
+            ReplayPosition end =
                     RestoredCopy.require(directory()).position().isPresent()
                             ? resume()
                             : reach(target);
+            boolean open = server.acceptsLogins();
             List<String> advice = new ArrayList<>();
-            droppedDatabases(status).forEach(it -> advice.add(it.advice()));
-            otherBranches(target, status).ifPresent(advice::add);
+            if (open) {
+                droppedDatabases(end).forEach(it -> advice.add(it.advice()));
+            }
+            otherBranches(target, end).ifPresent(advice::add);
             if (order.goal().isCutover()) {
                 warnings.addAll(advice); // A cutover does not show the text. It ends the locks.
             }
-            HeldLocks.find(wal(status)).ifPresent(it -> advice.add(it.advice()));
-            return "The restored server is paused %s. To read from it, run on %s as user %s:\n  psql %s%s"
+            if (open) {
+                HeldLocks.find(wal(end)).ifPresent(it -> advice.add(it.advice()));
+            }
+            return "The restored server is paused %s. %s%s"
                     .formatted(
-                            WalReplay.describe(target, status),
-                            server.programs().instance().setup().memberName(),
-                            System.getProperty("user.name"),
-                            server.clientOptions(),
+                            end.describe(target),
+                            open ? howToConnect() : howToOpen(end),
                             advice.stream()
                                     .map("\nWarning: "::concat)
                                     .collect(Collectors.joining()));
@@ -78,17 +81,33 @@ record PointInTimeRecovery(
         }
     }
 
-    /** Brings the server back to where it had paused. */
-    WalReplay.Status resume() throws IOException, SQLException {
+    private String howToConnect() {
+        return "To read from it, run on %s as user %s:\n  psql %s"
+                .formatted(
+                        server.programs().instance().setup().memberName(),
+                        System.getProperty("user.name"),
+                        server.clientOptions());
+    }
+
+    private static String howToOpen(ReplayPosition end) {
+        return "You can promote it.\nWarning: it accepts no connections, because an open transaction has more than 64 subtransactions or has locked a system catalog. To read from it, choose a target after that transaction. Or run --discard, and use --to-lsn %s --exclusive with a --backup from before that transaction."
+                .formatted(end.lsn());
+    }
+
+    /** Brings the server back to where it had paused, unless it is there. */
+    ReplayPosition resume() throws IOException, SQLException {
         RestoredCopy copy = RestoredCopy.require(directory());
-        return replayer()
-                .holdAt(
-                        copy.target(),
-                        copy.position()
-                                .orElseThrow(
-                                        () ->
-                                                new IOException(
-                                                        "the restored data has not reached its target")));
+        ReplayPosition end =
+                copy.end()
+                        .orElseThrow(
+                                () ->
+                                        new IOException(
+                                                "the restored data has not reached its target"));
+        if (!server.isSettled()) {
+            replayer().run(copy.target().before(end.lsn()));
+            server.gate().settle();
+        }
+        return end;
     }
 
     private WalReplay replayer() throws IOException {
@@ -107,20 +126,16 @@ record PointInTimeRecovery(
     }
 
     private ArchiveProbe archive() throws IOException {
-        return new ArchiveProbe(
-                server.programs(),
-                backups.tool().restoreCommand(server.data()),
-                backups.tool().lastNotFoundCode());
+        return backups.archive(server.data());
     }
 
-    private ReplayedWal wal(WalReplay.Status status) throws IOException {
-        return new ReplayedWal(
-                server, RestoredCopy.require(directory()).timeline(), status.position());
+    private ReplayedWal wal(ReplayPosition end) throws IOException {
+        return new ReplayedWal(server, RestoredCopy.require(directory()).timeline(), end.lsn());
     }
 
-    private List<UncommittedEffect> droppedDatabases(WalReplay.Status status)
+    private List<UncommittedEffect> droppedDatabases(ReplayPosition end)
             throws IOException, SQLException {
-        List<UncommittedEffect> dropped = DroppedDatabases.find(wal(status));
+        List<UncommittedEffect> dropped = DroppedDatabases.find(wal(end));
         if (!dropped.isEmpty()) {
             // Deleting files does not advance the minimum recovery point. Without a restartpoint,
             // this copy would be reused for a target before the drop.
@@ -130,11 +145,11 @@ record PointInTimeRecovery(
     }
 
     /** A position with the same commits as this one, but without uncommitted effects. */
-    private Optional<Lsn> beforeUncommittedEffects(WalReplay.Status status)
+    private Optional<Lsn> beforeUncommittedEffects(ReplayPosition end)
             throws IOException, SQLException {
-        ReplayedWal wal = wal(status);
+        ReplayedWal wal = wal(end);
         for (Lsn start :
-                Stream.concat(droppedDatabases(status).stream(), HeldLocks.find(wal).stream())
+                Stream.concat(droppedDatabases(end).stream(), HeldLocks.find(wal).stream())
                         .flatMap(it -> it.since().stream())
                         .sorted()
                         .toList()) {
@@ -146,7 +161,7 @@ record PointInTimeRecovery(
     }
 
     /** Empty if the operator or the DCS has named the timeline, or if the archive has no other. */
-    private Optional<String> otherBranches(RestoreTarget target, WalReplay.Status status)
+    private Optional<String> otherBranches(RestoreTarget target, ReplayPosition end)
             throws IOException {
         if (target.timeline().isPresent() || cluster.read().systemId().equals(systemId())) {
             return Optional.empty();
@@ -159,42 +174,41 @@ record PointInTimeRecovery(
                         "replay has followed timeline %d, the newest in the archive, and stopped %s. Other timelines have WAL that it does not contain: %s. If commits are missing, restore again with --timeline"
                                 .formatted(
                                         copy.timeline(),
-                                        WalReplay.describe(target, status),
+                                        end.describe(target),
                                         others.stream()
                                                 .map(String::valueOf)
                                                 .collect(Collectors.joining(", "))));
     }
 
     private Optional<String> systemId() throws IOException {
-        return Optional.of(
-                server.programs().controlData(server.data()).get("Database system identifier"));
+        return Optional.of(server.programs().systemId(server.data()));
     }
 
-    private WalReplay.Status reach(RestoreTarget target) throws IOException, SQLException {
+    private ReplayPosition reach(RestoreTarget target) throws IOException, SQLException {
         if (cluster.read().timeline() > RestoredCopy.require(directory()).timeline()) {
             server.kill();
             backups.fetchOrReuse(
                     target); // There may have been a failover while the backup was restored.
         }
         Optional<Lsn> now = archiveCurrentWal(target);
-        WalReplay.Status status =
+        ReplayPosition end =
                 replayer()
                         .run(
                                 now.filter(any -> target.kind() == RestoreTarget.Kind.END)
                                         .map(target::before)
                                         .orElse(target));
-        Optional<Lsn> earlier = beforeUncommittedEffects(status);
+        Optional<Lsn> earlier =
+                server.acceptsLogins() ? beforeUncommittedEffects(end) : Optional.empty();
         if (earlier.isPresent() && backups.canReach(target.before(earlier.get()))) {
             server.kill();
             backups.fetchOrReuse(target.before(earlier.get()));
-            status =
-                    new WalReplay.Status(
-                            replayer().run(target.before(earlier.get())).position(),
-                            true,
-                            status.lastCommit());
+            end =
+                    new ReplayPosition(
+                            replayer().run(target.before(earlier.get())).lsn(), end.lastCommit());
         }
-        RestoredCopy.require(directory()).pausedAt(target, status.position()).save(directory());
-        return status;
+        RestoredCopy.require(directory()).pausedAt(target, end).save(directory());
+        server.gate().settle();
+        return end;
     }
 
     /**

@@ -2,6 +2,7 @@ package io.matriarch.postgres.restore;
 
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.postgres.os.Cancellation;
+import io.matriarch.postgres.procedure.FileTree;
 import io.matriarch.postgres.procedure.HeldServer;
 import io.matriarch.postgres.server.Instance;
 import io.matriarch.postgres.server.WalDirectory;
@@ -14,16 +15,26 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 
 /** What a restore asks of the running primary. */
 record PrimaryRequests(Instance instance, HeldServer server) {
     private static final Duration ARCHIVE_LIMIT = Duration.ofMinutes(1);
+    private static final String READY = ".ready";
     private static final Duration SCAN_LIMIT = Duration.ofSeconds(15);
 
     /**
      * Commits a transaction, and waits until it is archived. Returns a position before that commit.
      */
     Lsn archiveWal() throws IOException, SQLException {
+        return commitAndArchive().position;
+    }
+
+    private record Archived(Lsn position, String segment) {}
+
+    private Archived commitAndArchive() throws IOException, SQLException {
         try (Connection connection = server.connect()) {
             Lsn position =
                     Lsn.parse(
@@ -36,20 +47,57 @@ record PrimaryRequests(Instance instance, HeldServer server) {
                                     connection,
                                     "SELECT pg_catalog.pg_walfile_name(pg_catalog.pg_switch_wal())")
                             .get(0);
-            Path ready =
-                    WalDirectory.path(instance.dataPath())
-                            .resolve("archive_status/" + segment + ".ready");
+            awaitArchiver(segment);
+            return new Archived(position, segment);
+        }
+    }
+
+    /** The limit applies to each file, because the archiver can have a backlog. */
+    private void awaitArchiver(String segment) throws IOException {
+        Path status = WalDirectory.path(instance.dataPath()).resolve("archive_status");
+        List<Path> backlog =
+                FileTree.entries(status).stream()
+                        .filter(
+                                file ->
+                                        FileTree.name(file).endsWith(READY)
+                                                && FileTree.name(file).compareTo(segment + READY)
+                                                        <= 0)
+                        .sorted()
+                        .toList();
+        for (Path ready : backlog) {
             long end = System.nanoTime() + ARCHIVE_LIMIT.toNanos();
             while (Files.exists(ready)) {
                 if (System.nanoTime() - end > 0 || !new Cancellation().tick()) {
                     throw new IOException(
                             "WAL file "
-                                    + segment
+                                    + FileTree.name(ready).replace(READY, "")
                                     + " was not archived within a minute; see matriarchctl explain");
                 }
             }
-            return position;
         }
+    }
+
+    /**
+     * Fails unless the primary archives a new WAL file, or is not meant to.
+     *
+     * @param absence why a restore would not find that file
+     */
+    void verifyArchiving(Function<String, Optional<String>> absence, List<String> warnings)
+            throws IOException, SQLException {
+        try (Connection connection = server.connect()) {
+            if (Sql.column(connection, "SHOW archive_mode").contains("off")) {
+                warnings.add("Could not check the WAL archive, because archive_mode is off.");
+                return;
+            }
+        }
+        String segment = commitAndArchive().segment;
+        // Some archive commands only queue the file, so this is no failure.
+        absence.apply(segment)
+                .ifPresent(
+                        reason ->
+                                warnings.add(
+                                        "Warning: archive_command has succeeded, but a restore does not find WAL file %s (%s). Check that both use the same repository."
+                                                .formatted(segment, reason)));
     }
 
     /** Describes the commits since this timeline began. */

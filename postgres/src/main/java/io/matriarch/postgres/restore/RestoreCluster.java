@@ -4,11 +4,15 @@ import io.matriarch.engine.model.Lsn;
 import io.matriarch.postgres.procedure.ProcedureCluster;
 import java.io.IOException;
 import java.util.Map;
+import java.util.Optional;
 
 /** What the steps of a restore need from the DCS and the other members. All calls block. */
 public interface RestoreCluster extends ProcedureCluster {
     /** Calls {@link MemberRestore#archiveWal} on that member. */
     Lsn archiveWal(String leader) throws IOException;
+
+    /** The role in {@code poolers.username}. */
+    Optional<String> poolerRole();
 
     /** Replaces the settings in the DCS, and waits until the HA loop has read them. */
     void replaceSettings(Map<String, Object> settings) throws IOException;

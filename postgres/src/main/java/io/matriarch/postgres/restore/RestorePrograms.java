@@ -11,9 +11,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -26,6 +31,8 @@ import org.slf4j.LoggerFactory;
  * @param signature marks the processes, which outlive a daemon that is killed
  */
 record RestorePrograms(Instance instance, String signature, Cancellation cancellation) {
+    static final String SYSTEM_ID = "Database system identifier";
+
     private static final Logger log = LoggerFactory.getLogger(RestorePrograms.class);
     private static final String VARIABLE = "MATRIARCH_RESTORE";
     private static final Duration QUERY_LIMIT = Duration.ofMinutes(2);
@@ -131,6 +138,28 @@ record RestorePrograms(Instance instance, String signature, Cancellation cancell
 
     Map<String, String> controlData(Path data) throws IOException {
         return ControlFile.parse(query(List.of(instance.tool("pg_controldata"), data.toString())));
+    }
+
+    String systemId(Path data) throws IOException {
+        return controlData(data).get(SYSTEM_ID);
+    }
+
+    Instant checkpointTime(Path data) throws IOException {
+        return LocalDateTime.parse(
+                        controlData(data).get("Time of latest checkpoint"),
+                        DateTimeFormatter.ofPattern("EEE MMM ppd HH:mm:ss uuuu", Locale.US))
+                .toInstant(ZoneOffset.UTC);
+    }
+
+    void pause(Duration time) throws IOException {
+        cancellation.pause(time);
+        requireNotCancelled();
+    }
+
+    void requireNotCancelled() throws IOException {
+        if (cancellation.cancelled()) {
+            throw new IOException("the step was cancelled");
+        }
     }
 
     void endLeftovers() throws IOException {

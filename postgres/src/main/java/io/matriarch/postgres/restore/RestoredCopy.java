@@ -2,10 +2,13 @@ package io.matriarch.postgres.restore;
 
 import io.matriarch.engine.codec.Fields;
 import io.matriarch.engine.model.Lsn;
+import io.matriarch.engine.restore.DataSet;
 import io.matriarch.engine.restore.RestoreTarget;
 import io.matriarch.postgres.procedure.FileTree;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.time.Instant;
+import java.time.OffsetDateTime;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -16,9 +19,14 @@ import java.util.Optional;
  * @param backup its label; empty if the operator's command has chosen it
  * @param target the last one that replay was started for
  * @param position where replay has paused for that target
+ * @param lastCommit the last one before that position, if it is known
  */
 record RestoredCopy(
-        Optional<String> backup, int timeline, RestoreTarget target, Optional<Lsn> position) {
+        Optional<String> backup,
+        int timeline,
+        RestoreTarget target,
+        Optional<Lsn> position,
+        Optional<Instant> lastCommit) {
     private static final String FILE = "copy.json";
 
     static Optional<RestoredCopy> read(RestoreDirectory directory) throws IOException {
@@ -30,12 +38,22 @@ record RestoredCopy(
                                 json.text("backup"),
                                 json.integer("timeline"),
                                 RestoreTarget.of(json.child("target")),
-                                json.text("position").map(Lsn::parse)));
+                                json.text("position").map(Lsn::parse),
+                                json.text("last_commit").map(Instant::parse)));
     }
 
     static RestoredCopy require(RestoreDirectory directory) throws IOException {
         return read(directory)
                 .orElseThrow(() -> new IOException("this member has no restored data"));
+    }
+
+    /** The copy, if it is this server's data and has never left its target. */
+    static Optional<RestoredCopy> unpromoted(SideServer server) throws IOException {
+        if (server.set() != DataSet.RESTORED) {
+            return Optional.empty();
+        }
+        int newest = SideTimelines.newest(server.data());
+        return Optional.of(require(server.directory())).filter(copy -> newest <= copy.timeline);
     }
 
     /** Call before the files are deleted. It needs no free space. */
@@ -50,11 +68,28 @@ record RestoredCopy(
         json.put("timeline", timeline);
         json.put("target", target.toJson());
         position.ifPresent(lsn -> json.put("position", lsn.toString()));
+        lastCommit.ifPresent(time -> json.put("last_commit", time.toString()));
         directory.write(FILE, json);
     }
 
-    RestoredCopy pausedAt(RestoreTarget reached, Lsn lsn) {
-        return new RestoredCopy(backup, timeline, reached, Optional.of(lsn));
+    RestoredCopy pausedAt(RestoreTarget reached, ReplayPosition end) {
+        return new RestoredCopy(
+                backup, timeline, reached, Optional.of(end.lsn()), end.lastCommit());
+    }
+
+    /** Empty until replay has reached the target. */
+    Optional<ReplayPosition> end() {
+        return position.map(lsn -> new ReplayPosition(lsn, lastCommit));
+    }
+
+    String describeEnd() {
+        return "The restored data follows timeline %d, and ends %s."
+                .formatted(timeline, end().orElseThrow().describe(target));
+    }
+
+    /** The time up to which the copy has all commits, if that is known. */
+    Optional<Instant> dataAsOf() {
+        return target.time().map(OffsetDateTime::toInstant).or(() -> lastCommit);
     }
 
     /**

@@ -8,6 +8,7 @@ import io.matriarch.postgres.os.ServerProcess;
 import io.matriarch.postgres.os.ShellWords;
 import io.matriarch.postgres.procedure.FileTree;
 import io.matriarch.postgres.procedure.LoginTriggers;
+import io.matriarch.postgres.procedure.PatientLogin;
 import io.matriarch.postgres.server.DataDirectory;
 import io.matriarch.postgres.server.Instance;
 import io.matriarch.postgres.server.PostmasterFile;
@@ -20,11 +21,11 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * PostgreSQL on a data set that is not in service. It listens only on a socket in a private
@@ -38,7 +39,7 @@ record SideServer(RestoreDirectory directory, RestorePrograms programs, DataSet 
     /** PostgreSQL always reads postgresql.auto.conf, which can set anything. */
     static final String SAVED_AUTO_CONF = "postgresql.auto.conf.aside";
 
-    private static final String AUTO_CONF = "postgresql.auto.conf";
+    static final String AUTO_CONF = "postgresql.auto.conf";
     private static final String SOCKET = ".s.PGSQL." + PORT;
     private static final int LONGEST_SOCKET_PATH = 106;
     private static final int LOG_TAIL_BYTES = 16 << 10;
@@ -79,9 +80,36 @@ record SideServer(RestoreDirectory directory, RestorePrograms programs, DataSet 
         return postmaster().filter(PostmasterFile::ready).isPresent();
     }
 
-    /** Stops the server if it runs, and starts it. Returns its settings. */
-    Map<String, String> start(Map<String, String> recovery) throws IOException {
+    RecoveryGate gate() {
+        return new RecoveryGate(directory);
+    }
+
+    /** It runs as a standby that has all WAL that it is to keep, and gets no more. */
+    boolean isSettled() {
+        return isRunning() && gate().isSettled() && new DataDirectory(data()).standbyConfigured();
+    }
+
+    Map<String, String> control() throws IOException {
+        return programs.controlData(data());
+    }
+
+    int major() {
+        return new DataDirectory(data()).major();
+    }
+
+    /** Restarts the server without the archive, and waits until it has replayed all of pg_wal. */
+    void replayLocalWal() throws IOException, SQLException {
         kill();
+        start(Map.of("restore_command", gate().reset("false", List.of())));
+        awaitEndOfWal();
+    }
+
+    void awaitEndOfWal() throws IOException, SQLException {
+        await("the end of WAL replay", gate()::isAtEndOfWal);
+    }
+
+    /** The server must not run. Returns its settings. */
+    Map<String, String> start(Map<String, String> recovery) throws IOException {
         if (Files.exists(data().resolve(AUTO_CONF))
                 && Files.notExists(data().resolve(SAVED_AUTO_CONF))) {
             FileTree.rename(data().resolve(AUTO_CONF), data().resolve(SAVED_AUTO_CONF));
@@ -96,7 +124,7 @@ record SideServer(RestoreDirectory directory, RestorePrograms programs, DataSet 
         Instance instance = programs.instance();
         instance.files().writeDurably(data().resolve("standby.signal"), "");
         Map<String, String> settings =
-                SideSettings.of(instance, data(), directory.work(), programs.controlData(data()));
+                SideSettings.of(instance, data(), directory.work(), control());
         settings.putAll(recovery);
         Path file =
                 Files.writeString(
@@ -120,7 +148,7 @@ record SideServer(RestoreDirectory directory, RestorePrograms programs, DataSet 
                         .redirectOutput(log().toFile())
                         .start();
         while (process.isAlive() && !isRunning()) {
-            pause(Cancellation.TICK);
+            programs.pause(Cancellation.TICK);
         }
         return settings;
     }
@@ -133,10 +161,39 @@ record SideServer(RestoreDirectory directory, RestorePrograms programs, DataSet 
         Files.deleteIfExists(data().resolve("postmaster.opts"));
     }
 
-    void pause(Duration time) throws IOException {
-        if (!programs.cancellation().pause(time)) {
-            throw new IOException("the step was cancelled");
+    interface Condition {
+        boolean holds() throws IOException, SQLException;
+    }
+
+    /** Fails if the server exits. A long wait is reported, with the WAL file that replay is at. */
+    void await(String what, Condition condition) throws IOException, SQLException {
+        ProgressReport report = new ProgressReport(directory);
+        while (!condition.holds()) {
+            if (!isRunning()) {
+                throw failure();
+            }
+            report.update(
+                    () ->
+                            "waiting for "
+                                    + what
+                                    + gate().lastRequest()
+                                            .map(", at WAL file "::concat)
+                                            .orElse(""));
+            programs.pause(Cancellation.TICK);
         }
+        directory.report("");
+    }
+
+    /** Replay ends, but the server stays in recovery for as long as the gate holds it. */
+    void requestPromotion() throws IOException, SQLException {
+        Files.writeString(data().resolve("promote"), "");
+        await("the delivery of a signal", () -> signal("USR1"));
+    }
+
+    private boolean signal(String name) {
+        return postmaster()
+                .filter(file -> programs.instance().commands().signal(name, file.pid()))
+                .isPresent();
     }
 
     /** A clean shutdown. */
@@ -149,7 +206,7 @@ record SideServer(RestoreDirectory directory, RestorePrograms programs, DataSet 
         end("QUIT");
         for (List<Long> left = orphans(); !left.isEmpty(); left = orphans()) {
             left.forEach(pid -> ServerProcess.of(pid).ifPresent(ServerProcess::kill));
-            pause(Cancellation.TICK);
+            programs.pause(Cancellation.TICK);
         }
     }
 
@@ -168,8 +225,8 @@ record SideServer(RestoreDirectory directory, RestorePrograms programs, DataSet 
         Optional<PostmasterFile> file = postmaster();
         boolean sent = false;
         while (file.isPresent() && worksHere(file.get().pid())) {
-            sent = sent || programs.instance().commands().signal(signal, file.get().pid());
-            pause(Cancellation.TICK);
+            sent = sent || signal(signal);
+            programs.pause(Cancellation.TICK);
         }
     }
 
@@ -181,18 +238,59 @@ record SideServer(RestoreDirectory directory, RestorePrograms programs, DataSet 
                 .orElse(System.getProperty("user.name"));
     }
 
+    private String database() {
+        return programs.instance().configured().database();
+    }
+
+    private Map<String, String> address(String database) {
+        return Map.of(
+                "host",
+                directory.work().toString(),
+                "port",
+                PORT,
+                "dbname",
+                database,
+                "user",
+                superuser());
+    }
+
+    /** A transaction that is open at the target never releases its locks. No trigger may fire. */
+    private List<String> sessionSettings() {
+        return Stream.concat(
+                        Stream.of("lock_timeout=10s", "session_replication_role=replica"),
+                        LoginTriggers.off(major()).stream())
+                .toList();
+    }
+
     Connection connect() throws SQLException {
-        return Sql.unhurried(
-                Map.of(
-                        "host",
-                        directory.work().toString(),
-                        "port",
-                        PORT,
-                        "dbname",
-                        programs.instance().configured().database(),
-                        "user",
-                        superuser()),
-                LoginTriggers.off(new DataDirectory(data()).major()));
+        return PatientLogin.connect(address(database()), sessionSettings());
+    }
+
+    Connection connectOnce(String database) throws SQLException {
+        return Sql.unhurried(address(database), sessionSettings());
+    }
+
+    /** False before hot standby begins, and while a locked system catalog blocks all logins. */
+    boolean acceptsLogins() throws SQLException {
+        if (!isOpen() || gate().isHolding()) {
+            return false;
+        }
+        try {
+            connect().close();
+            return true;
+        } catch (SQLException e) {
+            if (isBlocked(e)) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    /** A login that waits for a lock fails or times out, and then still takes a connection slot. */
+    static boolean isBlocked(SQLException failure) {
+        return Sql.connectionLost(failure)
+                || Sql.tooManyConnections(failure)
+                || "55P03".equals(failure.getSQLState());
     }
 
     /** In recovery, this is a restartpoint. */
@@ -233,6 +331,15 @@ record SideServer(RestoreDirectory directory, RestorePrograms programs, DataSet 
         if (text.contains("before consistent recovery point")) {
             return new IOException(
                     "the target is before the end of the backup; choose an earlier backup with --backup");
+        }
+        if (text.contains("contains errors")) {
+            return new IOException(
+                    "PostgreSQL rejects the configuration of the %s data: %s; install what is missing, or override the value in postgresql.parameters in this member's file"
+                            .formatted(
+                                    set.text(),
+                                    RestorePrograms.excerpt(
+                                            text.substring(
+                                                    0, Math.max(0, text.indexOf("FATAL: "))))));
         }
         int fatal = Math.max(0, Math.max(text.lastIndexOf("FATAL: "), text.lastIndexOf("PANIC: ")));
         return new IOException(

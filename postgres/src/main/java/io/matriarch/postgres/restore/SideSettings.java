@@ -4,32 +4,53 @@ import io.matriarch.engine.config.PostgresConfig;
 import io.matriarch.engine.config.guc.PostgresParameters;
 import io.matriarch.engine.model.PostgresFeature;
 import io.matriarch.engine.model.Role;
-import io.matriarch.postgres.conf.ConfigLine;
+import io.matriarch.engine.restore.DataSet;
+import io.matriarch.postgres.conf.ConfigFiles;
+import io.matriarch.postgres.conf.ConfigReader;
 import io.matriarch.postgres.conf.SlotMinimums;
 import io.matriarch.postgres.conf.StandbyMinimums;
+import io.matriarch.postgres.server.ControlFile;
 import io.matriarch.postgres.server.DataDirectory;
 import io.matriarch.postgres.server.DynamicCache;
 import io.matriarch.postgres.server.Instance;
-import io.matriarch.postgres.server.ServerFiles;
 import io.matriarch.postgres.sql.Sql;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * The configuration of a {@link SideServer}. It takes only what recovery needs from the cluster's
- * settings.
+ * The configuration of a {@link SideServer}. It has all of the cluster's settings that do no harm,
+ * because some of them, such as lc_monetary, change the output of pg_dump.
  */
 final class SideSettings {
-    private static final Pattern INHERITED =
+    /**
+     * With these, the server would reach clients, other servers or live files, take the memory of
+     * the member's own server, or disturb the recovery.
+     */
+    private static final Pattern HARMFUL =
             Pattern.compile(
-                    "shared_preload_libraries|dynamic_library_path|extension_control_path|password_encryption|dynamic_shared_memory_type|max_active_replication_origins|.+\\..+"
-                            + "|max_(connections|prepared_transactions|locks_per_transaction|worker_processes|wal_senders|replication_slots)");
+                    String.join(
+                            "|",
+                            "unix_socket_.*|bonjour.*|ssl.*|oauth_.*|include.*",
+                            "log_.*|logging_collector|debug_.*",
+                            "archive_.*|restore_command|recovery_.*|primary_.*|promote_trigger_file|hot_standby.*",
+                            "synchronous_.*|synchronized_standby_slots|sync_replication_slots",
+                            "\\w*_buffers|huge_page.*|min_dynamic_shared_memory|(min|max)_wal_size|wal_keep_.*",
+                            "fsync|\\w*_timeout|default_transaction_.*|temp_tablespaces"));
+
+    /** The WAL may need an extension that the cluster has removed since the backup. */
+    private static final Pattern OF_EXTENSIONS =
+            Pattern.compile("shared_preload_libraries|.+\\..+");
+
+    /** The daemon passes these on the command line. */
+    private static final Pattern LIMITS =
+            Pattern.compile(
+                    "max_(connections|prepared_transactions|locks_per_transaction|worker_processes|wal_senders|replication_slots)");
 
     /**
      * A promotion with other values would break pg_rewind, logical decoding or commit timestamps.
@@ -42,20 +63,19 @@ final class SideSettings {
     static Map<String, String> of(
             Instance instance, Path data, Path work, Map<String, String> control)
             throws IOException {
-        Map<String, String> values = new TreeMap<>();
         int major = new DataDirectory(data).major();
-        preloaded(baseFile(instance.configured(), data), values);
-        values.putAll(
-                PostgresParameters.forVersion(
-                        instance.setup().effective().apply(DynamicCache.read(data)),
-                        major,
-                        instance.setup().scope(),
-                        Role.REPLICA));
-        preloaded(data.resolve(SideServer.SAVED_AUTO_CONF), values);
-        // The operator can replace a library that is no longer installed.
-        Optional.ofNullable(instance.configured().parameters().get("shared_preload_libraries"))
-                .ifPresent(list -> values.put("shared_preload_libraries", list));
-        values.keySet().removeIf(name -> !INHERITED.matcher(name).matches());
+        Map<String, String> values =
+                ofCluster(instance, data, control.get(RestorePrograms.SYSTEM_ID));
+        values.keySet().removeIf(HARMFUL.asMatchPredicate());
+        Map<String, String> limits =
+                new TreeMap<>(
+                        PostgresParameters.forVersion(
+                                instance.setup().effective().apply(DynamicCache.read(data)),
+                                major,
+                                instance.setup().scope(),
+                                Role.REPLICA));
+        limits.keySet().removeIf(LIMITS.asMatchPredicate().negate());
+        limits.forEach(values::putIfAbsent);
         values.putAll(StandbyMinimums.larger(values, control));
         AS_IN_CONTROL_FILE.forEach(name -> values.put(name, control.get(name + " setting")));
         values.putAll(SlotMinimums.larger(values, data));
@@ -74,10 +94,17 @@ final class SideSettings {
                 PostgresFeature.WAL_KEEP_SIZE.isIn(major) ? "256MB" : "16");
         values.put("max_logical_replication_workers", "0");
         values.put("autovacuum", "off");
+        values.put("cron.launch_active_jobs", "off");
+        // A server that restarts from a later restartpoint may accept no connections.
+        values.put("checkpoint_timeout", "1d");
+        values.put("checkpoint_completion_target", "0");
         // Until a page is written, recovery can still be repeated to a slightly earlier target.
         values.put("bgwriter_lru_maxpages", "0");
         values.put("wal_retrieve_retry_interval", "500ms");
         values.put("max_standby_archive_delay", "0");
+        // The cutover sets passwords, and the statistics go into service with the data.
+        values.put("pg_stat_statements.track_utility", "off");
+        values.put("pgaudit.log", "none");
         values.put("lc_messages", "C");
         return values;
     }
@@ -89,16 +116,56 @@ final class SideSettings {
                         .anyMatch(name -> !values.get(name).equals(control.get(name + " setting")));
     }
 
-    /** With a config_dir, a backup has only a copy of the file. */
-    private static Path baseFile(PostgresConfig config, Path data) {
-        String name = config.configBaseName() + ".base.conf";
-        return config.customConf()
-                .map(Path.of(config.configDir())::resolve)
-                .orElse(data.resolve(Files.exists(data.resolve(name)) ? name : name + ".backup"));
+    /** A dump is loaded into the running cluster, so its settings count, if there is one. */
+    private static Map<String, String> ofCluster(Instance instance, Path data, String systemId)
+            throws IOException {
+        PostgresConfig config = instance.configured();
+        Map<String, String> values = storedIn(data, config);
+        // A cutover that is repeated after a crash finds the cluster's data beside the restored
+        // one.
+        Path previous = data.resolveSibling(DataSet.PREVIOUS.text());
+        if (!instance.vacant() && ControlFile.beginsWith(instance.dataPath(), systemId)) {
+            values.keySet().removeIf(OF_EXTENSIONS.asMatchPredicate().negate());
+            values.putAll(ConfigReader.read(new ConfigFiles(instance).main()));
+            values.putAll(ConfigReader.read(instance.dataPath().resolve(SideServer.AUTO_CONF)));
+        } else if (Files.exists(previous.resolve("global/pg_control"))
+                && ControlFile.beginsWith(previous, systemId)) {
+            values.keySet().removeIf(OF_EXTENSIONS.asMatchPredicate().negate());
+            values.putAll(storedIn(previous, config));
+        } else {
+            // The operator can replace a library or a locale that is no longer installed.
+            config.parameters()
+                    .forEach(
+                            (parameter, value) -> {
+                                if (!LIMITS.matcher(parameter).matches()) {
+                                    values.replace(parameter.toLowerCase(Locale.ROOT), value);
+                                }
+                            });
+        }
+        return values;
     }
 
-    private static void preloaded(Path file, Map<String, String> values) throws IOException {
-        ConfigLine.read(ServerFiles.read(file).orElse(""), "shared_preload_libraries")
-                .ifPresent(list -> values.put("shared_preload_libraries", list));
+    private static Map<String, String> storedIn(Path data, PostgresConfig config)
+            throws IOException {
+        String name = config.configBaseName();
+        Path base =
+                config.customConf()
+                        .map(Path.of(config.configDir())::resolve)
+                        .orElse(inBackup(data, name + ".base.conf"));
+        Map<String, String> values = new TreeMap<>();
+        for (Path file :
+                List.of(
+                        base,
+                        inBackup(data, name + ".conf"),
+                        data.resolve(SideServer.AUTO_CONF),
+                        data.resolve(SideServer.SAVED_AUTO_CONF))) {
+            values.putAll(ConfigReader.read(file));
+        }
+        return values;
+    }
+
+    /** With a config_dir, a backup has only a copy of each file. */
+    private static Path inBackup(Path data, String name) {
+        return data.resolve(Files.exists(data.resolve(name)) ? name : name + ".backup");
     }
 }

@@ -60,6 +60,22 @@ final class SideTimelines {
         }
     }
 
+    /** Adds the mark to the history file of a promotion, before that file is archived. */
+    static void mark(Instance instance, Path data, CutoverMark mark) throws IOException {
+        Path file = HistoryFile.of(data, newest(data));
+        instance.files()
+                .writeDurably(file, HistoryFile.text(file).stripTrailing() + mark.text() + "\n");
+    }
+
+    /** Deletes the files that the {@link RecoveryGate} has made in place of those segments. */
+    static void deleteAbandonedSegments(SideServer server, int timeline) throws IOException {
+        for (String name : abandonedSegments(server, timeline)) {
+            Path segment = WalDirectory.path(server.data()).resolve(name);
+            Files.deleteIfExists(segment);
+            Files.deleteIfExists(WalDirectory.status(segment, "done"));
+        }
+    }
+
     /** Leaves out each timeline that ends before it begins. Its ancestor ends there instead. */
     static String withoutUnreachedTimelines(String history) {
         List<HistoryLine> lines = HistoryFile.parse(history);
@@ -96,9 +112,7 @@ final class SideTimelines {
      * this one past the switchpoint.
      */
     static List<String> abandonedSegments(SideServer server, int timeline) throws IOException {
-        long size =
-                Long.parseLong(
-                        server.programs().controlData(server.data()).get("Bytes per WAL segment"));
+        long size = Long.parseLong(server.control().get("Bytes per WAL segment"));
         return HistoryFile.read(server.data(), timeline, "").stream()
                 .map(
                         line ->

@@ -2,12 +2,11 @@ package io.matriarch.postgres.restore;
 
 import io.matriarch.engine.codec.IsoTime;
 import io.matriarch.engine.model.Lsn;
+import io.matriarch.engine.model.PostgresFeature;
 import io.matriarch.engine.restore.RestoreTarget;
 import io.matriarch.postgres.server.WalDirectory;
-import io.matriarch.postgres.sql.Sql;
+import io.matriarch.postgres.sql.SqlErrors;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -40,13 +39,10 @@ record WalReplay(
         WHERE pg_catalog.pg_is_in_recovery()
         """;
 
-    /**
-     * @param lastCommit empty if none was replayed since the server's start
-     */
-    record Status(Lsn position, boolean paused, Optional<Instant> lastCommit) {}
+    private record Status(ReplayPosition position, boolean paused) {}
 
-    /** Empty until the server accepts connections. */
-    Optional<Status> status() throws IOException, SQLException {
+    /** Empty while the server accepts no connections. */
+    private Optional<Status> status() throws IOException {
         if (!server.isOpen()) {
             return Optional.empty();
         }
@@ -57,88 +53,110 @@ record WalReplay(
                 throw new IOException(
                         "the restored server has left recovery; give the target again");
             }
+            Optional<Instant> lastCommit =
+                    Optional.ofNullable(row.getObject(3, OffsetDateTime.class))
+                            .map(OffsetDateTime::toInstant);
             return Optional.of(
                     new Status(
-                            Lsn.parse(row.getString(1)),
-                            row.getBoolean(2),
-                            Optional.ofNullable(row.getObject(3, OffsetDateTime.class))
-                                    .map(OffsetDateTime::toInstant)));
+                            new ReplayPosition(Lsn.parse(row.getString(1)), lastCommit),
+                            row.getBoolean(2)));
         } catch (SQLException e) {
             // Replay can end a session (40001), or the whole server.
-            if (Sql.connectionLost(e) || Sql.notYetOpen(e) || "40001".equals(e.getSQLState())) {
+            if (SideServer.isBlocked(e) || "40001".equals(e.getSQLState())) {
                 return Optional.empty();
             }
-            throw e;
+            throw new IOException(
+                    "could not query the restored server: %s; check that the backup has the configured superuser and database, and that this host has its locale"
+                            .formatted(SqlErrors.text(e)),
+                    e);
         }
     }
 
-    /** Brings the server to a position that it has reached before, unless it is there. */
-    Status holdAt(RestoreTarget target, Lsn position) throws IOException, SQLException {
-        Optional<Status> status = status().filter(it -> it.position.equals(position));
-        return status.isPresent() ? status.get() : run(target.before(position));
-    }
-
     /** Always restarts the server, because resuming a paused recovery would promote it. */
-    Status run(RestoreTarget target) throws IOException, SQLException {
+    ReplayPosition run(RestoreTarget target) throws IOException, SQLException {
         ProgressReport report = new ProgressReport(server.directory());
         Map<String, String> settings = start(target);
         while (true) {
             disks.check();
-            WalRequests requests = WalRequests.parse(SideServer.tail(requestFile()));
+            WalRequests requests = server.gate().requests();
+            boolean stopping = server.isOpen() && server.logTail().contains("recovery stopping");
             Optional<Status> status = status();
-            boolean paused = status.filter(Status::paused).isPresent();
+            boolean paused = status.map(Status::paused).orElse(stopping);
+            boolean held = server.gate().isHolding();
             boolean exited = !server.isRunning();
-            if ((paused || exited)
-                    && SideSettings.areOutdated(
-                            settings, server.programs().controlData(server.data()))) {
+            if ((paused || held || exited || requests.isStuck())
+                    && SideSettings.areOutdated(settings, server.control())) {
                 settings = start(target);
                 continue;
             }
             if (exited) {
                 throw server.failure();
             }
+            if (held) {
+                return new PositionFromFiles(server, timeline).atTarget();
+            }
             if (paused) {
                 return requireAtTarget();
             }
-            if (requests.isStuck()
-                    && target.exclusive()
-                    && status.isPresent()
-                    && target.lsn().equals(status.map(Status::position))) {
-                return detach(status.get());
-            }
-            if (requests.isStuck() && isEndOfArchive(requests, status.isPresent())) {
-                return atEnd(target, status.orElseThrow());
+            Optional<ReplayPosition> end =
+                    requests.isStuck() ? outOfWal(target, requests) : Optional.empty();
+            if (end.isPresent()) {
+                return end.get();
             }
             report.update(
                     () ->
-                            status.map(it -> describe(target, it))
-                                    .orElse(
-                                            requests.found()
-                                                    .map("at WAL file "::concat)
-                                                    .orElse("")));
-            server.pause(POLL);
+                            status.map(it -> it.position.describe(target))
+                                    .or(() -> requests.found().map("at WAL file "::concat))
+                                    .orElse("waiting for the first WAL file from restore_command"));
+            server.programs().pause(POLL);
         }
     }
 
     /** The position is read again, because it may have been read just before the pause. */
-    private Status requireAtTarget() throws IOException, SQLException {
+    private ReplayPosition requireAtTarget() throws IOException, SQLException {
         Optional<Status> status = status();
-        if (status.isEmpty() || !server.logTail().contains("recovery stopping")) {
+        if (!server.logTail().contains("recovery stopping")) {
             throw new IOException("replay was paused before the target");
         }
-        return status.get();
+        if (status.isPresent()) {
+            return status.get().position;
+        }
+        if (!PostgresFeature.PROMOTION_RESUMES_REPLAY.isIn(server.major())) {
+            throw new IOException(
+                    "the restored server does not respond at the target, as happens while a system catalog is locked; choose an earlier or a later target");
+        }
+        // A locked system catalog blocks the login. The server logs its position when replay ends.
+        server.requestPromotion();
+        server.await("the end of WAL replay", server.gate()::isHolding);
+        return new PositionFromFiles(server, timeline).atTarget();
     }
 
-    static String describe(RestoreTarget target, Status status) {
-        return "at LSN "
-                + status.position
-                + status.lastCommit
-                        .map(time -> ", after a commit at " + target.show(time))
-                        .orElse("");
+    /** Empty if the backup is not consistent. */
+    private Optional<ReplayPosition> endOfWal() throws IOException {
+        Optional<ReplayPosition> queried = status().map(Status::position);
+        return queried.isPresent() ? queried : new PositionFromFiles(server, timeline).atEndOfWal();
     }
 
-    private Path requestFile() {
-        return server.directory().file("wal-requests");
+    /** Returns where the server stays, or nothing if replay can go on. */
+    private Optional<ReplayPosition> outOfWal(RestoreTarget target, WalRequests requests)
+            throws IOException, SQLException {
+        Optional<ReplayPosition> end = endOfWal();
+        if (target.exclusive()
+                && end.isPresent()
+                && target.lsn().equals(end.map(ReplayPosition::lsn))) {
+            // A target at the very end would never be reached, and would make a promotion fail.
+            server.replayLocalWal();
+            return end;
+        }
+        if (!isEndOfArchive(requests, end.isPresent())) {
+            return Optional.empty();
+        }
+        if (target.kind() != RestoreTarget.Kind.END) {
+            throw notReached(target, end.orElseThrow());
+        }
+        server.gate().detach();
+        server.awaitEndOfWal();
+        return endOfWal();
     }
 
     private Map<String, String> start(RestoreTarget target) throws IOException {
@@ -146,10 +164,11 @@ record WalReplay(
         Map<String, String> recovery = new HashMap<>();
         recovery.put(
                 "restore_command",
-                WalRequests.recording(
-                        archive.command(),
-                        SideTimelines.abandonedSegments(server, timeline),
-                        Files.writeString(requestFile(), "")));
+                server.gate()
+                        .reset(
+                                archive.command(),
+                                SideTimelines.abandonedSegments(server, timeline)));
+        server.gate().holdPromotion(timeline);
         recovery.put("recovery_target_timeline", Integer.toString(timeline));
         recovery.put("recovery_target_action", "pause");
         recovery.put("recovery_target_inclusive", target.exclusive() ? "off" : "on");
@@ -165,7 +184,6 @@ record WalReplay(
      * False if the missing segment has arrived. Fails for a gap, and if the archive cannot be read.
      */
     private boolean isEndOfArchive(WalRequests requests, boolean consistent) throws IOException {
-
         String needed = requests.missing().or(requests::found).orElseThrow();
         Optional<String> absence = archive.absence(server.data(), needed);
         if (requests.missing().isPresent() && absence.isEmpty()) {
@@ -205,38 +223,24 @@ record WalReplay(
                 || archive.absence(server.data(), requests.found().get()).isPresent()) {
             throw new IOException("could not read the WAL archive: " + problem);
         }
-        warnings.add("replay has ended because " + problem);
+        warnings.add(
+                absence.isPresent()
+                        ? "The archive ends with WAL file " + requests.found().get() + "."
+                        : "The archive ends within WAL file "
+                                + needed
+                                + ", which is incomplete or damaged.");
         return true;
     }
 
-    private Status atEnd(RestoreTarget target, Status end) throws IOException, SQLException {
-        if (target.kind() != RestoreTarget.Kind.END) {
-            String remedy =
-                    switch (target.kind()) {
-                        case NAME, XID ->
-                                "check the target, and if it is older than the backup, choose an earlier one with --backup";
-                        default -> "choose an earlier target, or --to-end";
-                    };
-            throw new IOException(
-                    "the archive ends %s, and replay has not reached %s; %s"
-                            .formatted(describe(target, end), target.describe(), remedy));
-        }
-        return detach(status().orElse(end));
-    }
-
-    /**
-     * Restarts the server without the archive, so that it stays at the end of its WAL. A target
-     * there would never be reached, and would make a promotion fail.
-     */
-    private Status detach(Status last) throws IOException, SQLException {
-        server.checkpoint();
-        server.start(Map.of("recovery_target_timeline", Integer.toString(timeline)));
-        while (status().filter(it -> !last.position.after(it.position)).isEmpty()) {
-            if (!server.isRunning()) {
-                throw server.failure();
-            }
-            server.pause(POLL);
-        }
-        return last;
+    private static IOException notReached(RestoreTarget target, ReplayPosition end) {
+        String remedy =
+                switch (target.kind()) {
+                    case NAME, XID ->
+                            "check the target, and if it is older than the backup, choose an earlier one with --backup";
+                    default -> "choose an earlier target, or --to-end";
+                };
+        return new IOException(
+                "the archive ends %s, and replay has not reached %s; %s"
+                        .formatted(end.describe(target), target.describe(), remedy));
     }
 }

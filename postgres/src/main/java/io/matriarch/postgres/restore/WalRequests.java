@@ -1,10 +1,6 @@
 package io.matriarch.postgres.restore;
 
-import io.matriarch.postgres.conf.RestoreCommand;
-import io.matriarch.postgres.os.ShellWords;
-import java.nio.file.Path;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -23,23 +19,7 @@ record WalRequests(Optional<String> found, Optional<String> missing, boolean rep
     private static final int ATTEMPTS = 3;
     private static final Pattern LINE = Pattern.compile("(?m)^(\\p{XDigit}{24}) (\\d+)$");
 
-    /**
-     * Wraps a restore_command, so that it appends each segment's name and exit code to the file.
-     */
-    static String recording(String command, List<String> refused, Path file) {
-        String filter =
-                refused.isEmpty()
-                        ? ""
-                        : "case %f in " + String.join("|", refused) + ") exit 1;; esac; ";
-        return RestoreCommand.withoutHistoryFiles(
-                filter
-                        + "sh -c "
-                        + ShellWords.quote(command)
-                        + "; code=$?; echo %f $code >>"
-                        + BackupTool.commandLine(List.of(file.toString()))
-                        + "; exit $code");
-    }
-
+    /** Each line has the name of a segment and the exit code of restore_command. */
     static WalRequests parse(String text) {
         Optional<String> found = Optional.empty();
         Map<String, Integer> failures = new TreeMap<>(Comparator.reverseOrder());

@@ -6,6 +6,7 @@ import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.port.ActionResult;
 import io.matriarch.postgres.lifecycle.ShutdownCheckpoint;
+import io.matriarch.postgres.server.BackupLabel;
 import io.matriarch.postgres.server.ControlFile;
 import io.matriarch.postgres.server.HalfRewound;
 import io.matriarch.postgres.server.HistoryFile;
@@ -35,6 +36,9 @@ public final class Divergence {
 
     private static final Set<ControlFile.State> CLEAN =
             Set.of(ControlFile.State.SHUT_DOWN, ControlFile.State.SHUT_DOWN_IN_RECOVERY);
+
+    /** pgBackRest 2.51 and later write this to the pg_control of a restored backup. */
+    private static final Lsn INVALID_CHECKPOINT = new Lsn(0xDEAD);
 
     private final Instance instance;
     private final ShutdownCheckpoint checkpoint;
@@ -272,6 +276,22 @@ public final class Divergence {
 
     /** By pg_control; for a crashed primary or a base backup, the last checkpoint. */
     Optional<Position> stopped() {
+        return inControlFile()
+                .map(it -> it.lsn().equals(INVALID_CHECKPOINT) ? inBackupLabel(it) : it);
+    }
+
+    private Position inBackupLabel(Position fallback) {
+        try {
+            return BackupLabel.read(instance.dataPath())
+                    .map(label -> new Position(label.timeline(), label.start(), true))
+                    .orElse(fallback);
+        } catch (IOException e) {
+            log.warn("could not read backup_label: {}", ErrorText.of(e));
+            return fallback;
+        }
+    }
+
+    private Optional<Position> inControlFile() {
         Map<String, String> control = instance.control();
         Optional<Position> known = position(control);
         return known.isPresent() || instance.postmaster().isPresent()

@@ -139,6 +139,11 @@ public final class WalReader implements Closeable {
         return Optional.empty();
     }
 
+    /** The end of the record that a visitor has got last, until the scan goes on. */
+    public Lsn position() {
+        return new Lsn(position);
+    }
+
     private WalRecord lastRecord() {
         return new WalRecord(
                 Short.toUnsignedInt(page.getShort(0)),

@@ -2,6 +2,7 @@ package io.matriarch.postgres.upgrade;
 
 import io.matriarch.postgres.os.Commands;
 import io.matriarch.postgres.procedure.LoginTriggers;
+import io.matriarch.postgres.procedure.PatientLogin;
 import io.matriarch.postgres.server.Instance;
 import io.matriarch.postgres.sql.Addresses;
 import io.matriarch.postgres.sql.ConnInfo;
@@ -26,7 +27,8 @@ record LiveServer(Instance instance) {
     }
 
     Connection connect(String database) throws SQLException {
-        return Sql.unhurried(address(database), LoginTriggers.off(instance.directory().major()));
+        return PatientLogin.connect(
+                address(database), LoginTriggers.off(instance.directory().major()));
     }
 
     /** The databases that accept connections. */
@@ -45,7 +47,7 @@ record LiveServer(Instance instance) {
         return ConnInfo.write(keys, clientMajor);
     }
 
-    /** For a client program. Its commits wait for no standby. */
+    /** For a client program. Its commits wait for no standby, and its lock waits have a limit. */
     Map<String, String> environment() {
         return Map.of(
                 "PGPASSWORD",
@@ -56,7 +58,7 @@ record LiveServer(Instance instance) {
 
     static String clientOptions(int major) {
         return SessionSettings.forVersion(major)
-                + " -c synchronous_commit=off"
+                + " -c synchronous_commit=off -c lock_timeout=5min"
                 + LoginTriggers.off(major).stream()
                         .map(" -c "::concat)
                         .collect(Collectors.joining());

@@ -1,8 +1,8 @@
 package io.matriarch.postgres.upgrade;
 
 import io.matriarch.postgres.procedure.LoginTriggers;
+import io.matriarch.postgres.procedure.PatientLogin;
 import io.matriarch.postgres.server.ServerFiles;
-import io.matriarch.postgres.sql.Sql;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -124,7 +124,7 @@ record PrivateServer(
 
     Connection connect(String database, String user) throws SQLException {
         // Only a superuser may override ALTER DATABASE here.
-        return Sql.unhurried(
+        return PatientLogin.connect(
                 address(database, user),
                 user.equals(superuser) ? LoginTriggers.off(major) : List.of());
     }

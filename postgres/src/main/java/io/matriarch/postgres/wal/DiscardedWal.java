@@ -184,6 +184,15 @@ public final class DiscardedWal {
         return open;
     }
 
+    /** Ends the warning about the commits that were discarded on purpose since this time. */
+    public void markReviewedSince(Instant time) throws IOException {
+        for (DiscardedCommits commits : records()) {
+            if (!commits.at().isBefore(time)) {
+                Files.writeString(Path.of(commits.directory(), DiscardedCommits.REVIEWED), "");
+            }
+        }
+    }
+
     private List<DiscardedCommits> records() throws IOException {
         Map<Path, DiscardedCommits> records = new HashMap<>(unsaved);
         for (Path directory : directories()) {

@@ -91,6 +91,7 @@ class RecoveryRulesTest {
                         Optional.empty(),
                         1,
                         RestoreTarget.of(RestoreTarget.Kind.TIME, "2026-01-31T10:00:00+00:00"),
+                        Optional.empty(),
                         Optional.empty());
         assertThat(copy.precedes(RestoreTarget.of(kind, value), Lsn.parse("0/50")))
                 .isEqualTo(continues);

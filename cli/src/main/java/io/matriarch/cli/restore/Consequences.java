@@ -1,0 +1,99 @@
+package io.matriarch.cli.restore;
+
+import io.matriarch.cli.client.ClusterPicture;
+import io.matriarch.cli.maintenance.Plan;
+import io.matriarch.cli.maintenance.ProcedureApi;
+import io.matriarch.cli.maintenance.StepFailure;
+import io.matriarch.engine.codec.Fields;
+import io.matriarch.engine.model.Member;
+import io.matriarch.engine.model.SyncSites;
+import io.matriarch.engine.restore.RestoreOrder;
+import java.util.Map;
+
+/** What the operator must know before confirming an order. */
+record Consequences(
+        RestoreOrder order, ClusterPicture picture, RestoreOptions options, ProcedureApi api) {
+    void addTo(Plan plan) {
+        if (order.goal() == RestoreOrder.Goal.CANCEL && options.skipped().contains(order.host())) {
+            plan.note(
+                    "Commits that only "
+                            + order.host()
+                            + " has WILL BE LOST. If no leader is elected, run matriarchctl failover with the former primary as the candidate.");
+        } else if (order.goal() == RestoreOrder.Goal.ABANDON) {
+            plan.note(
+                    "Any member may then be elected, also one with the data that was given up. No file in DATA_DIR.restore is deleted but the state of the restore.");
+        } else if (order.goal() == RestoreOrder.Goal.REMOVE && order.cutover().hasSwitched()) {
+            plan.note("After this, only a new restore can bring the other data back.");
+        } else if (order.goal().isCutover()) {
+            addLosses(plan);
+            addEffects(plan);
+            addLeader(plan);
+        }
+    }
+
+    private void addLosses(Plan plan) {
+        if (picture.view().systemId().isEmpty()) {
+            plan.note(
+                    "The DCS has no cluster, so the dynamic configuration is taken from the backup.");
+            return;
+        }
+        plan.note(
+                order.cutover().hasSwitched()
+                        ? "All commits since the last cutover WILL BE LOST" + commits() + "."
+                        : "All commits after %s WILL BE LOST. %s keeps its present data for --rollback."
+                                .formatted(order.target().describe(), order.host()));
+        if (order.goal() == RestoreOrder.Goal.PROMOTE && !order.cutover().hadPrimary()) {
+            plan.note(
+                    "There is no primary, so the data that "
+                            + order.host()
+                            + " keeps may lack the latest commits.");
+        }
+        plan.note(
+                "Logical replication consumers and standby clusters will be ahead of this cluster. Stop them now, and set them up again afterwards.");
+    }
+
+    private String commits() {
+        int timeline = order.cutover().timeline();
+        try {
+            return picture.view()
+                    .leader()
+                    .filter(any -> timeline > 0)
+                    .map(leader -> ask(leader, "commits", Map.of("timeline", timeline)))
+                    .map(response -> ": so far " + response.required("summary"))
+                    .orElse("");
+        } catch (StepFailure e) {
+            return " (could not count them on " + e.getMessage() + ")";
+        }
+    }
+
+    /**
+     * Only data that is already restored can be asked. The daemons repeat the check in any case.
+     */
+    private void addEffects(Plan plan) {
+        plan.note(
+                "Subscriptions will be disabled. Unlogged tables will be empty, and --rollback does not bring their rows back.");
+        if (order.goal() == RestoreOrder.Goal.PROMOTE && options.target().isEmpty()) {
+            try {
+                ask(order.host(), "effects", Map.of()).texts("notes").forEach(plan::note);
+            } catch (StepFailure e) {
+                plan.note("Could not check the restored data on " + e.getMessage() + ".");
+            }
+        }
+    }
+
+    private void addLeader(Plan plan) {
+        Map<String, Member> members = picture.view().members();
+        Member host = members.get(order.host());
+        if (host.tags().nofailover()) {
+            plan.note(
+                    host.name()
+                            + " will be the leader, although it has the tag nofailover. Run matriarchctl switchover afterwards.");
+        }
+        SyncSites.missingStandby(picture.settings().synchronous(), host, members.values())
+                .ifPresent(warning -> plan.note(warning + "."));
+    }
+
+    private Fields ask(String member, String step, Map<String, Object> arguments) {
+        return new Fields(api.post(member, step, arguments, Restore.CHECK_LIMIT));
+    }
+}
