@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,6 +16,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Assumptions;
 import org.opentest4j.TestAbortedException;
 
 /**
@@ -101,6 +103,34 @@ final class BareMachines implements AutoCloseable {
         machines.put("", init(words));
     }
 
+    /**
+     * Creates the common root file system, with this checkout's packages in /root.
+     *
+     * @param commands run with the host's network, from which Debian's packages come
+     */
+    static void createRoot(Path root, String commands) throws Exception {
+        Assumptions.assumeTrue("root".equals(System.getProperty("user.name")), "needs root");
+        Said made = run(List.of("../dev/debian-root", root.toString()));
+        Release.succeeded(made);
+        Release.shell(
+                "cp -rT \"$1\" \"$2\"",
+                Release.ofThisCheckout(root.resolve("tmp")).directory(),
+                root.resolve("root"));
+        Files.copy(
+                Path.of("/etc/resolv.conf").toRealPath(),
+                root.resolve("etc/resolv.conf"),
+                StandardCopyOption.REPLACE_EXISTING);
+        String typed =
+                "mount -t proc proc /proc; cd /root; apt-get update -q;"
+                        + " apt-get install -y --no-install-recommends systemd-sysv dbus; "
+                        + commands;
+        List<String> words =
+                new ArrayList<>(List.of("unshare", "--mount", "--pid", "--fork", "--"));
+        words.addAll(List.of("chroot", root.toString()));
+        words.addAll(typed(typed));
+        Release.succeeded(run(words));
+    }
+
     /** The first process of a new namespace, when it is ready. */
     private long init(List<String> words) throws IOException {
         Process process =
@@ -126,6 +156,14 @@ final class BareMachines implements AutoCloseable {
         }
     }
 
+    /** Ends all processes of the machine, and deletes its disk. It can then be added again. */
+    void lose(String name) throws Exception {
+        ProcessHandle init = ProcessHandle.of(machines.remove(name)).orElseThrow();
+        init.destroyForcibly();
+        init.onExit().join();
+        Release.shell("rm -rf \"$1\"", folder.resolve(name));
+    }
+
     /** Whether a real systemd runs on all of them. */
     boolean areBooted() {
         return booted;
@@ -145,7 +183,10 @@ final class BareMachines implements AutoCloseable {
                 Stream.of("", "systemd", "unified")
                         .map(Path.of("/sys/fs/cgroup")::resolve)
                         .filter(tree -> Files.exists(tree.resolve("cgroup.procs")))
-                        .map(tree -> tree.resolve(folder.getFileName() + "-" + name).toString())
+                        .map(
+                                tree ->
+                                        tree.resolve(folder.getFileName() + "-" + inits.size())
+                                                .toString())
                         .toList();
         groups.addAll(own);
         Path log = folder.resolve(name + ".log");

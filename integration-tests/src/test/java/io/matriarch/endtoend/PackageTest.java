@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import io.matriarch.endtoend.BareMachines.Said;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -122,29 +121,9 @@ class PackageTest {
         return said.text();
     }
 
-    /** With this machine's network, because the packages of PostgreSQL come from there. */
     @BeforeAll
     static void installPostgres() throws Exception {
-        Assumptions.assumeTrue("root".equals(System.getProperty("user.name")), "needs root");
-        Said made = BareMachines.run(List.of("../dev/debian-root", root.toString()));
-        good(made);
-        Release.shell(
-                "cp -rT \"$1\" \"$2\"",
-                Release.ofThisCheckout(root.resolve("tmp")).directory(),
-                root.resolve("root"));
-        Files.copy(
-                Path.of("/etc/resolv.conf").toRealPath(),
-                root.resolve("etc/resolv.conf"),
-                StandardCopyOption.REPLACE_EXISTING);
-        String typed =
-                "mount -t proc proc /proc; cd /root; apt-get update -q;"
-                        + " apt-get install -y --no-install-recommends systemd-sysv dbus; "
-                        + commands(START, 0);
-        List<String> words =
-                new ArrayList<>(List.of("unshare", "--mount", "--pid", "--fork", "--"));
-        words.addAll(List.of("chroot", root.toString()));
-        words.addAll(BareMachines.typed(typed));
-        good(BareMachines.run(words));
+        BareMachines.createRoot(root, commands(START, 0));
         try (Stream<Path> data = Files.list(root.resolve("var/lib/postgresql"))) {
             assertThat(data).as("nothing was made that would have to be taken over").isEmpty();
         }

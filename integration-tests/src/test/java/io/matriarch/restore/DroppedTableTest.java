@@ -3,7 +3,6 @@ package io.matriarch.restore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.election.Node;
-import io.matriarch.lab.LabPlan;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -16,7 +15,7 @@ class DroppedTableTest {
 
     @Test
     void bringsADroppedTableBack() throws Exception {
-        Node leader = lab.start(RestoreLab.Tool.COMMAND, LabPlan.Store.ETCD3, 15, 1);
+        Node leader = lab.start(LabBackupTool.COMMAND, 15, 1);
         Set<Long> commits = lab.members.commits();
         String time = RestoreLab.now(leader);
         leader.execute("drop table orders");

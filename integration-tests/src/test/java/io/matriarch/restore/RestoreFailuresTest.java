@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.election.Node;
 import io.matriarch.election.TestCluster;
-import io.matriarch.lab.LabPlan;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -27,7 +26,7 @@ class RestoreFailuresTest {
 
     @Test
     void leavesTheClusterUntouched() throws Exception {
-        Node leader = lab.start(RestoreLab.Tool.COMMAND, LabPlan.Store.ETCD3, 18, 1);
+        Node leader = lab.start(LabBackupTool.COMMAND, 18, 1);
         long postmaster = leader.postmaster();
         assertThat(lab.restore("--to-time", "2 days ago").fail())
                 .contains("taken after the target");
@@ -77,7 +76,7 @@ class RestoreFailuresTest {
 
     @Test
     void passesRaisedLimitsAndOffersATargetBeforeALock() throws Exception {
-        Node leader = lab.start(RestoreLab.Tool.COMMAND, LabPlan.Store.ETCD3, 13, 1);
+        Node leader = lab.start(LabBackupTool.COMMAND, 13, 1);
         lab.members.configure(Map.of("parameters", Map.of("max_connections", 120)));
         lab.members.ctl("restart", "demo", "--force").succeed();
         leader.execute("alter role rewind_user password 'older'");
@@ -106,7 +105,7 @@ class RestoreFailuresTest {
 
     @Test
     void bringsADroppedDatabaseBack() throws Exception {
-        Node leader = lab.start(RestoreLab.Tool.COMMAND, LabPlan.Store.ETCD3, 18, 1);
+        Node leader = lab.start(LabBackupTool.COMMAND, 18, 1);
         lab.on(leader, "createdb idle; createdb busy");
         lab.backUp(leader);
         String connect = "psql -h /var/lib/postgresql/demo.restore/run -p 5432 -Atc 'select 1' ";
@@ -146,7 +145,7 @@ class RestoreFailuresTest {
 
     @Test
     void showsTheProgressOfAStepOnlyForThatStep() throws Exception {
-        lab.start(RestoreLab.Tool.COMMAND, LabPlan.Store.ETCD3, 15, 1);
+        lab.start(LabBackupTool.COMMAND, 15, 1);
         lab.members.script(
                 "restore-backup", Files.readString(lab.file("restore-backup")) + "sleep 14");
         lab.members.configure(
@@ -160,7 +159,7 @@ class RestoreFailuresTest {
 
     @Test
     void forksBeforeATimelineSwitchAndNamesTheOtherBranchesInARebuild() throws Exception {
-        Node node = lab.start(RestoreLab.Tool.COMMAND, LabPlan.Store.ETCD3, 15, 1);
+        Node node = lab.start(LabBackupTool.COMMAND, 15, 1);
         String time = RestoreLab.now(node);
         lab.archive(node);
         lab.archive(node);
@@ -176,10 +175,8 @@ class RestoreFailuresTest {
         lab.archive(node);
         assertThat(lab.members.shell("grep . backup/wal/00000004.history | cut -f1"))
                 .isEqualTo("1\n");
-        node.kill();
-        lab.members.shell(
-                "rm -r node1 node1-wal node1-space/*; answer='demo\\nYes I am aware\\nnode1' matriarchctl remove demo");
-        startWithoutBootstrap(node);
+        lab.loseAllNodes();
+        lab.startEmptyMembers();
 
         assertThat(lab.restore("--to-end").succeed())
                 .contains("has followed timeline 4", "does not contain: 1, 2, 3.");
@@ -189,7 +186,7 @@ class RestoreFailuresTest {
 
     @Test
     void keepsThePrimaryRunningIfReplayIsPausedOnTheRestoringMember() throws Exception {
-        Node leader = lab.start(RestoreLab.Tool.COMMAND, LabPlan.Store.ETCD3, 12, 2);
+        Node leader = lab.start(LabBackupTool.COMMAND, 12, 2);
         Node host = cluster.node("node2");
         // Early releases of PostgreSQL 12 cannot restore beside a tablespace.
         leader.execute("drop table orders, spaced");
@@ -211,7 +208,7 @@ class RestoreFailuresTest {
 
     @Test
     void rebuildsWithSeparateDirectoriesForWalAndConfiguration() throws Exception {
-        Node node = lab.start(RestoreLab.Tool.COMMAND, LabPlan.Store.ETCD3, 15, 1);
+        Node node = lab.start(LabBackupTool.COMMAND, 15, 1);
         node.stop();
         lab.members.shell(
                 "mkdir conf; mv node1/pg_*.conf node1/postgresql.conf node1/postgresql.base.conf conf; echo \"shared_preload_libraries = 'auto_explain'\" >>conf/postgresql.base.conf");
@@ -222,7 +219,8 @@ class RestoreFailuresTest {
         node.kill();
         lab.members.shell(
                 "rm -r conf node1 node1-space/*; answer='demo\\nYes I am aware\\nnode1' matriarchctl remove demo");
-        startWithoutBootstrap(node);
+        node.editConfiguration("\nbootstrap:", "\nunused:");
+        lab.startEmptyMembers();
 
         lab.restore("--to-end").succeed();
         assertThat(lab.queryRestored("show shared_preload_libraries")).isEqualTo("auto_explain");
@@ -233,19 +231,9 @@ class RestoreFailuresTest {
         assertThat(lab.members.shell("ls node1-wal.saved-*")).containsPattern("\\p{XDigit}{24}");
     }
 
-    private void startWithoutBootstrap(Node node) throws Exception {
-        node.editConfiguration("\nbootstrap:", "\nunused:");
-        node.start();
-        cluster.await(
-                "the member",
-                () ->
-                        node.status("/cluster") == 200
-                                && node.request("GET", "/cluster", "").body().contains("api_url"));
-    }
-
     @Test
     void survivesAKillInEachStep() throws Exception {
-        Node leader = lab.start(RestoreLab.Tool.COMMAND, LabPlan.Store.ETCD3, 17, 2);
+        Node leader = lab.start(LabBackupTool.COMMAND, 17, 2);
         Node host = cluster.node("node2");
         String time = RestoreLab.now(leader);
         leader.execute("drop table orders");
@@ -282,7 +270,7 @@ class RestoreFailuresTest {
     void givesBackASmallDiskAndReplacesAnEmptyCluster() throws Exception {
         Assumptions.assumeTrue(
                 System.getProperty("user.name").equals("root"), "mounting needs root");
-        Node node = lab.start(RestoreLab.Tool.COMMAND, LabPlan.Store.ETCD3, 14, 1);
+        Node node = lab.start(LabBackupTool.COMMAND, 14, 1);
         String disk = Files.createDirectory(lab.file("node1.restore")).toString();
         assertThat(
                         new ProcessBuilder("mount", "-t", "tmpfs", "-o", "size=20M", "tmpfs", disk)

@@ -4,64 +4,57 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.election.Node;
 import io.matriarch.election.TestCluster;
-import io.matriarch.engine.codec.Json;
 import io.matriarch.lab.LabPlan;
 import io.matriarch.upgrade.UpgradeLab;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/**
- * A cluster with tablespaces and separate WAL directories, and backups that are set up as the
- * manual says.
- */
+/** A cluster with tablespaces, separate WAL directories and backups. */
 final class RestoreLab implements AfterEachCallback {
-    static final String SAMPLE_TIME = "2026-01-31 10:00:00+01";
     private static final Pattern BLOCK = Pattern.compile("(?s)```\\w+\n(.*?)```");
-
-    enum Tool {
-        PGBACKREST("Set up pgBackRest"),
-        BARMAN("Set up Barman"),
-        COMMAND("Set up another tool");
-        final String heading;
-
-        Tool(String heading) {
-            this.heading = heading;
-        }
-    }
 
     final UpgradeLab members = new UpgradeLab();
     final TestCluster cluster = members.cluster;
-    private Tool tool;
+    private LabBackupTool tool;
+    private String path;
     private int major;
 
-    /** Returns the primary, after the first backup. */
-    Node start(Tool with, LabPlan.Store store, int version, int count) throws Exception {
+    /**
+     * Returns the primary, after the first backup.
+     *
+     * @param settings see {@link UpgradeLab#start}
+     */
+    Node start(LabBackupTool with, int version, int count, String... settings) throws Exception {
         tool = with;
+        path = LabBackupTool.path();
         major = version;
         members.withMembers(count).beforeStart(this::setUpNodes);
+        boolean ready = tool == LabBackupTool.COMMAND;
+        Stream<String> archiving =
+                Stream.of(
+                        "archive_mode: 'on'",
+                        "archive_command: " + (ready ? tool.archiveCommand : "/bin/true"));
         Node leader =
                 members.start(
-                        store,
+                        LabPlan.Store.ETCD3,
                         version,
-                        "archive_mode: 'on'",
-                        "archive_command: "
-                                + (tool == Tool.COMMAND
-                                        ? "cp %p ../backup/tmp.%f && mv ../backup/tmp.%f ../backup/wal/%f"
-                                        : "/bin/true"));
-        if (tool != Tool.COMMAND) {
+                        Stream.concat(archiving, Stream.of(settings)).toArray(String[]::new));
+        if (!ready) {
             members.configure(
-                    Json.keyed(
-                            (Map<?, ?>)
-                                    new org.yaml.snakeyaml.Yaml()
-                                            .<Map<?, ?>>load(manual(tool.heading).get(2))
-                                            .get("postgresql")));
+                    Map.of(
+                            "parameters",
+                            Map.of("archive_command", tool.archiveCommand),
+                            "recovery_conf",
+                            Map.of("restore_command", tool.restoreCommand)));
         }
         leader.execute(
                 "create table orders tablespace extra as select generate_series(1, 1000) id");
@@ -69,64 +62,55 @@ final class RestoreLab implements AfterEachCallback {
         return leader;
     }
 
+    LabBackupTool tool() {
+        return tool;
+    }
+
+    /** Selects the version of the client programs and of the checks. */
+    void useVersion(int version) throws Exception {
+        major = version;
+        members.shell("ln -sfn " + UpgradeLab.binDir(version) + " pgbin");
+    }
+
     private void setUpNodes() throws Exception {
-        List<String> blocks = manual(tool.heading);
-        members.shell("mkdir -p backup/wal barman/demo/incoming");
-        if (tool == Tool.COMMAND) {
-            members.script("restore-backup", blocks.get(1));
-        }
+        useVersion(major);
+        members.shell("mkdir -p backup/wal barman/demo/incoming locales");
+        List<String> recipe = recipeForAnotherTool();
+        members.script("restore-backup", recipe.get(1));
+        String section =
+                tool == LabBackupTool.COMMAND
+                        ? recipe.get(0)
+                        : "restore: {tool: " + tool.name().toLowerCase(Locale.ROOT) + "}\n";
+        cluster.node("node1").editConfiguration("replication replicator", "replication all");
         for (Node node : cluster.nodes()) {
-            node.editConfiguration(
-                    "\nrestapi:", "\n" + blocks.get(tool == Tool.COMMAND ? 0 : 1) + "restapi:");
-            String port = Integer.toString(cluster.lab().member(node.name()).postgresPort());
-            Path home = Files.createDirectory(file(node.name() + "-home"));
-            if (tool == Tool.BARMAN) {
-                Files.writeString(
-                        home.resolve(".barman.conf"),
-                        "[barman]\nbarman_user = %s\nbarman_home = %s\nlog_file = %2$s/log\n"
-                                        .formatted(
-                                                Files.getOwner(file("barman")).getName(),
-                                                file("barman"))
-                                + blocks.get(0).replace("port=5432", "port=" + port));
-            } else if (tool == Tool.PGBACKREST) {
-                // The last two options would make a plain restore overwrite the live WAL directory.
-                Files.writeString(
-                        home.resolve("pgbackrest.conf"),
-                        blocks.get(0)
-                                        .replace(
-                                                "/var/lib/postgresql/demo",
-                                                node.dataDirectory().toString())
-                                + "pg1-socket-path=%s\npg1-port=%s\nlock-path=%1$s/lock\nlog-level-file=off\ncompress-type=lz4\nlink-all=y\ndelta=y\n"
-                                        .formatted(members.directory(), port));
-            }
+            node.editConfiguration("\nrestapi:", "\n" + section + "restapi:");
+            LabBackupTool.configure(
+                    Files.createDirectory(file(node.name() + "-home")),
+                    node.dataDirectory(),
+                    cluster.lab().member(node.name()).postgresPort());
             cluster.lab().house(node.name(), List.of(("env " + environment(node)).split(" ")));
         }
     }
 
     private String environment(Node node) {
-        return "HOME=%1$s PGBACKREST_CONFIG=%1$s/pgbackrest.conf"
-                .formatted(file(node.name() + "-home"));
+        return "HOME=%1$s PGBACKREST_CONFIG=%1$s/pgbackrest.conf PG_CLUSTER_CONF_ROOT=%1$s LOCPATH=%2$s PATH=%3$s"
+                .formatted(file(node.name() + "-home"), file("locales"), path);
     }
 
     Path file(String name) {
         return members.directory().resolve(name);
     }
 
-    /** The code blocks of a section, with the paths of this cluster. */
-    List<String> manual(String heading) throws Exception {
-        String page = Files.readString(Path.of("../docs/backups.md"));
-        assertThat(page).contains("\n## " + heading + "\n");
-        String section =
-                page.substring(page.indexOf("\n## " + heading + "\n") + 1)
-                        .split("\n## ")[0]
-                        .replace("/usr/lib/postgresql/15/bin", UpgradeLab.binDir(major));
-        return BLOCK.matcher(section)
+    /** The code blocks of that section of the manual, with the paths of this cluster. */
+    private List<String> recipeForAnotherTool() throws IOException {
+        String page = Files.readString(Path.of("../docs/backup-tools.md"));
+        return BLOCK.matcher(page.substring(page.indexOf("## Set up another tool")))
                 .results()
                 .map(
-                        match ->
-                                match.group(1)
+                        block ->
+                                block.group(1)
                                         .replaceAll(
-                                                "/var/lib/(?=pgbackrest|barman)|/usr/local/bin/|/(?=backup/)",
+                                                "/usr/local/bin/|/(?=backup/)",
                                                 members.directory() + "/"))
                 .toList();
     }
@@ -134,7 +118,7 @@ final class RestoreLab implements AfterEachCallback {
     /** Runs commands as on this member's node. */
     String on(Node node, String script) throws Exception {
         return members.shell(
-                "export %s PATH=%s:$PATH PGHOST=127.0.0.1 PGPORT=%d PGUSER=postgres PGPASSWORD=%s\n%s"
+                "export %s; export PATH=%s:$PATH PGHOST=127.0.0.1 PGPORT=%d PGUSER=postgres PGPASSWORD=%s\n%s"
                         .formatted(
                                 environment(node),
                                 UpgradeLab.binDir(major),
@@ -146,11 +130,39 @@ final class RestoreLab implements AfterEachCallback {
     }
 
     void backUp(Node leader) throws Exception {
+        on(leader, tool.backup);
+    }
+
+    /** Only the members' configuration files and the backup repository are left. */
+    void loseAllNodes() throws Exception {
+        Node leader = cluster.awaitPrimary(cluster.nodes());
+        for (Node node : cluster.nodes()) {
+            node.kill();
+        }
+        members.shell(
+                "rm -rf node? node?-wal node?-space node?.members node?.restore node?.bin_dir; answer='demo\\nYes I am aware\\n%s' matriarchctl remove demo"
+                        .formatted(leader.name()));
+        if (tool == LabBackupTool.COMMAND) {
+            cluster.node("node1").editConfiguration("\nbootstrap:", "\nunused:");
+        }
+    }
+
+    void startEmptyMembers() throws Exception {
+        for (Node node : cluster.nodes()) {
+            members.restart(node);
+        }
+    }
+
+    void killRestoredServer() throws Exception {
+        on(host(), "pg_ctl stop -m immediate -D /var/lib/postgresql/demo.restore/restored");
+    }
+
+    /** From the restored server. */
+    void copyTable(String table, Node leader) throws Exception {
         on(
-                leader,
-                tool == Tool.COMMAND
-                        ? "rm -rf backup/latest; pg_basebackup -U replicator -c fast -N -Ft -X none -D backup/latest"
-                        : manual(tool.heading).get(3));
+                host(),
+                "pg_dump -h /var/lib/postgresql/demo.restore/run -p 5432 -f table.sql -t " + table);
+        on(leader, "psql -1 -v ON_ERROR_STOP=1 -f table.sql");
     }
 
     UpgradeLab.Command restore(String... options) throws Exception {
@@ -213,7 +225,7 @@ final class RestoreLab implements AfterEachCallback {
             if (cluster.lab() != null) {
                 System.out.print(
                         members.shell(
-                                "for data in node?.restore/*/postmaster.pid; do [ ! -f $data ] || %s/pg_ctl stop -s -m immediate -D ${data%%/*} || true; done; tail node?.restore/run/postgresql.log 2>/dev/null || true"
+                                "for data in node?.restore/*/postmaster.pid publisher/postmaster.pid; do [ ! -f $data ] || %s/pg_ctl stop -s -m immediate -D ${data%%/*} || true; done; tail node?.restore/run/postgresql.log 2>/dev/null || true"
                                         .formatted(UpgradeLab.binDir(major))));
             }
         } finally {

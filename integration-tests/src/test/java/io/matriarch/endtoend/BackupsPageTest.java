@@ -1,0 +1,244 @@
+package io.matriarch.endtoend;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.LocalTime;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Runs the commands of the backups pages as they are printed, on the cluster of the installation
+ * page. The backup server is also the admin host. Only the sample time and the addresses of the
+ * leader and the restoring member are replaced.
+ */
+@Tag("real")
+@Tag("long")
+class BackupsPageTest {
+    private static final String PAGE = "backups.md";
+    private static final String ADMIN = "192.168.1.20";
+    private static final List<String> NODES =
+            List.of("192.168.1.11", "192.168.1.12", "192.168.1.13");
+    private static final String CTL = "matriarchctl -c demo/matriarchctl.yml ";
+    private static final Duration PATIENCE = Duration.ofMinutes(3);
+
+    /** The installation page assumes that root can log in to each server. */
+    private static final String SSH =
+            """
+            apt-get install -y --no-install-recommends openssh-server
+            touch /etc/ssh/sshd_not_to_be_run
+            ssh-keygen -q -t ed25519 -N '' -f .ssh/id_ed25519
+            cp .ssh/id_ed25519.pub .ssh/authorized_keys
+            echo "* $(cat /etc/ssh/ssh_host_ed25519_key.pub)" >.ssh/known_hosts
+            """;
+
+    @TempDir private static Path root;
+    @TempDir private Path directory;
+    private BareMachines machines;
+
+    private static List<String> blocks(String page, String title) throws IOException {
+        return Manual.chapter(page, title).stream().map(Manual.Block::text).toList();
+    }
+
+    private static List<String> installation() throws IOException {
+        return blocks("install.md", "Set up a three-node cluster");
+    }
+
+    private static List<String> pgBackRest() throws IOException {
+        return blocks(PAGE, "Set up pgBackRest");
+    }
+
+    private static List<String> barman() throws IOException {
+        return blocks("backup-tools.md", "Set up Barman");
+    }
+
+    @BeforeAll
+    static void installPackages() throws Exception {
+        BareMachines.createRoot(
+                root,
+                SSH
+                        + installation().get(0)
+                        + installation().get(1)
+                        + pgBackRest().get(0)
+                        + barman().get(0));
+    }
+
+    @BeforeEach
+    void installCluster() throws Exception {
+        machines =
+                new BareMachines(
+                        directory, root, Stream.concat(NODES.stream(), Stream.of(ADMIN)).toList());
+        addServer(ADMIN);
+        run(ADMIN, installation().get(2));
+        installNodes();
+        startNodes();
+        sql("create table orders as select generate_series(1, 1000) id");
+    }
+
+    @AfterEach
+    void endMachines() throws Exception {
+        if (machines != null) {
+            for (String node : NODES) {
+                System.out.println(
+                        machines.type(
+                                        node,
+                                        "tail -n 60 /var/log/matriarch.log || journalctl -n 60 -u matriarch")
+                                .text());
+            }
+            machines.close();
+        }
+    }
+
+    @Test
+    void withPgBackRest() throws Exception {
+        followThePage(pgBackRest(), "/etc/cron.d/pgbackrest");
+        assertThat(
+                        run(
+                                ADMIN,
+                                "matriarchctl generate member demo node4=192.168.1.14; cat demo/node[14]/matriarch.yml"))
+                .containsPattern(
+                        "(?s)name: node1.*192.168.1.14:2222.*pgbackrest.*name: node4.*pgbackrest");
+    }
+
+    @Test
+    void withBarmanOverSsh() throws Exception {
+        followThePage(barman(), "/etc/cron.d/barman-demo");
+    }
+
+    private void followThePage(List<String> setup, String crontab) throws Exception {
+        String firstLeader = leader();
+        for (String step : setup.subList(1, setup.size())) {
+            run(ADMIN, step.replace("leader=192.168.1.11", "leader=" + firstLeader));
+        }
+        run(ADMIN, CTL + "switchover demo --force");
+        sql("insert into orders values (1001)");
+        run(
+                ADMIN,
+                "tail -n 1 "
+                        + crontab
+                        + " | { read -r _ _ _ _ _ user job; runuser -l $user -c \"$job\"; }");
+        run(ADMIN, blocks("security.md", "Renew certificates").get(0) + installation().get(3));
+
+        String time = sql("select now()");
+        getTableBack(time);
+        rewind(time);
+        rebuild(setup.get(1));
+        run(ADMIN, blocks(PAGE, "Test your backups").get(0));
+    }
+
+    private static String at(String time, String commands) {
+        return commands.replace("2026-01-31 10:00:00+01", time);
+    }
+
+    private void getTableBack(String time) throws Exception {
+        sql("drop table orders");
+        List<String> commands = blocks(PAGE, "Get a table back");
+        String output = run(ADMIN, at(time, commands.get(0)));
+        assertThat(output).doesNotContain("Warning", "Passed over", "is not used");
+        String addresses =
+                "restoring=%s leader=%s".formatted(address("run on node(\\d)", output), leader());
+        run(ADMIN, commands.get(1).replaceFirst("restoring=.*", addresses) + commands.get(2));
+        assertThat(sql("select count(*) from orders")).isEqualTo("1001");
+    }
+
+    private void rewind(String time) throws Exception {
+        sql("delete from orders where id > 500");
+        List<String> commands = blocks(PAGE, "Rewind the whole cluster");
+        assertThat(run(ADMIN, at(time, commands.get(0))))
+                .doesNotContain("new base backup", "updates these roles");
+        assertThat(sql("select count(*) from orders")).isEqualTo("1001");
+        run(ADMIN, commands.get(1) + commands.get(2));
+        assertThat(sql("select count(*) from orders")).isEqualTo("500");
+    }
+
+    private void rebuild(String connectServers) throws Exception {
+        sql("insert into orders values (501)");
+        String segment = sql("select pg_walfile_name(pg_current_wal_lsn())");
+        String done = "test -e /var/lib/postgresql/demo/pg_wal/archive_status/" + segment + ".done";
+        String leader = leader();
+        await("archive_timeout")
+                .atMost(PATIENCE)
+                .pollInterval(Duration.ofSeconds(1))
+                .until(() -> machines.type(leader, done).code() == 0);
+        String configuration = run(ADMIN, CTL + "show-config");
+        for (String node : NODES) {
+            machines.lose(node);
+        }
+
+        installNodes();
+        run(ADMIN, connectServers);
+        startNodes();
+        awaitOutput("list", "(?s)node1.*node2.*node3");
+        awaitOutput("explain", "restore demo --to-end --promote");
+        assertThat(run(ADMIN, String.join("", blocks(PAGE, "Rebuild after losing every node"))))
+                .contains("after a commit at")
+                .doesNotContain("is missing from");
+        assertThat(sql("select count(*) from orders")).isEqualTo("501");
+        assertThat(run(ADMIN, CTL + "show-config")).isEqualTo(configuration);
+    }
+
+    /** The machines share a network namespace, so each SSH server gets only its own address. */
+    private void addServer(String address) throws Exception {
+        machines.add(address);
+        run(address, "mkdir -p /run/sshd; /usr/sbin/sshd -o ListenAddress=" + address);
+    }
+
+    private void installNodes() throws Exception {
+        for (String node : NODES) {
+            addServer(node);
+        }
+        run(ADMIN, installation().get(3));
+    }
+
+    private void startNodes() throws Exception {
+        for (String node : NODES) {
+            run(node, installation().get(4));
+        }
+    }
+
+    /** Answers each question with yes. */
+    private String run(String host, String commands) throws Exception {
+        String output =
+                Release.succeeded(machines.type(host, "exec < <(yes 2>/dev/null)\n" + commands));
+        System.out.println(LocalTime.now() + " " + commands + "\n" + output);
+        return output;
+    }
+
+    private String awaitOutput(String command, String pattern) {
+        return await(command)
+                .atMost(PATIENCE)
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofSeconds(3))
+                .until(
+                        () -> machines.type(ADMIN, CTL + command).text(),
+                        Pattern.compile(pattern).asPredicate());
+    }
+
+    /** Waits until both standbys stream. */
+    private String leader() {
+        return address(
+                "node(\\d) .*Leader",
+                awaitOutput("list", "(?s)^(?=.*Leader)(?=.*Sync Standby)(.*streaming){2}"));
+    }
+
+    private static String address(String pattern, String output) {
+        Matcher number = Pattern.compile(pattern).matcher(output);
+        assertThat(number.find()).as(output).isTrue();
+        return "192.168.1.1" + number.group(1);
+    }
+
+    private String sql(String query) throws Exception {
+        return run(leader(), "cd /; runuser -u postgres -- psql -qAtc '" + query + "'").strip();
+    }
+}
