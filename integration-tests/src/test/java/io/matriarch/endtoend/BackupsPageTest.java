@@ -37,6 +37,9 @@ class BackupsPageTest {
     private static final String SSH =
             """
             apt-get install -y --no-install-recommends openssh-server
+            # These make each of the many logins expensive.
+            sed -i '/pam_systemd\\|pam_motd/d' /etc/pam.d/*
+            echo KexAlgorithms curve25519-sha256 >>/etc/ssh/sshd_config
             touch /etc/ssh/sshd_not_to_be_run
             ssh-keygen -q -t ed25519 -N '' -f .ssh/id_ed25519
             cp .ssh/id_ed25519.pub .ssh/authorized_keys
@@ -83,6 +86,7 @@ class BackupsPageTest {
         run(ADMIN, installation().get(2));
         installNodes();
         startNodes();
+        awaitStandbys();
         sql("create table orders as select generate_series(1, 1000) id");
     }
 
@@ -122,6 +126,7 @@ class BackupsPageTest {
             run(ADMIN, step.replace("leader=192.168.1.11", "leader=" + firstLeader));
         }
         run(ADMIN, CTL + "switchover demo --force");
+        awaitStandbys();
         sql("insert into orders values (1001)");
         run(
                 ADMIN,
@@ -146,8 +151,7 @@ class BackupsPageTest {
         List<String> commands = blocks(PAGE, "Get a table back");
         String output = run(ADMIN, at(time, commands.get(0)));
         assertThat(output).doesNotContain("Warning", "Passed over", "is not used");
-        String addresses =
-                "restoring=%s leader=%s".formatted(address("run on node(\\d)", output), leader());
+        String addresses = "restoring=%s leader=%s".formatted(restoringNode(output), leader());
         run(ADMIN, commands.get(1).replaceFirst("restoring=.*", addresses) + commands.get(2));
         assertThat(sql("select count(*) from orders")).isEqualTo("1001");
     }
@@ -215,8 +219,8 @@ class BackupsPageTest {
         return output;
     }
 
-    private String awaitOutput(String command, String pattern) {
-        return await(command)
+    private void awaitOutput(String command, String pattern) {
+        await(command)
                 .atMost(PATIENCE)
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofSeconds(3))
@@ -225,20 +229,31 @@ class BackupsPageTest {
                         Pattern.compile(pattern).asPredicate());
     }
 
-    /** Waits until both standbys stream. */
-    private String leader() {
-        return address(
-                "node(\\d) .*Leader",
-                awaitOutput("list", "(?s)^(?=.*Leader)(?=.*Sync Standby)(.*streaming){2}"));
+    private void awaitStandbys() {
+        awaitOutput("list", "(?s)^(?=.*Leader)(?=.*Sync Standby)(.*streaming){2}");
     }
 
-    private static String address(String pattern, String output) {
-        Matcher number = Pattern.compile(pattern).matcher(output);
+    private String leader() throws Exception {
+        for (String node : NODES) {
+            if (sql(node, "select pg_is_in_recovery()").equals("f")) {
+                return node;
+            }
+        }
+        throw new AssertionError("there is no primary");
+    }
+
+    private static String restoringNode(String output) {
+        Matcher number = Pattern.compile("run on node(\\d)").matcher(output);
         assertThat(number.find()).as(output).isTrue();
         return "192.168.1.1" + number.group(1);
     }
 
     private String sql(String query) throws Exception {
-        return run(leader(), "cd /; runuser -u postgres -- psql -qAtc '" + query + "'").strip();
+        return sql(leader(), query);
+    }
+
+    private String sql(String node, String query) throws Exception {
+        String command = "cd /; runuser -u postgres -- psql -qAtc '" + query + "'";
+        return Release.succeeded(machines.type(node, command)).strip();
     }
 }
