@@ -23,8 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
  * page. The backup server is also the admin host. Only the sample time and the addresses of the
  * leader and the restoring member are replaced.
  */
-@Tag("real")
-@Tag("long")
 class BackupsPageTest {
     private static final String PAGE = "backups.md";
     private static final String ADMIN = "192.168.1.20";
@@ -105,6 +103,7 @@ class BackupsPageTest {
     }
 
     @Test
+    @Tag("long")
     void withPgBackRest() throws Exception {
         followThePage(pgBackRest(), "/etc/cron.d/pgbackrest");
         assertThat(
@@ -116,6 +115,7 @@ class BackupsPageTest {
     }
 
     @Test
+    @Tag("long")
     void withBarmanOverSsh() throws Exception {
         followThePage(barman(), "/etc/cron.d/barman-demo");
     }
