@@ -39,6 +39,22 @@ class RestoredDataTest {
                 .contains("To accept that, add --backup " + old);
     }
 
+    @Test
+    void findsAHistoryFileInAnotherRepository() throws Exception {
+        Node node = lab.start(LabBackupTool.PGBACKREST, 15, 1);
+        lab.on(
+                node,
+                "echo repo2-path=$PWD/second >>$PGBACKREST_CONFIG; pgbackrest --stanza=demo stanza-create");
+        lab.restore("--to-end", "--promote").succeed();
+        lab.restore("--rollback").succeed();
+        assertThat(lab.restore("--promote", "--check").succeed()).contains("WILL BE LOST again");
+        assertThat(lab.restore("--finish").succeed()).contains("deletes the restored data");
+        lab.members.shell("rm pgbackrest/archive/demo/*/00000002.history");
+
+        assertThat(lab.restore("--test", "--timeline=2").succeed())
+                .contains("along timeline 2", "test has passed");
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {13, 18})
     void recoversWithoutALogin(int version) throws Exception {

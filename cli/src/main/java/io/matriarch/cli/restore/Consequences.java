@@ -7,6 +7,7 @@ import io.matriarch.cli.maintenance.StepFailure;
 import io.matriarch.engine.codec.Fields;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.SyncSites;
+import io.matriarch.engine.restore.DataSet;
 import io.matriarch.engine.restore.RestoreOrder;
 import java.util.Map;
 
@@ -23,7 +24,11 @@ record Consequences(
             plan.note(
                     "Any member may then be elected, also one with the data that was given up. No file in DATA_DIR.restore is deleted but the state of the restore.");
         } else if (order.goal() == RestoreOrder.Goal.REMOVE && order.cutover().hasSwitched()) {
-            plan.note("After this, only a new restore can bring the other data back.");
+            DataSet unused =
+                    order.cutover().serves(DataSet.RESTORED) ? DataSet.PREVIOUS : DataSet.RESTORED;
+            plan.note(
+                    "This deletes the %s data, if there is any. Only a new restore can bring it back."
+                            .formatted(unused.text()));
         } else if (order.goal().isCutover()) {
             addLosses(plan);
             addEffects(plan);
@@ -35,6 +40,7 @@ record Consequences(
         if (picture.view().systemId().isEmpty()) {
             plan.note(
                     "The DCS has no cluster, so the dynamic configuration is taken from the backup.");
+            plan.note("Commits that were not archived are lost.");
             return;
         }
         plan.note(
@@ -42,6 +48,11 @@ record Consequences(
                         ? "All commits since the last cutover WILL BE LOST" + commits() + "."
                         : "All commits after %s WILL BE LOST. %s keeps its present data for --rollback."
                                 .formatted(order.target().describe(), order.host()));
+        if (order.goal() == RestoreOrder.Goal.PROMOTE && order.cutover().hasSwitched()) {
+            plan.note(
+                    "All commits of the previous data after %s WILL BE LOST again. The restored data keeps the commits from its own time in service."
+                            .formatted(order.target().describe()));
+        }
         if (order.goal() == RestoreOrder.Goal.PROMOTE && !order.cutover().hadPrimary()) {
             plan.note(
                     "There is no primary, so the data that "

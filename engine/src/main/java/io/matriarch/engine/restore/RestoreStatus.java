@@ -105,11 +105,7 @@ final class RestoreStatus {
             case RECOVER ->
                     recordingTest(
                             f,
-                            Directive.Write.of(
-                                    idle.withStatus(
-                                            Optional.empty(),
-                                            report(f)
-                                                    + "\nThen run matriarchctl restore with --discard, with another target, or with --promote to rewind the whole cluster.")),
+                            Directive.Write.of(idle.withStatus(Optional.empty(), hintAtTarget(f))),
                             Optional.empty());
             case PROMOTE, ROLLBACK ->
                     order.with(f.cutover().endedOn(order.incoming()))
@@ -131,6 +127,13 @@ final class RestoreStatus {
             case ABANDON -> new Directive.Write(Optional.empty(), Optional.of(false));
             case REMOVE -> new Directive.Write(Optional.empty(), Optional.empty());
         };
+    }
+
+    private static String hintAtTarget(RestoreFacts f) {
+        return report(f)
+                + (f.order().origin() == RestoreOrder.Origin.TEST
+                        ? "\nThe restore test has passed. If its data is not deleted now, run matriarchctl restore with --discard."
+                        : "\nThen run matriarchctl restore with --discard, with another target, or with --promote to rewind the whole cluster.");
     }
 
     /** A rebuild has no running cluster to go back to. */

@@ -37,10 +37,11 @@ final class PgBackRest implements BackupTool {
     private final RestoreConfig config;
     private final String stanza;
     private final RestorePrograms programs;
-    private final Map<String, Archive> archives = new HashMap<>();
 
-    /** Where the WAL of a backup is. */
-    private record Archive(int repository, String id) {}
+    /** The repository of each backup that was described. */
+    private final Map<String, Integer> repositories = new HashMap<>();
+
+    private Optional<Fields> overview = Optional.empty();
 
     PgBackRest(RestoreConfig config, String stanza, RestorePrograms programs) {
         this.config = config;
@@ -60,9 +61,18 @@ final class PgBackRest implements BackupTool {
         return new Fields(Json.objects(programs.query(words)).get(0));
     }
 
+    /** The output of {@code info}, as of the last call of {@link #labels}. */
+    private Fields overview() throws IOException {
+        if (overview.isEmpty()) {
+            overview = Optional.of(info());
+        }
+        return overview.get();
+    }
+
     @Override
     public Optional<List<String>> labels() throws IOException {
-        Fields info = info();
+        overview = Optional.empty();
+        Fields info = overview();
         for (Fields repository : info.children("repo")) {
             Fields status = repository.child("status");
             if (status.integer("code") > LAST_READABLE_STATUS
@@ -81,7 +91,7 @@ final class PgBackRest implements BackupTool {
 
     @Override
     public List<String> unreadableRepositories() throws IOException {
-        return info().children("repo").stream()
+        return overview().children("repo").stream()
                 .filter(
                         repository ->
                                 repository.child("status").integer("code") > LAST_READABLE_STATUS)
@@ -91,11 +101,10 @@ final class PgBackRest implements BackupTool {
 
     @Override
     public Optional<String> upgradeAfter(Backup backup) throws IOException {
-        return info().children("db").stream()
+        return overview().children("db").stream()
                 .filter(
                         database ->
-                                database.integer("repo-key")
-                                        == archives.get(backup.label()).repository)
+                                database.integer("repo-key") == repositories.get(backup.label()))
                 .max(Comparator.comparing(database -> database.integer("id")))
                 .filter(current -> !current.text("system-id").equals(backup.systemId()))
                 .map(current -> current.required("version"));
@@ -123,11 +132,7 @@ final class PgBackRest implements BackupTool {
                                                         == key.integer("repo-key"))
                         .findFirst()
                         .orElseThrow();
-        archives.put(
-                label,
-                new Archive(
-                        key.integer("repo-key"),
-                        database.required("version") + "-" + key.integer("id")));
+        repositories.put(label, key.integer("repo-key"));
         int timeline =
                 backup.child("archive")
                         .text("stop")
@@ -152,7 +157,7 @@ final class PgBackRest implements BackupTool {
                         "restore",
                         "--pg1-path=" + job.data(),
                         "--set=" + label,
-                        "--repo=" + archives.get(label).repository,
+                        "--repo=" + repositories.get(label),
                         "--spool-path=" + job.scratch().resolve("spool"),
                         "--tablespace-map-all=" + job.scratch());
         words.addAll(ISOLATION);
@@ -178,19 +183,31 @@ final class PgBackRest implements BackupTool {
                                         + " %f %p");
     }
 
+    /** Like archive-get, it tries all repositories, because each has its own retention. */
     @Override
     public Optional<String> history(Optional<Backup> backup, int timeline) throws IOException {
-        Archive archive = archives.get(backup.orElseThrow().label());
+        for (Fields database : overview().children("db")) {
+            if (database.text("system-id").equals(backup.orElseThrow().systemId())) {
+                Optional<String> text = historyIn(database, timeline);
+                if (text.isPresent()) {
+                    return text;
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    private Optional<String> historyIn(Fields database, int timeline) throws IOException {
+        String archive = database.required("version") + "-" + database.integer("id");
         RestorePrograms.Output file =
                 programs.attempt(
                         words(
                                 "repo-get",
                                 "--ignore-missing",
                                 "--log-level-console=error",
-                                "--repo=" + archive.repository,
+                                "--repo=" + database.integer("repo-key"),
                                 "archive/%s/%s/%s"
-                                        .formatted(
-                                                stanza, archive.id, HistoryFile.name(timeline))));
+                                        .formatted(stanza, archive, HistoryFile.name(timeline))));
         if (file.result().code() > 1) {
             throw RestorePrograms.failure(
                     "pgbackrest repo-get",
