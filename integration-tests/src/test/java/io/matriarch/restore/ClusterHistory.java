@@ -142,12 +142,14 @@ record ClusterHistory(RestoreLab lab) {
                     "replicator, password: rotated");
         }
         lab.members.ctl("reload", "demo", "--force").succeed();
-        lab.members.configure(
-                Map.of(
-                        "pg_hba",
-                        List.of(
-                                "local all all md5",
-                                "host replication postgres,+replicas 127.0.0.1/32 scram-sha-256",
-                                "host all all 127.0.0.1/32 md5")));
+        requirePasswords("postgres,+replicas");
+    }
+
+    /** Replaces the rules of initdb, which trust all local connections. */
+    void requirePasswords(String replicationRoles) throws Exception {
+        String replication = "host replication " + replicationRoles + " 127.0.0.1/32 scram-sha-256";
+        List<String> rules =
+                List.of("local all all md5", replication, "host all all 127.0.0.1/32 md5");
+        lab.members.configure(Map.of("pg_hba", rules));
     }
 }

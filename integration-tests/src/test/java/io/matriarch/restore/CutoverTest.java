@@ -44,6 +44,7 @@ class CutoverTest {
     @Test
     void keepsTheLoginsOfMembersAndPoolers() throws Exception {
         Node leader = lab.start(LabBackupTool.COMMAND, 15, 2, ClusterHistory.STRICT);
+        new ClusterHistory(lab).requirePasswords("replicator");
         leader.execute(
                 "alter role replicator valid until 'yesterday'; create user pooler password 'old'");
         Set<Long> commits = lab.members.commits();
@@ -134,6 +135,7 @@ class CutoverTest {
     void rebuildsOnAMemberThatMayLeadAndChecksItsArchiving() throws Exception {
         Node first = lab.start(LabBackupTool.COMMAND, 15, 2);
         Node second = cluster.node("node2");
+        new ClusterHistory(lab).requirePasswords("replicator");
         lab.members.ctl("switchover", "demo", "--force").succeed();
         lab.backUp(lab.members.awaitSettled());
         second.execute("alter role replicator valid until 'yesterday'");
