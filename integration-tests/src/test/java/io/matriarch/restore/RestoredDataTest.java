@@ -3,6 +3,8 @@ package io.matriarch.restore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.election.Node;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -42,9 +44,9 @@ class RestoredDataTest {
     @Test
     void findsAHistoryFileInAnotherRepository() throws Exception {
         Node node = lab.start(LabBackupTool.PGBACKREST, 15, 1);
-        lab.on(
-                node,
-                "echo repo2-path=$PWD/second >>$PGBACKREST_CONFIG; pgbackrest --stanza=demo stanza-create");
+        Path file = lab.file("node1-home/pgbackrest.conf");
+        Files.writeString(file, Files.readString(file) + "repo2-path=" + lab.file("second") + "\n");
+        lab.on(node, "pgbackrest --stanza=demo stanza-create");
         lab.restore("--to-end", "--promote").succeed();
         lab.restore("--rollback").succeed();
         assertThat(lab.restore("--promote", "--check").succeed()).contains("WILL BE LOST again");
