@@ -1,4 +1,5 @@
 # A member that uses a PostgreSQL database as its DCS. That database must not be part of the cluster that this member manages.
+# It is meant for a trial on one machine. For more members, change the name, both ports and data_dir.
 scope: batman
 name: node1
 sql:
@@ -9,7 +10,19 @@ sql:
   sslmode: require
 restapi:
   listen: 127.0.0.1:8008
+bootstrap:
+  dcs:
+    short_ttl: 10
+    postgresql: {use_pg_rewind: true}
+  initdb:
+    - encoding: UTF8
+    - data-checksums
+    - auth: scram-sha-256
 postgresql:
   listen: 127.0.0.1:5433
   data_dir: /var/lib/postgresql/batman
   bin_dir: /usr/lib/postgresql/15/bin
+  basebackup: {checkpoint: fast}
+  authentication:
+    superuser: {username: postgres, password: trial-superuser}
+    replication: {username: replicator, password: trial-replication}

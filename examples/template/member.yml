@@ -1,11 +1,24 @@
 # A member that uses your plug-in as its DCS. The name of the section, "store", selects the plug-in.
+# It is meant for a trial on one machine. For more members, change the name, both ports and data_dir.
 scope: batman
 name: node1
 store:
-  hosts: [store1.example.com:7000, store2.example.com:7000]
+  hosts: ['127.0.0.1:7000']
 restapi:
   listen: 127.0.0.1:8008
+bootstrap:
+  dcs:
+    short_ttl: 10
+    postgresql: {use_pg_rewind: true}
+  initdb:
+    - encoding: UTF8
+    - data-checksums
+    - auth: scram-sha-256
 postgresql:
   listen: 127.0.0.1:5433
   data_dir: /var/lib/postgresql/batman
   bin_dir: /usr/lib/postgresql/15/bin
+  basebackup: {checkpoint: fast}
+  authentication:
+    superuser: {username: postgres, password: trial-superuser}
+    replication: {username: replicator, password: trial-replication}

@@ -25,6 +25,16 @@ public interface DcsProvider {
     }
 
     /**
+     * All keys that the backend's section may have. Matriarch reports any other key as unknown, and
+     * suggests the nearest one.
+     *
+     * @return empty if the section is not to be checked
+     */
+    default Set<String> sectionKeys() {
+        return Set.of();
+    }
+
+    /**
      * Opens the backend. Does not wait for the store: a store that cannot be reached is reported by
      * the first call, not here.
      *

@@ -21,6 +21,7 @@ import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,7 +42,8 @@ public final class DcsProviders implements AutoCloseable {
     /**
      * @param source where it came from, for messages
      */
-    private record Found(DcsProvider provider, ContextLoader context, String source) {
+    private record Found(
+            DcsProvider provider, ContextLoader context, String source, Set<String> keys) {
         String name() {
             return context.call(provider::name);
         }
@@ -154,7 +156,8 @@ public final class DcsProviders implements AutoCloseable {
             if (!next.hasNext()) {
                 return false;
             }
-            Found found = new Found(next.next(), context, source);
+            DcsProvider provider = next.next();
+            Found found = new Found(provider, context, source, provider.sectionKeys());
             register(byName, found.name(), found);
             found.aliases().forEach(alias -> register(byAlias, alias, found));
         } catch (ServiceConfigurationError | LinkageError e) {
@@ -192,7 +195,10 @@ public final class DcsProviders implements AutoCloseable {
 
     /** Every word that selects a plug-in, aliases too, and what is wrong with the others. */
     public PlugIns plugIns() {
-        return new PlugIns(names(), broken);
+        return new PlugIns(
+                names().stream()
+                        .collect(Collectors.toMap(name -> name, name -> chosen(name).keys())),
+                broken);
     }
 
     private Set<String> names() {

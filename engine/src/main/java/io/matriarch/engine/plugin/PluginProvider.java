@@ -30,6 +30,11 @@ record PluginProvider(DcsProvider provider, ContextLoader context, String source
     }
 
     @Override
+    public Set<String> sectionKeys() {
+        return context.call(provider::sectionKeys);
+    }
+
+    @Override
     public Optional<Section> rerouted(Section section, UnaryOperator<InetSocketAddress> way) {
         return context.call(() -> provider.rerouted(section, way));
     }

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /** Finds the one section of the document that names the store. */
 final class DcsSection {
@@ -41,8 +42,13 @@ final class DcsSection {
         return names;
     }
 
-    Set<String> names() {
-        return names;
+    /** For each possible section, the keys that its plug-in declares. */
+    Map<String, Set<String>> keys() {
+        return names.stream()
+                .collect(
+                        Collectors.toMap(
+                                name -> name,
+                                name -> plugIns.sections().getOrDefault(name, Set.of())));
     }
 
     Section only() {

@@ -49,7 +49,7 @@ final class LocalDocument {
 
     /** What is not as it is declared. */
     List<Problem> problems() {
-        return ConfigSchema.problems(top.values(), sources.places(), stores.names());
+        return ConfigSchema.problems(top.values(), sources.places(), stores.keys());
     }
 
     void refuseUnknown(List<Problem> problems) {

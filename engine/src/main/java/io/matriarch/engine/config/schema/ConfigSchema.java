@@ -50,12 +50,20 @@ public final class ConfigSchema {
     /**
      * All that is wrong with a member's document, in the order of the declarations.
      *
-     * @param stores names of sections that belong to a store
+     * @param stores each DCS section, with the keys that its plug-in declares, if it declares any
      */
     public static List<Problem> problems(
-            Map<String, Object> document, Places places, Set<String> stores) {
-        ConfigSchema schema = new ConfigSchema(places, stores);
+            Map<String, Object> document, Places places, Map<String, Set<String>> stores) {
+        ConfigSchema schema = new ConfigSchema(places, stores.keySet());
         schema.check("", document);
+        stores.forEach(
+                (name, keys) -> {
+                    if (!keys.isEmpty() && document.get(name) instanceof Map<?, ?> section) {
+                        Json.keyed(section).keySet().stream()
+                                .filter(key -> !keys.contains(key))
+                                .forEach(key -> schema.unknown(name, key, keys));
+                    }
+                });
         return schema.problems;
     }
 

@@ -24,6 +24,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -391,8 +393,28 @@ class ConfigLoaderTest {
         assertThat(config.dcs().name()).isEqualTo("mystore");
     }
 
+    @Test
+    void aKeyThatAPlugInDoesNotDeclareIsReported() throws IOException {
+        String text = SMALL.replaceFirst("etcd3: .*", "mystore: {hosts: 'h:1', pasword: secret}");
+        Optional<Path> file = Optional.of(file("a.yml", text));
+        PlugIns declaring = new PlugIns(Map.of("mystore", Set.of("hosts", "password")), Map.of());
+
+        assertThat(ConfigLoader.load(file, Map.of(), false, declaring).warnings())
+                .filteredOn(warning -> warning.contains("mystore"))
+                .singleElement()
+                .asString()
+                .contains("mystore.pasword: unknown key, did you mean password?", "a.yml:4:")
+                .doesNotContain("secret");
+        assertThatThrownBy(() -> ConfigLoader.load(file, Map.of(), true, declaring))
+                .hasMessageContaining("mystore.pasword");
+        assertThat(ConfigLoader.load(file, Map.of(), true, found("mystore")).warnings())
+                .noneMatch(warning -> warning.contains("mystore"));
+    }
+
     private static PlugIns found(String... names) {
-        return new PlugIns(Set.of(names), Map.of());
+        return new PlugIns(
+                Stream.of(names).collect(Collectors.toMap(name -> name, name -> Set.of())),
+                Map.of());
     }
 
     private void refused(String section, PlugIns plugIns, String... parts) throws IOException {
@@ -423,7 +445,9 @@ class ConfigLoaderTest {
 
     @Test
     void whatCannotBeUsedIsToldAlsoUnderAnotherName() throws IOException {
-        PlugIns old = new PlugIns(Set.of("etcd3"), Map.of("my-repo", "/p/my-repo was built for 2"));
+        PlugIns old =
+                new PlugIns(
+                        Map.of("etcd3", Set.of()), Map.of("my-repo", "/p/my-repo was built for 2"));
         refused(
                 "store",
                 old,
@@ -434,7 +458,8 @@ class ConfigLoaderTest {
 
     @Test
     void theFolderOfAPlugInThatCannotBeUsedMaySelectIt() throws IOException {
-        PlugIns old = new PlugIns(Set.of("etcd3"), Map.of("store", "why", "postgresql", "why"));
+        PlugIns old =
+                new PlugIns(Map.of("etcd3", Set.of()), Map.of("store", "why", "postgresql", "why"));
         Optional<Path> file = Optional.of(file("a.yml", SMALL.replace("etcd3", "store")));
         // Whoever opens it is told why not; and what other sections are named selects no store.
         assertThat(ConfigLoader.load(file, Map.of(), true, old).config().dcs().name())

@@ -91,7 +91,7 @@ class DocumentedSettingsTest {
         return ConfigSchema.problems(
                         Map.of(store, Map.of(key, ANY)),
                         new Places(Map.of(), "file"),
-                        Set.of(store))
+                        Map.of(store, Set.of()))
                 .stream()
                 .filter(problem -> problem.grade() == Problem.Grade.UNKNOWN)
                 .toList();

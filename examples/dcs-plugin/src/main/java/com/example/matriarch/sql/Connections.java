@@ -111,11 +111,12 @@ final class Connections implements AutoCloseable {
         try (Statement statement = connection.createStatement()) {
             statement.execute("SELECT pg_advisory_xact_lock(hashtext('matriarch layout'))");
             boolean there;
+            // to_regclass would answer from a cache that is older than the lock.
             try (ResultSet row =
                     statement.executeQuery(
-                            "SELECT to_regclass('" + settings.schema() + ".layout_1') IS NOT NULL")) {
-                row.next();
-                there = row.getBoolean(1);
+                            "SELECT FROM pg_views WHERE viewname = 'layout_1' AND schemaname = '"
+                                    + settings.schema() + "'")) {
+                there = row.next();
             }
             if (!there) {
                 statement.execute("CREATE SCHEMA IF NOT EXISTS " + settings.schema());

@@ -7,6 +7,7 @@ import io.matriarch.spi.DcsProvider;
 import io.matriarch.spi.Section;
 import java.net.InetSocketAddress;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /** Opens a database for the section {@code sql}. */
@@ -14,6 +15,11 @@ public final class SqlProvider implements DcsProvider {
     @Override
     public String name() {
         return "sql";
+    }
+
+    @Override
+    public Set<String> sectionKeys() {
+        return SqlSettings.KEYS;
     }
 
     @Override

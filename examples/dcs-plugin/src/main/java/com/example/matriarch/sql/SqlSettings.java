@@ -3,13 +3,13 @@ package com.example.matriarch.sql;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.Section;
 import java.net.InetSocketAddress;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -25,6 +25,10 @@ record SqlSettings(String url, Properties login, String schema) {
     private static final Pattern HOST = Pattern.compile("\\S+:[0-9]{1,5}");
 
     private static final List<String> TLS = List.of("sslmode", "sslrootcert", "sslcert", "sslkey");
+
+    static final Set<String> KEYS =
+            Stream.concat(Stream.of("hosts", "database", "user", "password", "schema"), TLS.stream())
+                    .collect(Collectors.toUnmodifiableSet());
 
     static SqlSettings of(Section section) {
         List<String> hosts = section.list("hosts");
@@ -65,17 +69,13 @@ record SqlSettings(String url, Properties login, String schema) {
         if (section.text("sslmode").filter("verify-full"::equals).isPresent()) {
             return Optional.empty();
         }
-        Map<String, Object> values = new HashMap<>();
-        values.put(
-                "hosts",
+        List<String> hosts =
                 section.list("hosts").stream()
                         .map(SqlSettings::address)
                         .map(way)
                         .map(to -> to.getHostString() + ":" + to.getPort())
-                        .toList());
-        Stream.concat(Stream.of("database", "user", "password", "schema"), TLS.stream())
-                .forEach(key -> section.text(key).ifPresent(value -> values.put(key, value)));
-        return Optional.of(new Section(section.name(), values));
+                        .toList();
+        return Optional.of(section.with("hosts", hosts));
     }
 
     private static InetSocketAddress address(String host) {

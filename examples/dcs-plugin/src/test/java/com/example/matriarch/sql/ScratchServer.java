@@ -111,6 +111,13 @@ final class ScratchServer {
         pgCtl("stop", "-m", "immediate");
     }
 
+    /** Sets synchronous_standby_names. A reload would return before the setting is in effect. */
+    void requireStandby(String name) {
+        update("ALTER SYSTEM SET synchronous_standby_names = '" + name + "'");
+        stop();
+        start();
+    }
+
     private void pgCtl(String... words) {
         List<String> all = new ArrayList<>(List.of("-D", data.toString(), "-w"));
         all.addAll(List.of(words));

@@ -9,8 +9,8 @@ import java.util.EnumSet;
 import java.util.Set;
 
 /**
- * What the kit can do to a {@link ScratchServer}: everything but taking a majority from one, and
- * making it forget: PostgreSQL keeps no notifications for a connection that ended.
+ * What the kit can do to a {@link ScratchServer}: everything but a compaction, because
+ * PostgreSQL keeps no notifications for a connection that ended.
  */
 final class ServerControl implements StoreControl {
     private final ScratchServer server;
@@ -21,7 +21,7 @@ final class ServerControl implements StoreControl {
 
     @Override
     public Set<Ability> abilities() {
-        return EnumSet.complementOf(EnumSet.of(Ability.QUORUM, Ability.FORGET_HISTORY));
+        return EnumSet.complementOf(EnumSet.of(Ability.FORGET_HISTORY));
     }
 
     @Override
@@ -42,6 +42,17 @@ final class ServerControl implements StoreControl {
     @Override
     public void thaw() {
         ProcessFreezer.thawWithChildren(server.postmaster());
+    }
+
+    /** The server still responds, but its commits wait for a standby that is not there. */
+    @Override
+    public void loseQuorum() {
+        server.requireStandby("missing");
+    }
+
+    @Override
+    public void regainQuorum() {
+        server.requireStandby("");
     }
 
     @Override

@@ -6,8 +6,8 @@ import io.matriarch.spi.DcsListener;
 import io.matriarch.spi.DcsProvider;
 import io.matriarch.spi.Section;
 import java.net.InetSocketAddress;
-import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /** Opens the store for the section {@code store}. */
@@ -19,13 +19,19 @@ public final class StoreProvider implements DcsProvider {
         return NAME;
     }
 
+    /** Matriarch warns about any other key in the section. Add each setting that you read. */
+    @Override
+    public Set<String> sectionKeys() {
+        return Set.of("hosts");
+    }
+
     /** Checks the settings and starts what runs in the background; waits for nothing. */
     @Override
     public Dcs open(DcsConfig config, DcsListener listener) {
         return new StoreDcs(config, StoreSettings.of(config.section()));
     }
 
-    /** Lets {@code matriarch conformance} put a proxy before each server. */
+    /** Lets the conformance suite put a proxy before each server. All other settings stay. */
     @Override
     public Optional<Section> rerouted(Section section, UnaryOperator<InetSocketAddress> way) {
         String hosts =
@@ -35,6 +41,6 @@ public final class StoreProvider implements DcsProvider {
                         .map(to -> to.getHostString() + ":" + to.getPort())
                         .reduce((one, other) -> one + "," + other)
                         .orElseThrow();
-        return Optional.of(new Section(section.name(), Map.of("hosts", hosts)));
+        return Optional.of(section.with("hosts", hosts));
     }
 }
