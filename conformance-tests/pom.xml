@@ -19,6 +19,8 @@
     <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId></dependency>
     <!-- Runs the kit on a live store without Maven; whoever runs it by Maven brings a launcher along. -->
     <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId><optional>true</optional></dependency>
+    <!-- For the SQL sample, in which the tests plant defects. -->
+    <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId><scope>test</scope></dependency>
   </dependencies>
   <build>
     <resources>

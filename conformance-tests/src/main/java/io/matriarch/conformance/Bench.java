@@ -35,6 +35,7 @@ import org.slf4j.LoggerFactory;
 final class Bench implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Bench.class);
     private static final Duration CLEAN_UP = Duration.ofSeconds(10);
+    private static final Duration WARM_UP = Duration.ofSeconds(20);
 
     /**
      * The durations that the author of the plug-in chose; see {@link DcsConformance}.
@@ -86,6 +87,7 @@ final class Bench implements AutoCloseable {
     private final StoreControl control;
     private final Timing timing;
     private final Limits limits;
+    private final Evidence evidence;
 
     /** A letter first, as names of Services have it (Kubernetes with Endpoints). */
     private final String random = "k" + UUID.randomUUID().toString().substring(0, 8);
@@ -105,6 +107,11 @@ final class Bench implements AutoCloseable {
         this.control = control;
         this.timing = timing;
         this.limits = limits;
+        this.evidence = new Evidence(timing.timeout());
+    }
+
+    Evidence evidence() {
+        return evidence;
     }
 
     Timing timing() {
@@ -228,9 +235,14 @@ final class Bench implements AutoCloseable {
     }
 
     private Client open(Optional<String> member, Scope scope, Section from) {
+        return open(member, scope, from, timing.settings());
+    }
+
+    Client open(Optional<String> member, Scope scope, Section from, DcsSettings settings) {
         Hints hints = new Hints(timing.margin());
-        DcsConfig config = config(member, scope, from);
-        Client client = new Client(provider.open(config, hints), config, hints, this);
+        DcsConfig config = new DcsConfig(scope, member, from, settings, Ticker.system());
+        Client client =
+                new Client(evidence.counting(provider.open(config, hints)), config, hints, this);
         synchronized (this) {
             clients.add(client);
         }
@@ -241,12 +253,43 @@ final class Bench implements AutoCloseable {
         return new DcsConfig(scope, member, from, timing.settings(), Ticker.system());
     }
 
+    /**
+     * Loading a client library can take longer than a call may. A test reports any failure itself.
+     */
+    void warmUp() {
+        try (Dcs dcs = open(Optional.empty(), section, hint -> {})) {
+            dcs.read(scope(), Deadline.after(Ticker.system(), WARM_UP));
+        } catch (RuntimeException e) {
+            LOG.warn("could not read from the DCS before the first test: {}", e.toString());
+        }
+    }
+
     /** A link that is healed and closed at the end. */
     Link link() {
         Link link = require(Ability.LINK).link();
         undo.push(link::close);
         undo.push(link::heal);
         return link;
+    }
+
+    /** The same, for faults that only a fault proxy can inject. */
+    ProxyLink proxyLink() {
+        Link link = link();
+        assumeTrue(
+                link instanceof ProxyLink, "not tested: the link does not come from Link.through");
+        return (ProxyLink) link;
+    }
+
+    /**
+     * A connected member whose replies are a little late, if links are offered. That widens the gap
+     * between two requests of one call, so that other clients get in between.
+     */
+    Client distantMember(String name, Duration delay) {
+        Optional<Link> link = offers(Ability.LINK) ? Optional.of(link()) : Optional.empty();
+        Client client = open(Optional.of(name), scope(), link.map(Link::section).orElse(section));
+        client.read();
+        link.ifPresent(slow -> slow.delayReplies(delay));
+        return client;
     }
 
     void stop() {
@@ -270,7 +313,7 @@ final class Bench implements AutoCloseable {
     /** What a member of this test declares: a read-only client may be granted something else. */
     synchronized Optional<DcsTraits> traits() {
         return clients.stream()
-                .filter(Client::isMember)
+                .filter(client -> client.isMember() && client.settings().equals(timing.settings()))
                 .findFirst()
                 .map(client -> client.dcs().traits());
     }

@@ -8,6 +8,9 @@ import io.matriarch.spi.Lease;
 import io.matriarch.spi.Value;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 
 /** One call of the SPI, to be made under a fault. Uses the snapshot that the client read last. */
@@ -72,6 +75,33 @@ record Call(String name, Function<Deadline, Object> made) {
             // How a call fails is what the rules O and D are about: the test judges it.
             return new Ending(name, Optional.empty(), Optional.of(e), late(deadline));
         }
+    }
+
+    /** Makes the call on another thread, and meanwhile runs an action on this one. */
+    Ending during(Deadline deadline, Runnable action) {
+        ExecutorService thread = RealTime.daemons(1);
+        try {
+            Future<Ending> ending = thread.submit(() -> by(deadline));
+            action.run();
+            return RealTime.result(ending);
+        } finally {
+            thread.shutdownNow();
+        }
+    }
+
+    /**
+     * Repeats the call until the client has replaced its broken connections, and returns the last
+     * ending.
+     */
+    Ending untilAnswered(Bench bench) {
+        AtomicReference<Ending> last = new AtomicReference<>();
+        RealTime.await(
+                bench.timing().callLimit().multipliedBy(2),
+                () -> {
+                    last.set(by(bench.shortly()));
+                    return last.get().answer().isPresent();
+                });
+        return last.get();
     }
 
     private static long late(Deadline deadline) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.spi.Dcs;
 import io.matriarch.spi.DcsConfig;
+import io.matriarch.spi.DcsSettings;
 import io.matriarch.spi.Deadline;
 import io.matriarch.spi.Entry;
 import io.matriarch.spi.EntryKind;
@@ -42,6 +43,15 @@ final class Client implements AutoCloseable {
 
     Hints hints() {
         return hints;
+    }
+
+    Evidence evidence() {
+        return bench.evidence();
+    }
+
+    /** Those that it was opened with. */
+    DcsSettings settings() {
+        return config.settings();
     }
 
     String name() {

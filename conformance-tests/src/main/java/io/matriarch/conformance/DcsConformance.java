@@ -12,6 +12,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayNameGeneration;
 import org.junit.jupiter.api.DisplayNameGenerator;
 import org.junit.jupiter.api.TestInfo;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
@@ -25,10 +26,12 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * tests wait for a lease to run out.
  */
 @DisplayNameGeneration(DisplayNameGenerator.Simple.class)
-@ExtendWith({NoRuleReplaced.class, EachTestAborted.class, RuleTold.class, Reporter.class})
+@ExtendWith({NoRuleReplaced.class, EachTestAborted.class, RuleInterceptor.class, Reporter.class})
+@TestMethodOrder(RuleTests.class)
 public abstract class DcsConformance
         implements OutcomeRules,
                 DeadlineRules,
+                LateRequestRules,
                 LeaseRules,
                 LeaseEndRules,
                 MemberRules,
@@ -36,6 +39,7 @@ public abstract class DcsConformance
                 WriteRules,
                 WatchRules,
                 SessionRules,
+                AvailabilityRules,
                 HistoryRules {
     private Bench bench;
 
@@ -165,15 +169,16 @@ public abstract class DcsConformance
     /** The histories of this test class. */
     @Override
     public final Histories histories() {
-        return Run.of(getClass())
-                .histories(
-                        () ->
-                                Histories.play(
-                                        this::replay,
-                                        bench,
-                                        historyCount(),
-                                        historiesTogether(),
-                                        historyTtl()));
+        Run run = Run.of(getClass());
+        return run.histories(
+                () ->
+                        new Histories(
+                                bench,
+                                historyCount(),
+                                historiesTogether(),
+                                historyTtl(),
+                                this::replay,
+                                run.progress()::print));
     }
 
     /** The tools of the tests. */
@@ -208,10 +213,15 @@ public abstract class DcsConformance
 
     /** Undoes faults first, because cleaning up needs the store; so does asking its version. */
     @AfterEach
-    final void closeBench() {
+    final void closeBench(TestInfo test) {
         Optional<DcsTraits> declared = bench.traits();
         bench.close();
-        Run.of(getClass()).about(bench, declared, this::subject);
+        Run.of(getClass())
+                .about(
+                        test.getTestMethod().orElseThrow().getName(),
+                        bench,
+                        declared,
+                        this::subject);
     }
 
     private Run.Subject subject() {

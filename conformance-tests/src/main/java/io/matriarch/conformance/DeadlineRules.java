@@ -111,6 +111,8 @@ interface DeadlineRules extends Rules {
         link.blackHole();
         Call.acquire(client).by(bench().shortly());
         link.heal();
+        // The late request must arrive before that of the next member.
+        RealTime.pass(bench().timing().shortTimeout());
         client.close();
         Client next = bench().member("b");
         boolean free =
@@ -140,13 +142,18 @@ interface DeadlineRules extends Rules {
     default void D3_aPassedDeadlineSendsNothing() {
         Client client = bench().member("a");
         Client reader = bench().reader();
+        // Shows a purge, which would remove the traces of the other calls.
+        reader.put(EntryKind.SYNC, "{}");
         client.read();
         Deadline passed = new Deadline(Ticker.system(), System.nanoTime() - 1);
         Lease never = new Lease("a", 1, System.nanoTime(), new Version("never"));
         for (Call call : Call.all(client, never)) {
             assertThat(call.by(passed)).matches(Ending::notApplied, "NotApplied");
         }
-        assertThat(reader.read().entries()).isEmpty();
+        RealTime.pass(GRACE);
+        assertThat(reader.read().entries())
+                .as("entries after the calls")
+                .containsOnlyKeys(EntryKind.SYNC);
         assertThat(reader.read().members()).isEmpty();
     }
 

@@ -37,4 +37,11 @@ record Ending(
     boolean known() {
         return thrown.isEmpty() || thrown.get() instanceof DcsException;
     }
+
+    @Override
+    public String toString() {
+        return call
+                + answer.map(value -> " returned " + value)
+                        .orElseGet(() -> " threw " + thrown.orElseThrow());
+    }
 }

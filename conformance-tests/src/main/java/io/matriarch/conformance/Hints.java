@@ -8,8 +8,7 @@ import java.util.concurrent.TimeUnit;
 
 /** A listener that counts, so that a test can ask whether it was told of something since. */
 final class Hints implements DcsListener {
-    /** One for all: many listeners wait at a time. */
-    private static final Pulse PULSE = Pulse.start();
+    private static final Pulse PULSE = Pulse.shared();
 
     private final Duration margin;
     private long count;

@@ -1,149 +1,227 @@
 package io.matriarch.conformance;
 
-import static org.assertj.core.api.Assertions.fail;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.matriarch.conformance.history.Action;
 import io.matriarch.conformance.history.Campaign;
 import io.matriarch.conformance.history.Failure;
+import io.matriarch.conformance.history.History;
 import io.matriarch.conformance.history.HistoryCheck;
+import io.matriarch.conformance.history.HistoryEvidence;
 import io.matriarch.conformance.history.Reply;
+import io.matriarch.conformance.history.Step;
 import io.matriarch.conformance.property.RandomPlans;
 import io.matriarch.conformance.report.NotKept;
 import io.matriarch.spi.DcsTraits;
+import io.matriarch.spi.Deadline;
+import io.matriarch.spi.Ticker;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** The histories that were played on the store under test, and what they showed. */
-final class Histories {
-    private static final Logger LOG = LoggerFactory.getLogger(Histories.class);
-
+/** The random histories of one test class, and what they have shown. */
+final class Histories implements Campaign.Observer {
     private static final int SHRINKING_SECONDS = 60;
+    private static final int PROGRESS_EVERY = 10;
+
+    /** For extra histories, if the planned ones have left a check without evidence. */
+    private static final Duration EXTRA_TIME = Duration.ofMinutes(2);
 
     private final LongFunction<String> replay;
+    private final Consumer<String> progress;
     private final Set<Action> faults;
-    private final Campaign.Result result;
+    private final Duration ttl;
+    private final Campaign.Size planned;
+    private final HistoryEvidence evidence;
+    private final Map<HistoryCheck, Failure> failures = new EnumMap<>(HistoryCheck.class);
+    private final Map<Reply.Result, Long> calls = new EnumMap<>(Reply.Result.class);
+    private Optional<DcsTraits> traits = Optional.empty();
+    private int started;
+    private int completed;
 
-    private Histories(LongFunction<String> replay, Set<Action> faults, Campaign.Result result) {
-        this.replay = replay;
-        this.faults = faults;
-        this.result = result;
+    /** A failed history, whose message already names the rule. */
+    static final class Violation extends AssertionError {
+        private static final long serialVersionUID = 1L;
+
+        Violation(String message) {
+            super(message);
+        }
     }
 
     /**
-     * @param replay gives the command that plays the history of a seed again
-     * @param together histories without faults of the servers that run side by side
+     * Runs the histories. The system properties override the count and the concurrency.
+     *
+     * @param replay returns the command that runs the history of a seed again
      */
-    static Histories play(
-            LongFunction<String> replay, Bench bench, int count, int together, Duration ttl) {
-        long seed =
-                Long.getLong(
-                        "conformance.seed",
-                        ThreadLocalRandom.current().nextInt(1, Integer.MAX_VALUE));
-        Campaign.Size size =
+    Histories(
+            Bench bench,
+            int count,
+            int together,
+            Duration ttl,
+            LongFunction<String> replay,
+            Consumer<String> progress) {
+        this.replay = replay;
+        this.progress = progress;
+        this.ttl = ttl;
+        faults = RealWorld.faults(bench.control());
+        planned =
                 new Campaign.Size(
-                        seed,
+                        Long.getLong(
+                                "conformance.seed",
+                                ThreadLocalRandom.current().nextInt(1, Integer.MAX_VALUE)),
                         Integer.getInteger("conformance.histories", count),
-                        Integer.getInteger("conformance.together", together),
+                        Math.max(1, Integer.getInteger("conformance.together", together)),
                         Duration.ofSeconds(
                                 Integer.getInteger("conformance.shrinking", SHRINKING_SECONDS)));
-        LOG.info("{} histories from seed {}", size.count(), seed);
-        Set<Action> faults = RealWorld.faults(bench.control());
+        evidence = new HistoryEvidence(planned.count());
+        progress.accept(
+                "running %d random histories from seed %d".formatted(planned.count(), seed()));
+        run(bench, planned.count(), planned.together());
+        // With a seed or a count, the user asks for exactly these histories.
+        if (Long.getLong("conformance.seed") == null
+                && Integer.getInteger("conformance.histories") == null
+                && isJudged()) {
+            runExtra(bench);
+        }
+    }
+
+    private void runExtra(Bench bench) {
+        Deadline end = Deadline.after(Ticker.system(), EXTRA_TIME);
+        int usual = Math.min(planned.count(), planned.together());
+        int together = evidence.overload().isPresent() ? (usual + 3) / 4 : usual;
+        while (failures.isEmpty() && lacksEvidence() && !end.passed()) {
+            progress.accept("too little evidence so far; running %d more".formatted(together));
+            run(bench, together, together);
+        }
+    }
+
+    private boolean lacksEvidence() {
+        return evidence.overload().isPresent()
+                || Arrays.stream(HistoryCheck.values())
+                        .filter(this::applies)
+                        .map(evidence::of)
+                        .anyMatch(count -> count.seen() < count.needed());
+    }
+
+    private boolean applies(HistoryCheck check) {
+        return !check.needsFaults() || !faults.isEmpty();
+    }
+
+    private void run(Bench bench, int count, int together) {
+        Campaign.Size size =
+                new Campaign.Size(seed() + started, count, together, planned.shrinking());
+        started += count;
         try (RandomPlans plans = new RandomPlans(faults)) {
             Campaign.Result result =
-                    Campaign.run(size, plans, () -> new RealWorld(bench.another(ttl)));
-            return new Histories(replay, faults, result);
+                    Campaign.run(size, plans, () -> new RealWorld(bench.another(ttl)), this);
+            failures.putAll(result.failures());
+            result.calls().forEach((outcome, number) -> calls.merge(outcome, number, Long::sum));
         }
+    }
+
+    @Override
+    public void played(History history) {
+        evidence.add(history);
+        traits = Optional.of(history.traits());
+        if (++completed % PROGRESS_EVERY == 0) {
+            progress.accept("%d of %d histories done".formatted(completed, started));
+        }
+    }
+
+    @Override
+    public void shrinking(HistoryCheck check) {
+        progress.accept(
+                "a history violates %s; shrinking it for up to %d s"
+                        .formatted(check.rule(), planned.shrinking().toSeconds()));
     }
 
     long seed() {
-        return result.size().seed();
+        return planned.seed();
     }
 
-    /** Whether any of them came to its end. */
-    boolean isJudged() {
-        return result.judged() > 0;
+    /** Whether any history ran to its end. */
+    private boolean isJudged() {
+        return completed > 0;
     }
 
-    DcsTraits traits() {
-        return result.traits();
+    /** What the clients declared; empty if no history ran to its end. */
+    Optional<DcsTraits> traits() {
+        return traits;
     }
 
-    /** Demands nothing where the declared weakness makes it pointless, and says so. */
-    Histories unlessLeasesMayEndEarly(String consequence) {
-        if (traits().mayEndEarly()) {
+    /** Ends the test as not kept if the backend declares this weakness. */
+    void requireFullLeases(String consequence) {
+        if (traits.filter(DcsTraits::mayEndEarly).isPresent()) {
             throw new NotKept("declared: leases may end early; " + consequence);
         }
-        return this;
     }
 
-    void assertSound(HistoryCheck check) {
-        if (result.failures().containsKey(check)) {
-            fail(message(result.failures().get(check)));
+    /** Fails if a history violates the check, and otherwise adds what the histories have shown. */
+    void verify(HistoryCheck check, Evidence ofTest) {
+        if (failures.containsKey(check)) {
+            throw new Violation(message(failures.get(check)));
         }
         assumeTrue(
                 isJudged(),
-                "not tested: in every history a client threw an exception on open or close, see"
-                        + " O1");
-    }
-
-    /**
-     * The same for what faults bring to light: without any of links or servers, that nothing was
-     * found is no pass. What was found all the same is a failure.
-     */
-    void assertSoundUnderFaults(HistoryCheck check) {
-        assertSound(check);
+                "not tested: in every history a client threw an exception on open or close, see O1");
         assumeTrue(
-                !faults.isEmpty(),
+                applies(check),
                 "not tested: the StoreControl offers none of LINK, STOP and FREEZE");
+        Optional<String> overload = evidence.overload();
+        assumeTrue(overload.isEmpty(), () -> "not tested: too little evidence: " + overload.get());
+        HistoryEvidence.Count count = evidence.of(check);
+        ofTest.add(count.what(), count.seen(), count.needed());
     }
 
     private String message(Failure failure) {
-        return String.format(
-                "%s is violated in the history of seed %d: %s%n%n"
-                        + "steps, %d of %d left after %d shrinking attempts"
-                        + " (+N is a delay of N twentieths of the ttl):%n%s%n%n"
-                        + "calls around the violation, in ms since the start of the history:"
-                        + "%n%s%n%nreplay: %s",
-                failure.check().rule(),
-                failure.seed(),
-                failure.found().sentence(),
-                failure.steps().size(),
-                failure.original(),
-                failure.tries(),
-                failure.steps().stream().map(s -> "  " + s).collect(Collectors.joining("\n")),
-                failure.excerpt(),
-                replay.apply(failure.seed()));
+        return """
+                %s is violated in the history of seed %d: %s
+
+                steps, %d of %d left after %d shrinking attempts:
+                %s
+                calls around the violation, in ms since the start of the history:
+                %s
+
+                replay: %s"""
+                .formatted(
+                        failure.check().rule(),
+                        failure.seed(),
+                        failure.found().sentence(),
+                        failure.steps().size(),
+                        failure.original(),
+                        failure.tries(),
+                        Step.timetable(failure.steps(), ttl),
+                        failure.excerpt(),
+                        replay.apply(failure.seed()));
     }
 
     @Override
     public String toString() {
-        int played = result.size().count();
-        return String.format(
-                "%d, %swith %s, under %s",
-                played,
-                result.judged() < played
-                        ? "of which "
-                                + result.judged()
-                                + " could be checked (a client threw on open or close), "
-                        : "",
-                result.calls().isEmpty()
-                        ? "no calls"
-                        : Arrays.stream(Reply.Result.values())
-                                .filter(result.calls()::containsKey)
-                                .map(ending -> result.calls().get(ending) + " calls " + ending)
-                                .collect(Collectors.joining(", ")),
-                faults.isEmpty()
-                        ? "no faults"
-                        : faults.stream()
-                                .sorted()
-                                .map(Enum::name)
-                                .collect(Collectors.joining(", ")));
+        return "%d, %swith %s, under %s"
+                .formatted(
+                        started,
+                        completed < started
+                                ? "of which "
+                                        + completed
+                                        + " could be checked (a client threw on open or close), "
+                                : "",
+                        calls.isEmpty()
+                                ? "no calls"
+                                : calls.entrySet().stream()
+                                        .map(each -> each.getValue() + " calls " + each.getKey())
+                                        .collect(Collectors.joining(", ")),
+                        faults.isEmpty()
+                                ? "no faults"
+                                : faults.stream()
+                                        .sorted()
+                                        .map(Enum::name)
+                                        .collect(Collectors.joining(", ")));
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.matriarch.spi.EntryKind;
 import io.matriarch.spi.Lease;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** L: when a lease ends. These tests let leases run out, and cost about a ttl each. */
@@ -13,29 +14,23 @@ interface LeaseEndRules extends Rules {
     @WaitsForExpiry
     default void L2_nobodyElseAcquiresBeforeValidUntil() {
         Client holder = bench().member("a");
-        Client rival = bench().member("b");
+        Client rival = connected(bench().member("b"));
         Lease lease = holder.take();
         assertThat(lease.validUntil() - System.nanoTime())
                 .as("validity left")
                 .isGreaterThan(-bench().timing().margin().toNanos());
-        long taken = Leases.takenBy(rival, Leases.bound(holder, bench()));
-        assertThat(Duration.ofNanos(taken - lease.validUntil()))
-                .as("time from validUntil until another member acquired the lease")
-                .isGreaterThanOrEqualTo(Duration.ZERO);
+        Leases.assertHeldUntil(lease.validUntil(), rival);
     }
 
     @Test
     @SlowRule
     default void L2_nobodyElseAcquiresBeforeValidUntilOfARenewal() {
         Client holder = bench().member("a");
-        Client rival = bench().member("b");
+        Client rival = connected(bench().member("b"));
         holder.take();
         RealTime.pass(ttl(holder).dividedBy(3));
         Lease renewed = holder.prolong();
-        long taken = Leases.takenBy(rival, Leases.bound(holder, bench()));
-        assertThat(Duration.ofNanos(taken - renewed.validUntil()))
-                .as("time from validUntil until another member acquired the lease")
-                .isGreaterThanOrEqualTo(Duration.ZERO);
+        Leases.assertHeldUntil(renewed.validUntil(), rival);
     }
 
     /** Fails for a validity that is counted from the reply. */
@@ -60,7 +55,7 @@ interface LeaseEndRules extends Rules {
     @SlowRule
     default void L4_aRenewalPostponesTheEndByAFullTtl() {
         Client holder = bench().member("a");
-        Client rival = bench().member("b");
+        Client rival = connected(bench().member("b"));
         Lease first = holder.take();
         RealTime.pass(ttl(holder).dividedBy(2));
         long sentAfter = System.nanoTime();
@@ -75,19 +70,20 @@ interface LeaseEndRules extends Rules {
     @SlowRule
     default void L4_aRenewedLeaseOutlivesItsTtl() {
         Client holder = bench().member("a");
-        Client rival = bench().member("b");
+        Client rival = connected(bench().member("b"));
         Lease lease = holder.take();
         long end = System.nanoTime() + Leases.bound(holder, bench()).toNanos();
         while (System.nanoTime() - end < 0) {
             RealTime.pass(ttl(holder).dividedBy(4));
+            // Before the renewal, which would create an expired leader key again.
+            assertThat(rival.acquire().isApplied())
+                    .as("lease acquired by another member")
+                    .isFalse();
             Lease renewed = holder.prolong();
             assertThat(renewed.validUntil() - lease.validUntil())
                     .as("expiry postponed by the renewal")
                     .isPositive();
             lease = renewed;
-            assertThat(rival.acquire().isApplied())
-                    .as("lease acquired by another member")
-                    .isFalse();
         }
     }
 
@@ -118,16 +114,22 @@ interface LeaseEndRules extends Rules {
     @SlowRule
     default void L8_aNewProcessOfTheSameNameTakesOverWithoutAGap() {
         Client old = bench().member("a");
-        Client rival = bench().member("b");
+        Client rival = connected(bench().member("b"));
+        Client successor = bench().distantMember("a", Duration.ofMillis(50));
         old.take();
-        Client successor = bench().member("a");
+        AtomicInteger refusals = new AtomicInteger();
         RealTime.meanwhile(
-                () ->
-                        assertThat(rival.acquire().isApplied())
-                                .as("lease acquired by another member during the takeover")
-                                .isFalse(),
                 () -> {
+                    assertThat(rival.acquire().isApplied())
+                            .as("lease acquired by another member during the takeover")
+                            .isFalse();
+                    refusals.incrementAndGet();
+                },
+                () -> {
+                    int before = refusals.get();
                     successor.prolong();
+                    bench().evidence()
+                            .add("acquires refused during a takeover", refusals.get() - before, 1);
                     old.close();
                     long end = System.nanoTime() + Leases.bound(successor, bench()).toNanos();
                     while (System.nanoTime() - end < 0) {
@@ -152,17 +154,26 @@ interface LeaseEndRules extends Rules {
     @WaitsForExpiry
     default void L13_anAbandonedLeaseEndsWithinItsBound() {
         Client holder = bench().member("a");
-        Client reader = bench().reader();
+        Client reader = connected(bench().reader());
         Lease lease = holder.take();
         long sentBefore = System.nanoTime();
+        int snapshots = 0;
         while (System.nanoTime() - lease.validUntil() < 0) {
             boolean present = reader.leader().isPresent();
             boolean early = System.nanoTime() - lease.validUntil() < 0;
             assertThat(present || !early).as("the leader key exists until validUntil").isTrue();
+            snapshots += early ? 1 : 0;
             RealTime.pass(Duration.ofMillis(10));
         }
+        bench().evidence().add("snapshots during a valid lease", snapshots, 3);
         long left = sentBefore + Leases.bound(holder, bench()).toNanos() - System.nanoTime();
         awaitFree(reader, Duration.ofNanos(left));
+    }
+
+    /** Connecting can take much of a short lease. */
+    private static Client connected(Client client) {
+        client.read();
+        return client;
     }
 
     private static void awaitFree(Client reader, Duration patience) {

@@ -9,9 +9,9 @@ import io.matriarch.spi.LeaderUpdate;
 import io.matriarch.spi.Lease;
 import io.matriarch.spi.Outcome;
 import io.matriarch.spi.Value;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -25,23 +25,19 @@ interface LeaseRules extends Rules {
     @Test
     default void L1_ofConcurrentAcquiresExactlyOneIsApplied() {
         List<Client> members =
-                Stream.of("a", "b", "c", "d").map(name -> bench().member(name)).toList();
-        for (int round = 0; round < ROUNDS; round++) {
-            members.forEach(Client::read);
-            List<Callable<Ending>> races =
-                    members.stream()
-                            .<Callable<Ending>>map(
-                                    member -> () -> Call.acquire(member).by(bench().soon()))
-                            .toList();
-            List<Ending> endings = RealTime.together(races);
-            assertThat(endings).filteredOn(Ending::applied).hasSize(1);
-            assertThat(endings).filteredOn(Ending::refused).hasSize(members.size() - 1);
-            Lease won = Leases.of(endings.stream().filter(Ending::applied).findAny().orElseThrow());
-            assertThat(members.get(0).leader()).contains(won.member());
-            members.stream()
-                    .filter(member -> member.name().equals(won.member()))
-                    .forEach(member -> member.release(won));
-        }
+                Stream.of("a", "b", "c", "d")
+                        .map(name -> bench().distantMember(name, Race.DELAY))
+                        .toList();
+        Race.repeat(
+                bench(),
+                () -> {
+                    members.forEach(Client::read);
+                    Race race = Race.of(bench(), members.stream().map(Call::acquire).toList());
+                    Client winner = members.get(race.winner());
+                    assertThat(members.get(0).leader()).contains(winner.name());
+                    winner.release(Leases.of(race.won()));
+                    return race;
+                });
     }
 
     @Test
@@ -134,19 +130,29 @@ interface LeaseRules extends Rules {
     /** Whoever sees the lease free sees the last status too. */
     @Test
     default void L10_theLastStatusIsWrittenBeforeTheRelease() {
-        Client a = bench().member("a");
+        Client a = bench().distantMember("a", Duration.ofMillis(30));
         Client reader = bench().reader();
-        for (int round = 0; round < ROUNDS; round++) {
-            Lease lease = a.take();
-            String last = "{\"optime\":" + round + "}";
-            RealTime.meanwhile(
-                    () -> assertStatusWithoutLeader(reader, last),
-                    () -> {
-                        a.dcs().release(lease, Optional.of(Value.of(last)), bench().soon());
-                        assertStatusWithoutLeader(a, last);
-                        assertThat(a.seen().leader()).isEmpty();
-                    });
-        }
+        reader.read();
+        bench().evidence()
+                .gather(
+                        "snapshots around a release",
+                        2 * ROUNDS,
+                        ROUNDS,
+                        round -> {
+                            Lease lease = a.take();
+                            String last = "{\"optime\":" + round + "}";
+                            return RealTime.meanwhile(
+                                    () -> assertStatusWithoutLeader(reader, last),
+                                    () -> {
+                                        a.dcs()
+                                                .release(
+                                                        lease,
+                                                        Optional.of(Value.of(last)),
+                                                        bench().soon());
+                                        assertStatusWithoutLeader(a, last);
+                                        assertThat(a.seen().leader()).isEmpty();
+                                    });
+                        });
     }
 
     private static void assertStatusWithoutLeader(Client client, String status) {

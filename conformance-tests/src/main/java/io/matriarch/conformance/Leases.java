@@ -27,7 +27,10 @@ final class Leases {
 
     /** Tries to take the lease all the time, and fails if that succeeds before the instant. */
     static void assertHeldUntil(long instant, Client rival) {
+        long lastThird = instant - rival.dcs().traits().effectiveTtl().dividedBy(3).toNanos();
+        int refusals = 0;
         while (System.nanoTime() - instant < 0) {
+            boolean nearTheEnd = System.nanoTime() - lastThird >= 0;
             Outcome<Lease> outcome = rival.acquire();
             long returned = System.nanoTime();
             // Only a call that returned before the instant surely took effect before it.
@@ -37,17 +40,17 @@ final class Leases {
                         rival.name(), Duration.ofNanos(instant - returned).toMillis());
             }
             if (outcome.isApplied()) {
-                return;
+                break;
             }
+            refusals += nearTheEnd ? 1 : 0;
             RealTime.pass(Duration.ofMillis(10));
         }
+        rival.evidence().add("acquires refused in the last third of a lease", refusals, 1);
     }
 
-    /** Waits until the rival has the lease, and returns when its successful call returned. */
-    static long takenBy(Client rival, Duration patience) {
+    /** Waits until the rival has the lease. */
+    static void takenBy(Client rival, Duration patience) {
         boolean taken = RealTime.await(patience, () -> rival.acquire().isApplied());
-        long returned = System.nanoTime();
         assertThat(taken).as("%s acquires the lease within %s", rival.name(), patience).isTrue();
-        return returned;
     }
 }

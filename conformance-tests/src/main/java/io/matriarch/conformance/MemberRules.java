@@ -88,8 +88,9 @@ interface MemberRules extends Rules {
         long end = System.nanoTime() + Leases.bound(a, bench()).toNanos();
         while (System.nanoTime() - end < 0) {
             RealTime.pass(a.dcs().traits().effectiveTtl().dividedBy(4));
-            a.touch("{}");
+            // Before the touch, which would create an expired key again.
             assertThat(reader.read().members()).containsOnlyKeys("a");
+            a.touch("{}");
         }
     }
 

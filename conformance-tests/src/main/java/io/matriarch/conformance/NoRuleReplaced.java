@@ -1,10 +1,8 @@
 package io.matriarch.conformance;
 
 import java.lang.reflect.Method;
-import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
@@ -18,8 +16,7 @@ final class NoRuleReplaced implements BeforeAllCallback {
     public void beforeAll(ExtensionContext context) {
         Class<?> testClass = context.getRequiredTestClass();
         List<Method> replaced =
-                Arrays.stream(DcsConformance.class.getMethods())
-                        .filter(method -> method.isAnnotationPresent(Test.class))
+                RuleTests.all().stream()
                         .filter(method -> !inForce(method, testClass).equals(method))
                         .toList();
         if (!replaced.isEmpty()) {

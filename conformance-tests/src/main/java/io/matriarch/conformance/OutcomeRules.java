@@ -12,8 +12,6 @@ import io.matriarch.spi.Section;
 import io.matriarch.spi.Version;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Future;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
@@ -70,14 +68,19 @@ interface OutcomeRules extends Rules {
         Client client = bench().member("a", link);
         client.read();
         link.dropReplies();
+        // The link heals while the call still has time to repeat its request.
         Ending ending =
                 Call.write(client, EntryKind.CONFIG, "1", Guard.version(before))
-                        .by(bench().shortly());
-        link.heal();
+                        .during(
+                                bench().soon(),
+                                () -> {
+                                    RealTime.pass(bench().timing().shortTimeout());
+                                    link.heal();
+                                });
         assertThat(ending).matches(end -> end.applied() || end.noAnswer(), "not refused");
-        // Whoever has to read before it writes got no reply to that, and knows that it wrote
-        // nothing.
+        // A client that reads before it writes may have lost the reply to that read.
         assertThat(direct.read(EntryKind.CONFIG).orElseThrow().text())
+                .as("the entry after %s", ending)
                 .isEqualTo(ending.notApplied() ? "0" : "1");
     }
 
@@ -90,20 +93,26 @@ interface OutcomeRules extends Rules {
         direct.put(EntryKind.CONFIG, "0");
         Client client = bench().member("a", link);
         client.read();
-        ExecutorService thread = RealTime.daemons(1);
-        try {
-            link.dropReplies();
-            Call write = Call.write(client, EntryKind.CONFIG, "1", Guard.any());
-            Future<Ending> ending = thread.submit(() -> write.by(bench().soon()));
-            assertThat(arrives(direct, "1")).as("the request reaches the DCS").isTrue();
-            direct.put(EntryKind.CONFIG, "2");
-            link.heal();
-            assertThat(RealTime.result(ending).refused()).isFalse();
-            RealTime.pass(bench().timing().shortTimeout());
-            assertThat(direct.read(EntryKind.CONFIG).orElseThrow().text()).isEqualTo("2");
-        } finally {
-            thread.shutdownNow();
-        }
+        link.dropReplies();
+        Ending ending =
+                Call.write(client, EntryKind.CONFIG, "1", Guard.any())
+                        .during(
+                                bench().soon(),
+                                () -> {
+                                    assertThat(arrives(direct, "1"))
+                                            .as("the request reaches the DCS")
+                                            .isTrue();
+                                    direct.put(EntryKind.CONFIG, "2");
+                                    // Another client can see the write before its reply has reached
+                                    // the link.
+                                    RealTime.pass(bench().timing().shortTimeout().dividedBy(2));
+                                    link.heal();
+                                });
+        assertThat(ending.refused()).isFalse();
+        RealTime.pass(bench().timing().shortTimeout());
+        assertThat(direct.read(EntryKind.CONFIG).orElseThrow().text())
+                .as("the entry after a newer write")
+                .isEqualTo("2");
     }
 
     /**
@@ -118,20 +127,18 @@ interface OutcomeRules extends Rules {
         Client client = bench().member("a", link);
         client.read();
         assertThat(direct.delete(EntryKind.CONFIG, Guard.version(before)).isApplied()).isTrue();
-        ExecutorService thread = RealTime.daemons(1);
-        try {
-            link.dropReplies();
-            Call deletion = Call.delete(client, EntryKind.CONFIG, Guard.version(before));
-            Future<Ending> ending = thread.submit(() -> deletion.by(bench().soon()));
-            // Nothing tells that a request which changes nothing has arrived.
-            RealTime.pass(bench().timing().shortTimeout());
-            link.heal();
-            assertThat(RealTime.result(ending).applied())
-                    .as("deletion by another client reported as applied")
-                    .isFalse();
-        } finally {
-            thread.shutdownNow();
-        }
+        link.dropReplies();
+        Ending ending =
+                Call.delete(client, EntryKind.CONFIG, Guard.version(before))
+                        .during(
+                                bench().soon(),
+                                () -> {
+                                    // Nothing tells that a request which changes nothing has
+                                    // arrived.
+                                    RealTime.pass(bench().timing().shortTimeout());
+                                    link.heal();
+                                });
+        assertThat(ending.applied()).as("deletion by another client reported as applied").isFalse();
     }
 
     private boolean arrives(Client reader, String text) {
@@ -184,10 +191,14 @@ interface OutcomeRules extends Rules {
         Duration patience = bench().timing().timeout().plus(bench().timing().ttl().multipliedBy(3));
         boolean gone = RealTime.await(patience, () -> next.leader().isEmpty());
         assertThat(gone).as("the leader key is removed").isTrue();
-        next.take();
         link.heal();
-        Call.release(client, lease).by(bench().soon());
+        // On a broken connection, the repeated release would never reach the DCS.
+        Call.read(client).untilAnswered(bench());
+        next.take();
+        Ending repeated = Call.release(client, lease).by(bench().soon());
         assertThat(next.leader()).contains("b");
+        bench().evidence()
+                .add("repeated releases answered", repeated.answer().isPresent() ? 1 : 0, 1);
     }
 
     @Test

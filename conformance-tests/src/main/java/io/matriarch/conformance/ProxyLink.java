@@ -15,6 +15,15 @@ final class ProxyLink implements Link {
         this.section = section;
     }
 
+    /** One for each server. */
+    List<FaultProxy> proxies() {
+        return proxies;
+    }
+
+    boolean hasThreeServers() {
+        return proxies.size() >= 3;
+    }
+
     @Override
     public Section section() {
         return section;

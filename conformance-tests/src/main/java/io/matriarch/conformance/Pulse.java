@@ -41,6 +41,15 @@ public final class Pulse implements AutoCloseable {
         return start(Pressure::waited);
     }
 
+    /** One for all tests of this process. It is never closed. */
+    static Pulse shared() {
+        return Shared.PULSE;
+    }
+
+    private static final class Shared {
+        private static final Pulse PULSE = start();
+    }
+
     static Pulse start(LongSupplier pressure) {
         Pulse pulse = new Pulse(pressure);
         Thread thread = new Thread(pulse::beat, "conformance-pulse");

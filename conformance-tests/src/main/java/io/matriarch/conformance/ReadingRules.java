@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.matriarch.conformance.StoreControl.Ability;
 import io.matriarch.conformance.report.NotKept;
+import io.matriarch.spi.DcsException;
 import io.matriarch.spi.Entry;
 import io.matriarch.spi.EntryKind;
 import io.matriarch.spi.Guard;
@@ -15,6 +16,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** R: what a snapshot shows. */
@@ -43,17 +48,40 @@ interface ReadingRules extends Rules {
         Client reader = bench().reader();
         IN_TURN.forEach(kind -> writer.put(kind, "0"));
         Term term = new Term(writer);
-        RealTime.meanwhile(
-                () -> assertOneMoment(reader.read()),
-                () -> {
-                    for (int n = 1; n <= WRITES; n++) {
-                        String round = Integer.toString(n);
-                        writer.put(IN_TURN.get(0), round);
-                        term.next();
-                        IN_TURN.stream().skip(1).forEach(kind -> writer.put(kind, round));
-                        RealTime.pass(BETWEEN);
-                    }
+        readWhileWriting(
+                reader,
+                ReadingRules::assertOneMoment,
+                n -> {
+                    String round = Integer.toString(n);
+                    writer.put(IN_TURN.get(0), round);
+                    term.next();
+                    IN_TURN.stream().skip(1).forEach(kind -> writer.put(kind, round));
                 });
+    }
+
+    /** Checks each snapshot that the reader gets while rounds of writes go on, numbered from 1. */
+    private void readWhileWriting(Client reader, Consumer<Snapshot> check, IntConsumer round) {
+        AtomicInteger snapshots = new AtomicInteger();
+        RealTime.meanwhile(
+                () -> {
+                    try {
+                        check.accept(reader.read());
+                        snapshots.incrementAndGet();
+                    } catch (DcsException.NotApplied | DcsException.OutcomeUnknown e) {
+                        // A reconnect can cost a read. The evidence counts it as unanswered.
+                    }
+                },
+                () ->
+                        bench().evidence()
+                                .gather(
+                                        "snapshots during writes",
+                                        WRITES / 4,
+                                        WRITES,
+                                        n -> {
+                                            round.accept(n);
+                                            RealTime.pass(BETWEEN);
+                                            return snapshots.getAndSet(0);
+                                        }));
     }
 
     private static void assertOneMoment(Snapshot snapshot) {
@@ -82,28 +110,25 @@ interface ReadingRules extends Rules {
         writer.touch("0");
         Term term = new Term(writer);
         boolean declared = bench().memberRecordsEarlier();
-        RealTime.meanwhile(
-                () -> {
-                    Snapshot snapshot = reader.read();
+        readWhileWriting(
+                reader,
+                snapshot -> {
                     int shown = number(snapshot, EntryKind.CONFIG);
                     assertThat(snapshot.members()).containsKey("a");
                     int behind = shown - Integer.parseInt(snapshot.members().get("a").text());
                     assertThat(behind)
                             .as("rounds by which the member key is behind")
-                            .isBetween(0, declared ? WRITES : 1);
+                            .isBetween(0, declared ? shown : 1);
                     if (behind == 0 && !declared) {
                         assertThat(snapshot.leader().isPresent())
                                 .as("the lease is held in round %d", shown)
                                 .isEqualTo(Term.isHeldIn(shown));
                     }
                 },
-                () -> {
-                    for (int n = 1; n <= WRITES; n++) {
-                        writer.put(EntryKind.CONFIG, Integer.toString(n));
-                        term.next();
-                        writer.touch(Integer.toString(n));
-                        RealTime.pass(BETWEEN);
-                    }
+                n -> {
+                    writer.put(EntryKind.CONFIG, Integer.toString(n));
+                    term.next();
+                    writer.touch(Integer.toString(n));
                     term.assumeAlive();
                 });
         if (declared) {
@@ -177,7 +202,7 @@ interface ReadingRules extends Rules {
     default void R3_snapshotsDoNotGoBack() {
         Client writer = bench().reader();
         Client reader = bench().reader();
-        readWhileWriting(writer, reader, 0, WRITES);
+        countUp(writer, reader, 0);
     }
 
     @Test
@@ -186,36 +211,37 @@ interface ReadingRules extends Rules {
         Link link = bench().link();
         Client writer = bench().reader();
         Client reader = bench().reader(link.section());
-        int last = readWhileWriting(writer, reader, 0, WRITES);
+        int last = countUp(writer, reader, 0);
         link.cut();
-        Call.read(reader).by(bench().shortly());
+        Optional<Object> during = Call.read(reader).by(bench().shortly()).answer();
         link.heal();
-        readWhileWriting(writer, reader, last, WRITES);
+        Optional<Object> after = Call.read(reader).untilAnswered(bench()).answer();
+        Stream.concat(during.stream(), after.stream())
+                .forEach(
+                        snapshot ->
+                                assertNotBefore(
+                                        (Snapshot) snapshot,
+                                        number(reader.seen(), EntryKind.CONFIG)));
+        bench().evidence().add("reconnects", after.isPresent() ? 1 : 0, 1);
+        if (after.isPresent()) {
+            countUp(writer, reader, last);
+        }
     }
 
-    private int readWhileWriting(Client writer, Client reader, int from, int count) {
-        writer.put(EntryKind.CONFIG, Integer.toString(from));
-        int[] last = {from};
-        RealTime.meanwhile(
-                () -> {
-                    Ending ending = Call.read(reader).by(bench().soon());
-                    // A reconnect may cost a read; what is read is what matters here.
-                    ending.answer()
-                            .map(Snapshot.class::cast)
-                            .ifPresent(snapshot -> last[0] = assertNotBefore(snapshot, last[0]));
-                },
-                () -> {
-                    for (int n = from + 1; n <= from + count; n++) {
-                        writer.put(EntryKind.CONFIG, Integer.toString(n));
-                        RealTime.pass(BETWEEN);
-                    }
-                });
-        return from + count;
+    /** Writes growing numbers, which the reader must see in order. Returns the last one. */
+    private int countUp(Client writer, Client reader, int from) {
+        AtomicInteger written = new AtomicInteger(from);
+        AtomicInteger seen = new AtomicInteger(number(reader.seen(), EntryKind.CONFIG));
+        readWhileWriting(
+                reader,
+                snapshot -> seen.set(assertNotBefore(snapshot, seen.get())),
+                n -> writer.put(EntryKind.CONFIG, Integer.toString(written.incrementAndGet())));
+        return written.get();
     }
 
     private static int assertNotBefore(Snapshot snapshot, int last) {
         int shown = number(snapshot, EntryKind.CONFIG);
-        assertThat(shown).isGreaterThanOrEqualTo(last);
+        assertThat(shown).as("the number in a later snapshot").isGreaterThanOrEqualTo(last);
         return shown;
     }
 

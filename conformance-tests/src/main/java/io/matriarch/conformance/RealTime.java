@@ -84,6 +84,9 @@ final class RealTime {
                                 }));
             }
             start.countDown();
+            // None may go on injecting faults after another one has failed the test.
+            threads.shutdown();
+            await(Duration.ofSeconds(LONGEST_SECONDS), threads::isTerminated);
             List<T> results = new ArrayList<>();
             for (Future<T> each : running) {
                 results.add(result(each));
@@ -96,30 +99,34 @@ final class RealTime {
 
     /**
      * Repeats an action on a thread of its own while the body runs. A failure of either is thrown.
+     *
+     * @return how often the action has started before the body ended
      */
-    static void meanwhile(Runnable repeated, Runnable body) {
+    static int meanwhile(Runnable repeated, Runnable body) {
         ExecutorService thread = daemons(1);
         AtomicBoolean stopped = new AtomicBoolean();
         try {
-            Future<Boolean> running = thread.submit(() -> repeatUntil(stopped, repeated));
+            Future<Integer> running = thread.submit(() -> repeatUntil(stopped, repeated));
             try {
                 body.run();
             } finally {
                 stopped.set(true);
             }
-            result(running);
+            return result(running);
         } finally {
             thread.shutdownNow();
         }
     }
 
-    private static boolean repeatUntil(AtomicBoolean stopped, Runnable repeated) {
+    private static int repeatUntil(AtomicBoolean stopped, Runnable repeated) {
+        int count = 0;
         while (!stopped.get()) {
+            count++;
             repeated.run();
             // Leaves the store some room for the test itself.
             LockSupport.parkNanos(STEP / 10);
         }
-        return true;
+        return count;
     }
 
     /** The result of a task; what it threw is thrown as the test's own failure. */

@@ -8,12 +8,14 @@ import io.matriarch.conformance.history.Stall;
 import io.matriarch.conformance.history.Step;
 import io.matriarch.conformance.history.Timing;
 import io.matriarch.conformance.history.World;
+import io.matriarch.conformance.proxy.FaultProxy;
 import io.matriarch.spi.Dcs;
 import io.matriarch.spi.DcsListener;
 import io.matriarch.spi.Scope;
 import io.matriarch.spi.Section;
 import io.matriarch.spi.Ticker;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -62,6 +64,13 @@ final class RealWorld implements World {
                             Action.HALF_OPEN,
                             Action.RESET,
                             Action.HEAL));
+            try (Link link = control.link()) {
+                if (link instanceof ProxyLink proxies && proxies.hasThreeServers()) {
+                    Arrays.stream(Action.values())
+                            .filter(Action::concernsOneServer)
+                            .forEach(faults::add);
+                }
+            }
         }
         if (control.abilities().contains(Ability.STOP)) {
             faults.addAll(EnumSet.of(Action.STOP, Action.MEND));
@@ -117,6 +126,22 @@ final class RealWorld implements World {
             onServers(action);
         } else if (!links.isEmpty()) {
             onLink(links.get(seat), action);
+        }
+    }
+
+    @Override
+    public void inflict(Step step) {
+        if (!step.action().concernsOneServer()) {
+            inflict(step.seat(), step.action());
+            return;
+        }
+        ProxyLink link = (ProxyLink) links.get(step.seat());
+        link.heal();
+        FaultProxy server = link.proxies().get(step.server());
+        switch (step.action()) {
+            case ONE_SERVER_DROP_REQUESTS -> server.dropRequests();
+            case ONE_SERVER_DROP_REPLIES -> server.dropReplies();
+            default -> server.delayReplies(timing.patience().multipliedBy(3).dividedBy(4));
         }
     }
 

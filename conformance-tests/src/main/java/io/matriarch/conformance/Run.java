@@ -2,34 +2,32 @@ package io.matriarch.conformance;
 
 import io.matriarch.conformance.StoreControl.Ability;
 import io.matriarch.conformance.report.ReportFiles;
+import io.matriarch.conformance.report.RuleCount;
 import io.matriarch.conformance.report.RunReport;
 import io.matriarch.conformance.report.TestVerdict;
 import io.matriarch.conformance.report.Verdict;
 import io.matriarch.spi.DcsProvider;
 import io.matriarch.spi.DcsTraits;
-import java.lang.reflect.Method;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Collection;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
-import org.junit.jupiter.api.Test;
 
 /** What one test class has found so far, from its first test to its report. */
 final class Run {
     private static final Map<Class<?>, Run> RUNS = new ConcurrentHashMap<>();
 
-    private final Class<?> testClass;
+    private final ProgressLog progress =
+            new ProgressLog(ProgressLog.STANDARD_ERROR::println, RuleTests::withUnselected);
+    private final Map<String, Map<String, Long>> evidence = new HashMap<>();
     private final Instant began = Instant.now();
     private final Map<String, TestVerdict> verdicts = new TreeMap<>();
     private Optional<Histories> histories = Optional.empty();
@@ -42,17 +40,25 @@ final class Run {
     /** What is under test, as the test class names it. */
     record Subject(String name, Class<?> plugin, Optional<String> storeVersion) {}
 
-    private Run(Class<?> testClass) {
-        this.testClass = testClass;
-    }
+    private Run() {}
 
     static Run of(Class<?> testClass) {
-        return RUNS.computeIfAbsent(testClass, Run::new);
+        return RUNS.computeIfAbsent(testClass, any -> new Run());
+    }
+
+    synchronized boolean isAtFirstTest() {
+        return bench.isEmpty();
+    }
+
+    ProgressLog progress() {
+        return progress;
     }
 
     /** After each test; what is under test is asked for once. */
-    synchronized void about(Bench used, Optional<DcsTraits> declared, Supplier<Subject> asked) {
+    synchronized void about(
+            String test, Bench used, Optional<DcsTraits> declared, Supplier<Subject> asked) {
         bench = Optional.of(used);
+        evidence.put(test, used.evidence().counts());
         // A control may offer more in one test than in another.
         abilities.addAll(used.control().abilities());
         traits = declared.or(() -> traits);
@@ -80,17 +86,35 @@ final class Run {
         return histories.get();
     }
 
-    synchronized void ended(String test, Verdict verdict, String reason) {
-        verdicts.put(test, TestVerdict.of(test, verdict, reason));
+    synchronized TestVerdict ended(String test, Verdict verdict, String reason) {
+        TestVerdict ended =
+                new TestVerdict(
+                        TestVerdict.ruleOf(test),
+                        test,
+                        verdict,
+                        reason,
+                        evidence.getOrDefault(test, Map.of()));
+        verdicts.put(test, ended);
+        return ended;
     }
 
     /** Writes the report, unless no test got as far as naming the plug-in, and forgets the run. */
     static void finish(Class<?> testClass) {
         Run run = RUNS.remove(testClass);
         if (run != null && run.subject.isPresent()) {
-            Path folder = Path.of(System.getProperty("conformance.reports", "target/conformance"));
-            ReportFiles.write(folder, run.report(run.subject.get()));
+            ReportFiles.write(reportDirectory(), run.report(run.subject.get()));
         }
+    }
+
+    private static Path reportDirectory() {
+        return Path.of(System.getProperty("conformance.reports", "target/conformance"));
+    }
+
+    /** The totals, and where the report is. */
+    synchronized String summary() {
+        return RuleCount.of(RuleTests.withUnselected(verdicts.values()))
+                + subject.map(named -> "; see " + reportDirectory().resolve(named.name() + ".md"))
+                        .orElse("");
     }
 
     private RunReport report(Subject named) {
@@ -111,29 +135,15 @@ final class Run {
                 versions,
                 run,
                 abilities.stream().map(Enum::name).sorted().toList(),
-                traits.or(() -> histories.filter(Histories::isJudged).map(Histories::traits)),
+                traits.or(() -> histories.flatMap(Histories::traits)),
                 histories.map(Histories::seed),
                 histories.map(Histories::toString).orElse("none played"),
-                withThoseNotSelected());
+                RuleTests.withUnselected(verdicts.values()));
     }
 
     /** Packages of plain folders carry no version; the build that runs the tests knows it. */
     private static String version(Class<?> of, String property) {
         return Optional.ofNullable(of.getPackage().getImplementationVersion())
                 .orElseGet(() -> System.getProperty(property, "not packaged"));
-    }
-
-    private List<TestVerdict> withThoseNotSelected() {
-        Collection<String> all =
-                Arrays.stream(DcsConformance.class.getMethods())
-                        .filter(method -> method.isAnnotationPresent(Test.class))
-                        .map(Method::getName)
-                        .toList();
-        List<TestVerdict> tests = new ArrayList<>(verdicts.values());
-        all.stream()
-                .filter(test -> !verdicts.containsKey(test))
-                .map(test -> TestVerdict.of(test, Verdict.NOT_RUN, "not selected"))
-                .forEach(tests::add);
-        return tests;
     }
 }

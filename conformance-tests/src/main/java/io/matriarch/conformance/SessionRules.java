@@ -89,37 +89,41 @@ interface SessionRules extends Rules {
         holder.take();
         holder.touch("{}");
         Duration first = holder.dcs().traits().effectiveTtl();
-        RealTime.meanwhile(
-                () -> {
-                    assertThat(rival.acquire().isApplied())
-                            .as("lease acquired by another member")
-                            .isFalse();
-                    assertThat(rival.seen().members()).as("members").containsKey("a");
-                },
-                () -> {
-                    Duration shorter = first;
-                    Duration longer = granted(holder, first.multipliedBy(2));
-                    if (longer.compareTo(first.multipliedBy(3).dividedBy(2)) < 0) {
-                        // The store is at its limit, so the way up begins below it.
-                        Duration limit = longer;
-                        Duration half = limit.dividedBy(2);
-                        assumeTrue(
-                                half.compareTo(holder.dcs().traits().smallestTtl()) >= 0,
-                                () ->
-                                        "not tested: the DCS allows too narrow a range of ttl"
-                                                + " values, up to "
-                                                + limit);
-                        shorter = granted(holder, half);
-                        longer = granted(holder, limit);
-                        assertThat(longer).as("the ttl that was raised").isGreaterThan(shorter);
-                    }
-                    long sentAfter = System.nanoTime();
-                    Lease lease = holder.prolong();
-                    assertThat(Duration.ofNanos(lease.validUntil() - sentAfter))
-                            .as("validity under the longer ttl")
-                            .isGreaterThan(shorter);
-                    RealTime.passUntil(lease.validUntil() - shorter.dividedBy(2).toNanos());
-                });
+        int attempts =
+                RealTime.meanwhile(
+                        () -> {
+                            assertThat(rival.acquire().isApplied())
+                                    .as("lease acquired by another member")
+                                    .isFalse();
+                            assertThat(rival.seen().members()).as("members").containsKey("a");
+                        },
+                        () -> {
+                            Duration shorter = first;
+                            Duration longer = granted(holder, first.multipliedBy(2));
+                            if (longer.compareTo(first.multipliedBy(3).dividedBy(2)) < 0) {
+                                // The store is at its limit, so the way up begins below it.
+                                Duration limit = longer;
+                                Duration half = limit.dividedBy(2);
+                                assumeTrue(
+                                        half.compareTo(holder.dcs().traits().smallestTtl()) >= 0,
+                                        () ->
+                                                "not tested: the DCS allows too narrow a range of ttl"
+                                                        + " values, up to "
+                                                        + limit);
+                                shorter = granted(holder, half);
+                                longer = granted(holder, limit);
+                                assertThat(longer)
+                                        .as("the ttl that was raised")
+                                        .isGreaterThan(shorter);
+                            }
+                            long sentAfter = System.nanoTime();
+                            Lease lease = holder.prolong();
+                            assertThat(Duration.ofNanos(lease.validUntil() - sentAfter))
+                                    .as("validity under the longer ttl")
+                                    .isGreaterThan(shorter);
+                            RealTime.passUntil(lease.validUntil() - shorter.dividedBy(2).toNanos());
+                        });
+        bench().evidence().add("acquires refused around a change of the ttl", attempts, 10);
     }
 
     /** Asks for another ttl, and gives the one that becomes effective. */
@@ -164,12 +168,15 @@ interface SessionRules extends Rules {
     @Test
     default void S4_aReadOnlyClientCreatesNoSession() {
         StoreControl control = bench().require(Ability.COUNT_SESSIONS);
-        int before = control.countSessions();
-        Client reader = bench().reader();
-        reader.read();
-        reader.put(EntryKind.CONFIG, "{}");
-        // Those of earlier tests may end meanwhile.
-        assertThat(control.countSessions()).isLessThanOrEqualTo(before);
+        // A session of an earlier test can end meanwhile and hide a new one, but hardly three
+        // times.
+        for (int round = 0; round < 3; round++) {
+            int before = control.countSessions();
+            Client reader = bench().reader();
+            reader.read();
+            reader.put(EntryKind.CONFIG, "{}");
+            assertThat(control.countSessions()).as("sessions").isLessThanOrEqualTo(before);
+        }
     }
 
     @Test

@@ -29,9 +29,12 @@ public abstract class ThreeServersConformance extends DcsConformance {
     private static final Set<Ability> WHOLE_STORE =
             EnumSet.of(Ability.STOP, Ability.FREEZE, Ability.QUORUM);
 
-    /** Rules whose tests stop or freeze all servers, or two of three. */
+    /**
+     * Rules whose tests stop or freeze all servers, or two of three, or that disturb one
+     * themselves.
+     */
     private static final Pattern ABOUT_THE_WHOLE_STORE =
-            Pattern.compile("^O[123]_|Stopped|Frozen|[aA]RestartOfTheStore");
+            Pattern.compile("^O[123]_|^A[12]_|Stopped|Frozen|[aA]RestartOfTheStore");
 
     private static int round = Integer.getInteger("conformance.trouble", 0);
 

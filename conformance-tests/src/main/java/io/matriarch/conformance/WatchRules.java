@@ -163,11 +163,9 @@ interface WatchRules extends Rules {
     }
 
     private void awaitAnswer(Client client) {
-        boolean answered =
-                RealTime.await(
-                        bench().timing().callLimit().multipliedBy(2),
-                        () -> Call.read(client).by(bench().shortly()).answer().isPresent());
-        assertThat(answered).as("the DCS responds again").isTrue();
+        assertThat(Call.read(client).untilAnswered(bench()).answer())
+                .as("the DCS responds again")
+                .isPresent();
     }
 
     private void assertMissedIsMadeGood(Consumer<Link> breaks, Runnable meanwhile) {

@@ -18,9 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Future;
 import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -92,55 +89,51 @@ interface WriteRules extends Rules {
     default void W1_ofConcurrentWritesOfOneVersionExactlyOneIsApplied() {
         List<Client> writers = writers();
         Client reader = writers.get(0);
-        Version version = reader.put(EntryKind.SYNC, "start");
-        for (int round = 0; round < LeaseRules.ROUNDS; round++) {
-            String winner = raceOfOne(writers, Guard.version(version));
-            Entry entry = reader.read(EntryKind.SYNC).orElseThrow();
-            assertThat(entry.text()).isEqualTo(winner);
-            version = entry.version();
-        }
+        reader.put(EntryKind.SYNC, "start");
+        Race.repeat(
+                bench(),
+                () ->
+                        race(
+                                writers,
+                                Guard.version(
+                                        reader.read(EntryKind.SYNC).orElseThrow().version())));
     }
 
     @Test
     default void W1_ofConcurrentCreationsExactlyOneIsApplied() {
         List<Client> writers = writers();
-        for (int round = 0; round < LeaseRules.ROUNDS; round++) {
-            String winner = raceOfOne(writers, Guard.absent());
-            Entry entry = writers.get(0).read(EntryKind.SYNC).orElseThrow();
-            assertThat(entry.text()).isEqualTo(winner);
-            writers.get(0).delete(EntryKind.SYNC, Guard.any());
-        }
+        Race.repeat(
+                bench(),
+                () -> {
+                    Race race = race(writers, Guard.absent());
+                    writers.get(0).delete(EntryKind.SYNC, Guard.any());
+                    return race;
+                });
     }
 
     private List<Client> writers() {
-        List<Client> writers = IntStream.range(0, WRITERS).mapToObj(n -> bench().reader()).toList();
-        // Connects each, so that they meet in the store and not in the setting up.
-        writers.forEach(Client::read);
-        return writers;
+        return IntStream.range(0, WRITERS)
+                .mapToObj(n -> bench().distantMember("w" + n, Race.DELAY))
+                .toList();
     }
 
-    /** Lets all write at once under one guard, and gives the text of the only one applied. */
-    private String raceOfOne(List<Client> writers, Guard guard) {
-        List<Callable<Ending>> races =
-                IntStream.range(0, writers.size())
-                        .<Callable<Ending>>mapToObj(
-                                n ->
-                                        () ->
+    /** All write at once under one guard. The entry must then have the winner's text. */
+    private Race race(List<Client> writers, Guard guard) {
+        Race race =
+                Race.of(
+                        bench(),
+                        writers.stream()
+                                .map(
+                                        writer ->
                                                 Call.write(
-                                                                writers.get(n),
-                                                                EntryKind.SYNC,
-                                                                "writer " + n,
-                                                                guard)
-                                                        .by(bench().soon()))
-                        .toList();
-        List<Ending> endings = RealTime.together(races);
-        assertThat(endings).filteredOn(Ending::applied).hasSize(1);
-        assertThat(endings).filteredOn(Ending::refused).hasSize(writers.size() - 1);
-        return "writer "
-                + IntStream.range(0, writers.size())
-                        .filter(n -> endings.get(n).applied())
-                        .findFirst()
-                        .orElseThrow();
+                                                        writer,
+                                                        EntryKind.SYNC,
+                                                        writer.name(),
+                                                        guard))
+                                .toList());
+        assertThat(writers.get(0).read(EntryKind.SYNC).map(Entry::text))
+                .contains(writers.get(race.winner()).name());
+        return race;
     }
 
     @Test
@@ -164,21 +157,24 @@ interface WriteRules extends Rules {
         Version before = direct.put(EntryKind.FAILOVER, "same");
         Client client = bench().member("a", link);
         client.read();
-        ExecutorService thread = RealTime.daemons(1);
-        try {
-            Duration delay = bench().timing().timeout().dividedBy(8);
-            link.delayReplies(delay);
-            Call call = change.apply(client, Guard.version(before));
-            Future<Ending> ending = thread.submit(() -> call.by(bench().soon()));
-            RealTime.pass(delay.dividedBy(2));
-            direct.delete(EntryKind.FAILOVER, Guard.any());
-            direct.put(EntryKind.FAILOVER, "same");
-            RealTime.result(ending);
-            link.heal();
-            assertThat(direct.read(EntryKind.FAILOVER).map(Entry::text)).contains("same");
-        } finally {
-            thread.shutdownNow();
-        }
+        Duration delay = bench().timing().timeout().dividedBy(8);
+        link.delayReplies(delay);
+        Ending ending =
+                change.apply(client, Guard.version(before))
+                        .during(
+                                bench().soon(),
+                                () -> {
+                                    RealTime.pass(delay.dividedBy(2));
+                                    direct.delete(EntryKind.FAILOVER, Guard.any());
+                                    direct.put(EntryKind.FAILOVER, "same");
+                                });
+        link.heal();
+        assertThat(direct.read(EntryKind.FAILOVER).map(Entry::text)).contains("same");
+        bench().evidence()
+                .add(
+                        "guarded calls answered on a slow link",
+                        ending.answer().isPresent() ? 1 : 0,
+                        1);
     }
 
     @Test

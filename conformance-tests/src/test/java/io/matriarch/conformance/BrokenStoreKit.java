@@ -17,7 +17,8 @@ class BrokenStoreKit extends MemoryConformanceTest {
     /** A run of this kit, or of one that extends it, on a store with this fault. */
     static LauncherDiscoveryRequestBuilder with(Planted fault) {
         return LauncherDiscoveryRequestBuilder.request()
-                .configurationParameter(FAULT, fault.toString());
+                .configurationParameter(FAULT, fault.toString())
+                .configurationParameter("conformance.progress", "false");
     }
 
     /** The launcher makes the instances, so the fault cannot be handed to a constructor. */

@@ -2,10 +2,13 @@ package io.matriarch.conformance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.conformance.report.TestVerdict;
 import java.io.IOException;
+import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -34,7 +37,26 @@ class EveryRuleTest {
                         .filter(fault -> Entailed.with(fault).size() == 1)
                         .map(fault -> fault.fault().rule())
                         .collect(Collectors.toCollection(TreeSet::new));
-        assertThat(planted).isEqualTo(rulesOfTheContract());
+        assertThat(planted).containsExactlyElementsOf(rulesForOneServer());
+    }
+
+    @Test
+    void eachRuleHasADefectThatAppliesToTheSqlSample() throws IOException {
+        Set<String> tests = new TreeSet<>();
+        for (SqlDefect defect : SqlDefect.all()) {
+            assertThat(defect.patchedFiles()).as(defect.name()).isNotEmpty();
+            tests.addAll(defect.failures().keySet());
+        }
+        assertThat(RuleTests.all()).extracting(Method::getName).containsAll(tests);
+        assertThat(tests)
+                .filteredOn(test -> !test.contains("_histories_"))
+                .map(TestVerdict::ruleOf)
+                .containsAll(rulesForOneServer());
+    }
+
+    /** The A rules need three servers. ReleasedRaftTest shows that they find real defects. */
+    private static List<String> rulesForOneServer() throws IOException {
+        return rulesOfTheContract().stream().filter(rule -> !rule.startsWith("A")).toList();
     }
 
     private static Set<String> rulesOfTheContract() throws IOException {

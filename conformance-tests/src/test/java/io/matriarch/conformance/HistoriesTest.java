@@ -22,7 +22,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 class HistoriesTest {
     private static final Set<Action> FAULTS =
             Arrays.stream(Action.values())
-                    .filter(action -> action.target() != Action.Target.CLIENT)
+                    .filter(
+                            action ->
+                                    action.target() != Action.Target.CLIENT
+                                            && !action.concernsOneServer())
                     .collect(Collectors.toSet());
 
     private static Campaign.Result run(

@@ -47,7 +47,7 @@ class NotKeptTest {
                         selectMethod(StayingRecordsKit.class, "M2_aTouchedRecordOutlivesItsTtl"));
         assertThat(failed).isEmpty();
         assertThat(Files.readString(reports.resolve("broken.md")))
-                .contains("**0 rules passed, 0 failed, 1 not kept, as declared, 49 not run.**")
+                .contains("**0 rules passed, 0 failed, 1 not kept, as declared, 51 not run.**")
                 .contains("| M2 | not kept | 1 of 3 | declared: a member key may outlive");
         assertThat(Files.readString(reports.resolve("broken.json")))
                 .contains("\"notKept\": 1,", "{\"rule\": \"M2\", \"verdict\": \"not kept\"");
@@ -85,7 +85,7 @@ class NotKeptTest {
                                         "R4_scopesWithACommonPrefixAreApart")))
                 .isEmpty();
         assertThat(Files.readString(reports.resolve("broken.md")))
-                .contains("**1 rules passed, 1 passed in part, 0 failed, 48 not run.**")
+                .contains("**1 rules passed, 1 passed in part, 0 failed, 50 not run.**")
                 .containsPattern("\\| N4 \\| passed in part \\| 1 of \\d \\| .*FORGET_HISTORY")
                 .contains("| R4 | passed | 2 of 2 |  |");
         assertThat(Files.readString(reports.resolve("broken.json")))
@@ -110,7 +110,7 @@ class NotKeptTest {
                         .toArray(DiscoverySelector[]::new);
         assertThat(run(EntryFault.A_TEXT_IS_TRIMMED, selected)).isEmpty();
         assertThat(Files.readString(reports.resolve("faultless.md")))
-                .contains("**0 rules passed, 0 failed, 50 not run.**")
+                .contains("**0 rules passed, 0 failed, 52 not run.**")
                 .contains("offers none of LINK, STOP and FREEZE");
     }
 
@@ -127,6 +127,47 @@ class NotKeptTest {
         } finally {
             System.clearProperty("conformance.shrinking");
         }
+    }
+
+    @Test
+    void historiesInWhichMostCallsFailAreNoPass() throws IOException {
+        Map<String, String> settings =
+                Map.of(
+                        "conformance.seed",
+                        "1",
+                        "conformance.histories",
+                        "8",
+                        "conformance.shrinking",
+                        "0");
+        settings.forEach(System::setProperty);
+        try {
+            run(
+                    Peculiarity.MOST_CALLS_TIME_OUT,
+                    selectMethod(FaultlessKit.class, "L2_histories_noTwoMembersCountOnTheLease"),
+                    selectMethod(FaultlessKit.class, "L9_histories_epochsRise"),
+                    selectMethod(FaultlessKit.class, "W1_histories_guardedWritesAreLinearizable"));
+        } finally {
+            settings.keySet().forEach(System::clearProperty);
+        }
+        assertThat(Files.readAllLines(reports.resolve("faultless.md")))
+                .filteredOn(line -> line.matches("\\| (L2|L9|W1) .*"))
+                .hasSize(3)
+                .allMatch(
+                        line ->
+                                line.matches(
+                                        ".*\\| not run \\|.*the DCS answered only \\d+ of \\d+ calls.*"));
+    }
+
+    @Test
+    void aLeaseThatNoRivalContestsIsNoPass() throws IOException {
+        run(
+                Peculiarity.A_REFUSAL_TAKES_AS_LONG_AS_A_LEASE,
+                selectMethod(BrokenStoreKit.class, "L2_nobodyElseAcquiresBeforeValidUntil"));
+
+        assertThat(Files.readString(reports.resolve("broken.md")))
+                .contains(
+                        "| L2 | not run |",
+                        "too little evidence: 0 acquires refused in the last third of a lease");
     }
 
     /** A lease that ends by itself shows nothing of snapshots. */
@@ -219,7 +260,7 @@ class NotKeptTest {
         Planted planted = Peculiarity.A_RENEWAL_AFTER_A_RELEASE_IS_NOT_APPLIED;
         assertThat(run(planted, selectMethod(BrokenStoreKit.class, test))).isEmpty();
         assertThat(Files.readString(reports.resolve("broken.md")))
-                .contains("| D2 | not run | 0 of 3 | ", "not tested: the renewal after the late");
+                .contains("| D2 | not run | 0 of 8 | ", "not tested: the renewal after the late");
     }
 
     /** Which ended before anything could be said of it. */

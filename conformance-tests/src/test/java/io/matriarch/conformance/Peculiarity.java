@@ -2,6 +2,7 @@ package io.matriarch.conformance;
 
 import static io.matriarch.conformance.Fault.breaking;
 
+import io.matriarch.spi.Dcs;
 import io.matriarch.spi.DcsConfig;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.DcsSettings;
@@ -12,8 +13,11 @@ import io.matriarch.spi.Lease;
 import io.matriarch.spi.Outcome;
 import io.matriarch.spi.Snapshot;
 import io.matriarch.spi.Value;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** Stores on which a test of the kit comes to no verdict, or to none but one. */
 enum Peculiarity implements Planted {
@@ -48,6 +52,19 @@ enum Peculiarity implements Planted {
                                         }
                                     })),
 
+    /** A rival gets no answer in the last part of a lease. */
+    A_REFUSAL_TAKES_AS_LONG_AS_A_LEASE(
+            breaking("L2")
+                    .acquire(
+                            (sound, judged, deadline) -> {
+                                Outcome<Lease> outcome = sound.dcs().acquire(judged, deadline);
+                                RealTime.pass(
+                                        outcome.isApplied()
+                                                ? Duration.ZERO
+                                                : sound.config().settings().ttl());
+                                return outcome;
+                            })),
+
     /** As if the machine stood still: the lease is gone, and the member's record as well. */
     A_RELEASE_TAKES_AS_LONG_AS_A_LEASE(
             breaking("R1")
@@ -56,6 +73,9 @@ enum Peculiarity implements Planted {
                                 RealTime.pass(sound.config().settings().ttl());
                                 return sound.dcs().release(lease, lastStatus, deadline);
                             })),
+
+    /** As on an overloaded machine: only one call in twenty is sent before its deadline. */
+    MOST_CALLS_TIME_OUT(breaking("D4").client(Peculiarity::overloaded)),
 
     /** Each process of a history ends so, and with it the history. */
     CLOSING_A_MEMBER_THROWS(
@@ -83,6 +103,21 @@ enum Peculiarity implements Planted {
     @Override
     public Fault fault() {
         return fault;
+    }
+
+    private static Dcs overloaded(Wrapped.Sound sound) {
+        AtomicInteger calls = new AtomicInteger();
+        return (Dcs)
+                Proxy.newProxyInstance(
+                        Dcs.class.getClassLoader(),
+                        new Class<?>[] {Dcs.class},
+                        (proxy, method, arguments) -> {
+                            if (List.of(method.getParameterTypes()).contains(Deadline.class)
+                                    && calls.getAndIncrement() % 20 != 0) {
+                                throw new DcsException.NotApplied("timed out");
+                            }
+                            return method.invoke(sound.dcs(), arguments);
+                        });
     }
 
     private static Wrapped capped(Site site) {

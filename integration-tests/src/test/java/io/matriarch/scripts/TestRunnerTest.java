@@ -159,7 +159,11 @@ class TestRunnerTest {
 
     @Test
     void onlyExpectedSkipsPass() throws Exception {
-        assertThat(tree.run(skip("not tested: no sessions") + "./test quick").lastLine())
+        assertThat(
+                        tree.run(
+                                        skip("not tested: the DCS does not expose sessions")
+                                                + "./test quick")
+                                .lastLine())
                 .isEqualTo("1 passed, 0 failed, 1 skipped");
 
         Result result = tree.run(skip("disk full") + "./test quick");

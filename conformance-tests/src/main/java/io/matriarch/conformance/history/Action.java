@@ -34,7 +34,14 @@ public enum Action {
     /** All servers stand still. */
     FREEZE(Target.SERVER),
     /** All servers serve again. */
-    MEND(Target.SERVER);
+    MEND(Target.SERVER),
+
+    /** The replies of one of several servers come after most of a call's deadline. */
+    ONE_SERVER_SLOW(Target.LINK),
+    /** Requests to one of several servers are lost. */
+    ONE_SERVER_DROP_REQUESTS(Target.LINK),
+    /** Requests reach one of several servers, but its replies are lost. */
+    ONE_SERVER_DROP_REPLIES(Target.LINK);
 
     /** Whom an action concerns. */
     public enum Target {
@@ -51,6 +58,13 @@ public enum Action {
 
     public Target target() {
         return target;
+    }
+
+    /** Whether it concerns only the link to one of several servers. */
+    public boolean concernsOneServer() {
+        return this == ONE_SERVER_SLOW
+                || this == ONE_SERVER_DROP_REQUESTS
+                || this == ONE_SERVER_DROP_REPLIES;
     }
 
     /** Whether no answer can come to a call that begins and ends while it is in force. */

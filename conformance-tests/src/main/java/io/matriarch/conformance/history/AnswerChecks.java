@@ -23,13 +23,7 @@ final class AnswerChecks {
     static List<Finding> noAnswerFromNowhere(History history) {
         List<Finding> findings = new ArrayList<>();
         for (Asked call : history.calls()) {
-            boolean alone =
-                    history.severed(call.seat()).stream()
-                            .anyMatch(
-                                    gap ->
-                                            gap.from() - call.invoked() <= 0
-                                                    && call.completed() - gap.to() < 0);
-            if (alone && (call.ended(Result.REFUSED) || claims(call, history))) {
+            if (history.wasSevered(call) && (call.ended(Result.REFUSED) || claims(call, history))) {
                 findings.add(
                         new Finding(
                                 "a call returned a result while the DCS was unreachable",

@@ -38,6 +38,10 @@ public record Asked(
         return ended(Result.APPLIED);
     }
 
+    boolean answered() {
+        return applied() || ended(Result.REFUSED);
+    }
+
     /** The proof of leadership that it yielded. */
     Optional<Lease> proof() {
         return reply.lease();

@@ -32,8 +32,8 @@ public record History(
 
     /** A stretch of time. */
     record Interval(long from, long to) {
-        long length() {
-            return to - from;
+        boolean contains(Asked call) {
+            return from - call.invoked() <= 0 && call.completed() - to < 0;
         }
     }
 
@@ -93,41 +93,12 @@ public record History(
         return severed;
     }
 
-    /** The lines around some calls, for a reader of a failure. */
-    String excerpt(List<Asked> about) {
-        long from = about.stream().mapToLong(Asked::invoked).min().orElse(began);
-        long to = about.stream().mapToLong(Asked::completed).max().orElse(ended);
-        long margin = timing.ttl().toNanos() / 4;
-        record Line(long at, String text) {}
-        List<Line> lines = new ArrayList<>();
-        calls.stream()
-                .filter(call -> call.completed() >= from - margin && call.invoked() <= to + margin)
-                .map(
-                        call ->
-                                new Line(
-                                        call.invoked(),
-                                        (about.contains(call) ? "> " : "  ") + call.line(began)))
-                .forEach(lines::add);
-        troubles.stream()
-                .filter(trouble -> trouble.began() <= to + margin)
-                .map(trouble -> new Line(trouble.began(), "  " + line(trouble)))
-                .forEach(lines::add);
-        return lines.stream()
-                .sorted(Comparator.comparingLong(Line::at))
-                .map(Line::text)
-                .collect(java.util.stream.Collectors.joining("\n"));
+    /** Whether no answer could reach the client during the whole call. */
+    boolean wasSevered(Asked call) {
+        return severed(call.seat()).stream().anyMatch(gap -> gap.contains(call));
     }
 
-    private String line(Trouble trouble) {
-        String whom =
-                trouble.action().target() == Action.Target.SERVER
-                        ? "servers"
-                        : "link of " + Step.name(trouble.seat());
-        return String.format(
-                "%9.1f - %9.1f  %s %s",
-                Asked.millis(trouble.began() - began),
-                Asked.millis(trouble.inForce() - began),
-                whom,
-                trouble.action());
+    String slowness() {
+        return SlowMachine.note(stalls, began, ended);
     }
 }

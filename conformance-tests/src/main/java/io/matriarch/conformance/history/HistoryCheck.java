@@ -36,4 +36,14 @@ public enum HistoryCheck {
     public List<Finding> findings(History history) {
         return judge.apply(history);
     }
+
+    /** Whether it can only pass in histories that have faults. */
+    public boolean needsFaults() {
+        return hasTimeLimit() || this == KNOWN_ENDINGS || this == NO_ANSWER_FROM_NOWHERE;
+    }
+
+    /** Whether a slow machine can make it fail. */
+    boolean hasTimeLimit() {
+        return this == NO_LOST_WAKE_UP || this == DEADLINES_KEPT || this == RECOVERY;
+    }
 }

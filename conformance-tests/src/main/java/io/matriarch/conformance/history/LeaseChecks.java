@@ -5,6 +5,8 @@ import io.matriarch.spi.Lease;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiPredicate;
+import java.util.stream.IntStream;
 
 /** What the history tells of the lease. */
 final class LeaseChecks {
@@ -173,5 +175,65 @@ final class LeaseChecks {
             }
         }
         return findings;
+    }
+
+    /** How often a member asked for the lease while another one could rely on it. */
+    static long contested(History history) {
+        return duringALease(
+                history,
+                (call, holder) ->
+                        (call.action() == Action.ACQUIRE || call.action() == Action.RENEW)
+                                && call.seat() != holder.seat());
+    }
+
+    /** How many snapshots were read while a member could rely on the lease. */
+    static long observed(History history) {
+        return duringALease(history, (call, holder) -> call.action() == Action.READ);
+    }
+
+    /** How often a valid lease was renewed by the process that got it, or by a later one. */
+    static long renewals(History history, boolean sameProcess) {
+        return duringALease(
+                history,
+                (call, holder) ->
+                        call.action() == Action.RENEW
+                                && call.seat() == holder.seat()
+                                && call.client().equals(holder.client()) == sameProcess);
+    }
+
+    static long renewalsByFormerHolders(History history) {
+        return duringALease(
+                history,
+                (call, holder) ->
+                        call.action() == Action.RENEW
+                                && call.seat() != holder.seat()
+                                && history.proofs()
+                                        .anyMatch(
+                                                own ->
+                                                        own.seat() == call.seat()
+                                                                && own.isBefore(holder)));
+    }
+
+    static long changesOfHolder(History history) {
+        List<Integer> holders = history.proofs().map(Asked::seat).toList();
+        return IntStream.range(1, holders.size())
+                .filter(i -> !holders.get(i).equals(holders.get(i - 1)))
+                .count();
+    }
+
+    /** Counts answered calls; the predicate also gets the call that granted the valid lease. */
+    private static long duringALease(History history, BiPredicate<Asked, Asked> counts) {
+        List<Belief> beliefs = beliefs(history);
+        return history.calls().stream()
+                .filter(Asked::answered)
+                .filter(
+                        call ->
+                                beliefs.stream()
+                                        .anyMatch(
+                                                belief ->
+                                                        belief.covers(call)
+                                                                && counts.test(
+                                                                        call, belief.proof())))
+                .count();
     }
 }

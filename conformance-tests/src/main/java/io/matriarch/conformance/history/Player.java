@@ -74,13 +74,10 @@ public final class Player {
     }
 
     private List<Due> due(List<Step> plan, long began) {
-        List<Due> due = new ArrayList<>();
-        long at = began;
-        for (Step step : plan) {
-            at += world.timing().unit().multipliedBy(step.pause()).toNanos();
-            due.add(new Due(at, step));
-        }
-        return due;
+        List<Duration> offsets = Step.offsets(plan, world.timing().ttl());
+        return IntStream.range(0, plan.size())
+                .mapToObj(i -> new Due(began + offsets.get(i).toNanos(), plan.get(i)))
+                .toList();
     }
 
     private void lane(
@@ -96,8 +93,7 @@ public final class Player {
     }
 
     private void inflict(Step step) {
-        recorder.trouble(
-                step.seat(), step.action(), () -> world.inflict(step.seat(), step.action()));
+        recorder.trouble(step.seat(), step.action(), () -> world.inflict(step));
     }
 
     private void mendAll() {
@@ -149,7 +145,7 @@ public final class Player {
     private Asked until(Duration patience, Supplier<Asked> call) {
         long start = recorder.now();
         Asked asked = call.get();
-        while (!answered(asked) && !isOver(start, patience)) {
+        while (!asked.answered() && !isOver(start, patience)) {
             world.passUntil(recorder.now() + Duration.ofMillis(20).toNanos());
             asked = call.get();
         }
@@ -162,10 +158,6 @@ public final class Player {
         long most = patience.multipliedBy(3).toNanos();
         long excuse = Math.min(most, Stall.excuse(world.stalls(), start, now));
         return now - start - patience.toNanos() - excuse >= 0;
-    }
-
-    private static boolean answered(Asked asked) {
-        return asked.applied() || asked.ended(Reply.Result.REFUSED);
     }
 
     private void together(java.util.function.Function<Seat, Runnable> action) {

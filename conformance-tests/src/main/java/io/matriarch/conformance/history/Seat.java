@@ -193,9 +193,15 @@ final class Seat {
         return recorder.ask(client, number, action, change, call);
     }
 
+    /** As the daemon does, a former holder tries to take its lease over at once. */
     private void restart() {
+        boolean held = lease.isPresent();
         leave();
         enter();
+        if (held) {
+            read();
+            renew();
+        }
     }
 
     /**

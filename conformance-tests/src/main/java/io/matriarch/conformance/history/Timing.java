@@ -15,11 +15,6 @@ public record Timing(Duration ttl, Duration loopWait, Duration timeout, Duration
     /** How late a call may end (D1). */
     static final Duration GRACE = Duration.ofMillis(250);
 
-    /** The unit of a plan's pauses. */
-    Duration unit() {
-        return ttl.dividedBy(20);
-    }
-
     /** Within which calls succeed after the last fault is over (D4). */
     Duration recovery() {
         return timeout.multipliedBy(2);

@@ -38,7 +38,7 @@ final class WatchChecks {
     }
 
     /** Calls that for certain changed a watched entry. */
-    private static List<Asked> changes(History history) {
+    static List<Asked> changes(History history) {
         return history.calls().stream()
                 .filter(call -> call.applied() && changes(call, history))
                 .toList();

@@ -31,6 +31,11 @@ public interface World extends AutoCloseable {
      */
     void inflict(int seat, Action action);
 
+    /** The same for a step, whose choice can select one of several servers. */
+    default void inflict(Step step) {
+        inflict(step.seat(), step.action());
+    }
+
     /** Whether the store may know none of the members, and refuse their records as missing. */
     default boolean unknownMembers() {
         return false;

@@ -126,6 +126,8 @@ public final class LiveRun {
         return LauncherDiscoveryRequestBuilder.request()
                 .selectors(selectClass(LiveConformance.class))
                 .filters(EngineFilter.includeEngines("junit-jupiter"), wanted)
+                // Progress prints a line for each test instead.
+                .configurationParameter("conformance.progress", "false")
                 // A test that hangs fails by its name.
                 .configurationParameter(
                         "junit.jupiter.execution.timeout.testable.method.default", "20 m")

@@ -15,13 +15,12 @@ import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
 import net.jqwik.api.RandomGenerator;
-import net.jqwik.api.Shrinkable;
 import net.jqwik.api.Tuple;
 import net.jqwik.api.sessions.JqwikSession;
 
 /**
- * The plan of a seed: the same one in every run, on every machine. Plans are drawn, and made
- * smaller, by one thread at a time.
+ * The plan of a seed: the same one in every run, on every machine. Plans are drawn by one thread at
+ * a time.
  */
 public final class RandomPlans implements LongFunction<Candidate>, AutoCloseable {
     private static final int SHORTEST = 30;
@@ -107,29 +106,18 @@ public final class RandomPlans implements LongFunction<Candidate>, AutoCloseable
         RandomGenerator<List<Step>> generator =
                 Math.floorMod(seed, SERVER_FAULTS) == 0 ? servers : links;
         Random random = new Random(seed);
-        Shrinkable<List<Step>> drawn = generator.next(random);
-        while (!isWanted(drawn.value())) {
-            drawn = generator.next(random);
-        }
-        return new Drawn(drawn);
+        List<Step> plan =
+                Stream.generate(() -> List.copyOf(generator.next(random).value()))
+                        .filter(this::isWanted)
+                        .findFirst()
+                        .orElseThrow();
+        return () -> plan;
     }
 
     private boolean isWanted(List<Step> plan) {
         return plan.size() >= SHORTEST
                 && (!partitioned
                         || plan.stream().anyMatch(step -> PARTITIONS.contains(step.action())));
-    }
-
-    /** The plan is taken out at once: it is played by threads that the library does not know. */
-    private record Drawn(Shrinkable<List<Step>> shrinkable, List<Step> plan) implements Candidate {
-        private Drawn(Shrinkable<List<Step>> shrinkable) {
-            this(shrinkable, List.copyOf(shrinkable.value()));
-        }
-
-        @Override
-        public Stream<Candidate> smaller() {
-            return shrinkable.shrink().map(Drawn::new);
-        }
     }
 
     @Override

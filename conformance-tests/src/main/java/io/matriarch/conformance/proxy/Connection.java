@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,6 +27,12 @@ final class Connection {
 
     /** Pieces of replies that wait in the proxy; beyond them the server has to wait. */
     private static final int WAITING = 64;
+
+    /** The server gets this long for a held request before it sees that the client has given up. */
+    private static final int HEAD_START_MILLIS = 100;
+
+    /** What a client sends within this time counts as one request. */
+    private static final int REQUEST_MILLIS = 20;
 
     /** A piece of a reply, or its end if it is empty. */
     private record Piece(byte[] bytes, long readAt) {
@@ -42,6 +49,8 @@ final class Connection {
     private final BlockingQueue<Piece> replies = new ArrayBlockingQueue<>(WAITING);
     private volatile boolean lostBytes;
     private volatile boolean silent;
+    private volatile boolean held;
+    private final AtomicInteger requestsToPass = new AtomicInteger();
 
     Connection(
             Socket client, InetSocketAddress serverAddress, Weather weather, Set<Connection> all) {
@@ -54,6 +63,15 @@ final class Connection {
     /** Whether what was sent over it has gaps, or nothing gets through it any more. */
     boolean broken() {
         return lostBytes || silent;
+    }
+
+    /** Lets this many requests pass before one is held. */
+    void passBeforeHolding(int requests) {
+        requestsToPass.set(requests);
+    }
+
+    boolean isHeld() {
+        return held;
     }
 
     /** From now on it loses everything, in both directions, and never ends. */
@@ -89,6 +107,8 @@ final class Connection {
         OutputStream out = server.getOutputStream();
         byte[] chunk = new byte[CHUNK];
         for (int length = in.read(chunk); length >= 0; length = in.read(chunk)) {
+            int size =
+                    weather.fault() == Fault.REQUESTS_HELD ? holdIfDue(in, chunk, length) : length;
             if (!weather.awaitPassage()) {
                 return;
             }
@@ -96,12 +116,28 @@ final class Connection {
             if (silent || fault == Fault.REQUESTS_DROPPED) {
                 lose(fault);
             } else {
-                out.write(chunk, 0, length);
+                out.write(chunk, 0, size);
+            }
+            if (held) {
+                Thread.sleep(HEAD_START_MILLIS);
+                held = false;
             }
         }
         if (passesEnd(Fault.REQUESTS_DROPPED)) {
             server.shutdownOutput();
         }
+    }
+
+    /** Reads the rest of a request into the chunk, and returns its size when it may travel on. */
+    private int holdIfDue(InputStream in, byte[] chunk, int length)
+            throws IOException, InterruptedException {
+        Thread.sleep(REQUEST_MILLIS);
+        int size = length + in.readNBytes(chunk, length, Math.min(in.available(), CHUNK - length));
+        if (requestsToPass.getAndDecrement() <= 0) {
+            held = true;
+            weather.awaitRelease();
+        }
+        return size;
     }
 
     /**
@@ -172,7 +208,10 @@ final class Connection {
             }
         } catch (IOException e) {
             LOG.debug("replies to the client of {}: {}", serverAddress, e.getMessage());
-            breakOff(Fault.REQUESTS_DROPPED);
+            // A held request still arrives. Its thread then sees that the client is gone.
+            if (!held) {
+                breakOff(Fault.REQUESTS_DROPPED);
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             reset();

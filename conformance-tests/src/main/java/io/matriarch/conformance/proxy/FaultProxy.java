@@ -64,6 +64,26 @@ public final class FaultProxy implements AutoCloseable {
         weather.set(Fault.BLACK_HOLE, Duration.ZERO);
     }
 
+    /**
+     * Holds requests back until {@link #heal} or another fault. Replies still arrive.
+     *
+     * @param after how many requests each existing connection forwards first
+     */
+    public void holdRequests(int after) {
+        connections.forEach(connection -> connection.passBeforeHolding(after));
+        weather.set(Fault.REQUESTS_HELD, Duration.ZERO);
+    }
+
+    /** Keeps holding the requests that wait now, but forwards those on other connections. */
+    public void allowOvertaking() {
+        weather.set(Fault.OVERTAKING, Duration.ZERO);
+    }
+
+    /** Whether {@link #holdRequests} has caught a request that is still waiting. */
+    public boolean holdsRequests() {
+        return connections.stream().anyMatch(Connection::isHeld);
+    }
+
     /** Throws requests away; what the server says of itself arrives. */
     public void dropRequests() {
         weather.set(Fault.REQUESTS_DROPPED, Duration.ZERO);

@@ -9,6 +9,9 @@ final class Weather {
     enum Fault {
         NONE,
         BLACK_HOLE,
+        REQUESTS_HELD,
+        /** Held requests keep waiting, but other connections work. */
+        OVERTAKING,
         REQUESTS_DROPPED,
         REPLIES_DROPPED,
         TRICKLING,
@@ -44,6 +47,13 @@ final class Weather {
             wait();
         }
         return !over;
+    }
+
+    /** Returns when held requests may travel on, or the proxy was closed. */
+    synchronized void awaitRelease() throws InterruptedException {
+        while ((fault == Fault.REQUESTS_HELD || fault == Fault.OVERTAKING) && !over) {
+            wait();
+        }
     }
 
     /** Lets the time between two trickling bytes pass; true if the next one trickles too. */

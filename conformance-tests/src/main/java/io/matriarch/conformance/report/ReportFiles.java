@@ -70,6 +70,8 @@ public final class ReportFiles {
                 + quoted(rule.verdict().words())
                 + ", \"tests\": "
                 + tests
+                + ", \"evidence\": "
+                + quoted(rule.evidence())
                 + "}";
     }
 
@@ -112,14 +114,16 @@ public final class ReportFiles {
                         + "| declared | value, and how it is tested |\n"
                         + "|---|---|\n");
         report.declarations().forEach((what, said) -> row(text, what, said));
-        text.append("\n| rule | verdict | tests passed | remarks |\n|---|---|---|---|\n");
+        text.append(
+                "\n| rule | verdict | tests passed | remarks | evidence |\n|---|---|---|---|---|\n");
         for (RuleVerdict rule : report.rules()) {
             row(
                     text,
                     rule.rule(),
                     rule.verdict().words(),
                     rule.count(Verdict.PASSED) + " of " + rule.tests().size(),
-                    String.join("; ", rule.reasons()));
+                    String.join("; ", rule.reasons()),
+                    rule.evidence());
         }
         report.tests().stream()
                 .filter(test -> test.verdict() == Verdict.FAILED)

@@ -37,6 +37,13 @@ public record RuleCount(long passed, long inPart, long failed, long notKept, lon
                 .collect(Collectors.joining(" "));
     }
 
+    /** The verdict of these tests on one rule, in one line. */
+    public static String line(String rule, List<TestVerdict> tests) {
+        return new RuleVerdict(
+                        rule, tests.stream().filter(test -> test.rule().equals(rule)).toList())
+                .line();
+    }
+
     /** In order. */
     static List<RuleVerdict> byRule(List<TestVerdict> tests) {
         Map<String, List<TestVerdict>> byRule = new TreeMap<>(BY_ID);

@@ -1,6 +1,9 @@
 package io.matriarch.conformance.report;
 
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The tests of one rule. */
@@ -31,6 +34,35 @@ record RuleVerdict(String rule, List<TestVerdict> tests) {
                 .map(test -> firstLine(test.reason()))
                 .distinct()
                 .toList();
+    }
+
+    /** What the passed tests have observed, added up. */
+    String evidence() {
+        Map<String, Long> sums = new TreeMap<>();
+        tests.stream()
+                .filter(test -> test.verdict() == Verdict.PASSED)
+                .forEach(
+                        test ->
+                                test.evidence()
+                                        .forEach(
+                                                (what, count) ->
+                                                        sums.merge(what, count, Long::sum)));
+        return sums.entrySet().stream()
+                .map(sum -> sum.getValue() + " " + sum.getKey())
+                .collect(Collectors.joining(", "));
+    }
+
+    /** The verdict with its evidence, or with the reasons why it is not a pass. */
+    String line() {
+        String words = verdict() == Verdict.FAILED ? "FAILED" : verdict().words();
+        return "%-3s %s: %s"
+                .formatted(
+                        rule,
+                        words,
+                        verdict() == Verdict.PASSED
+                                ? evidence()
+                                : String.join("; ", reasons())
+                                        .replaceAll(rule + " fails: |not tested: ", ""));
     }
 
     private static String firstLine(String text) {

@@ -72,6 +72,11 @@ public final class ServerProcesses implements AutoCloseable {
         return processes.size();
     }
 
+    /** The process ID of each server, in order. */
+    public List<Long> pids() {
+        return processes.stream().map(Process::pid).toList();
+    }
+
     /** What runs, or ran last. */
     public Process process(int server) {
         return processes.get(server);

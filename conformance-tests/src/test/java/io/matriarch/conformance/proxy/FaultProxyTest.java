@@ -126,6 +126,28 @@ class FaultProxyTest {
     }
 
     @Test
+    void aHeldRequestArrivesAfterNewerOnesEvenIfItsSenderHasGone() throws Exception {
+        try (Socket old = connect()) {
+            ask(old, 8);
+            proxy.holdRequests(1);
+            assertThat(ask(old, 9)).isEqualTo(9);
+            arrived.clear();
+            old.getOutputStream().write(1);
+            while (!proxy.holdsRequests()) {
+                assertSilent(old);
+            }
+        }
+        proxy.allowOvertaking();
+        try (Socket newer = connect()) {
+            assertThat(ask(newer, 2)).isEqualTo(2);
+            proxy.heal();
+
+            assertThat(List.of(arrived.take(), arrived.take(), arrived.take()))
+                    .containsExactly(2, 1, END);
+        }
+    }
+
+    @Test
     void whatMeetsABlackHoleArrivesLate() throws Exception {
         try (Socket old = connect()) {
             ask(old, 1);

@@ -1,6 +1,7 @@
 package io.matriarch.dcs.consul;
 
 import io.matriarch.conformance.Link;
+import io.matriarch.conformance.LocalServers;
 import io.matriarch.conformance.StoreControl;
 import io.matriarch.spi.Scope;
 import io.matriarch.spi.Section;
@@ -13,7 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /** What the kit can do to {@link ConsulServers}, whose clients all use one agent. */
-final class ConsulControl implements StoreControl {
+final class ConsulControl implements StoreControl, LocalServers {
     private static final Pattern ID = Pattern.compile("\"ID\":");
 
     private final ConsulServers consul;
@@ -77,6 +78,11 @@ final class ConsulControl implements StoreControl {
     public void regainQuorum() {
         List.of(0, 1).forEach(consul::launchAgain);
         consul.awaitServing();
+    }
+
+    @Override
+    public List<Long> serverPids() {
+        return consul.serverPids();
     }
 
     @Override

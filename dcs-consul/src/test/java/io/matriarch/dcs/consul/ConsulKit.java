@@ -55,6 +55,11 @@ abstract class ConsulKit extends DcsConformance {
     }
 
     @Override
+    protected int historyCount() {
+        return 20;
+    }
+
+    @Override
     protected Optional<String> storeVersion() {
         return Optional.of(stores().open().version());
     }

@@ -185,6 +185,10 @@ final class ConsulServers implements AutoCloseable {
         return "127.0.0.1:" + ports.get(server).http();
     }
 
+    List<Long> serverPids() {
+        return processes.pids().subList(0, servers);
+    }
+
     int tlsPort() {
         return tlsPort;
     }

@@ -119,6 +119,10 @@ final class EtcdCluster implements ThreeServersConformance.Servers, AutoCloseabl
         return processes.size();
     }
 
+    List<Long> pids() {
+        return processes.pids();
+    }
+
     InetSocketAddress address(int member) {
         return new InetSocketAddress(places.get(member).clientHost(), clientPorts.get(member));
     }

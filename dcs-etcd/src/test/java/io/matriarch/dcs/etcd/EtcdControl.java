@@ -1,6 +1,7 @@
 package io.matriarch.dcs.etcd;
 
 import io.matriarch.conformance.Link;
+import io.matriarch.conformance.LocalServers;
 import io.matriarch.conformance.StoreControl;
 import io.matriarch.spi.Scope;
 import io.matriarch.spi.Section;
@@ -16,7 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /** What the kit can do to an {@link EtcdCluster}. */
-final class EtcdControl implements StoreControl {
+final class EtcdControl implements StoreControl, LocalServers {
     private static final Pattern REVISION = Pattern.compile("\"revision\":(\\d+)");
     private static final Pattern LEASES = Pattern.compile("found (\\d+) leases");
 
@@ -91,6 +92,11 @@ final class EtcdControl implements StoreControl {
         lost.forEach(etcd::launchAgain);
         lost.clear();
         etcd.awaitQuorum();
+    }
+
+    @Override
+    public List<Long> serverPids() {
+        return etcd.pids();
     }
 
     @Override

@@ -110,6 +110,10 @@ final class RaftCluster implements AutoCloseable {
         return List.copyOf(addresses);
     }
 
+    List<Long> pids() {
+        return processes.pids();
+    }
+
     Path data(int member) {
         return processes.home(member).resolve("data");
     }

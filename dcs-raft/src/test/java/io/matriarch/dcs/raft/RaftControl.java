@@ -1,6 +1,7 @@
 package io.matriarch.dcs.raft;
 
 import io.matriarch.conformance.Link;
+import io.matriarch.conformance.LocalServers;
 import io.matriarch.conformance.StoreControl;
 import io.matriarch.dcs.raft.machine.Command;
 import io.matriarch.dcs.raft.machine.Reply;
@@ -16,7 +17,7 @@ import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 
 /** What the kit can do to members of the store. */
-final class RaftControl implements StoreControl {
+final class RaftControl implements StoreControl, LocalServers {
     private static final List<Integer> MOST = List.of(0, 1);
 
     private final RaftCluster cluster;
@@ -83,6 +84,11 @@ final class RaftControl implements StoreControl {
     public void regainQuorum() {
         MOST.forEach(cluster::restart);
         cluster.awaitServing();
+    }
+
+    @Override
+    public List<Long> serverPids() {
+        return cluster.pids();
     }
 
     @Override

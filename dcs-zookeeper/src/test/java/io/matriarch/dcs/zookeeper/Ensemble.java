@@ -147,6 +147,10 @@ final class Ensemble implements ThreeServersConformance.Servers, AutoCloseable {
         return HOST + ":" + ports.get(tls ? 3 * servers + server : server);
     }
 
+    List<Long> pids() {
+        return processes.pids();
+    }
+
     InetSocketAddress address(int server) {
         return new InetSocketAddress(HOST, ports.get(server));
     }

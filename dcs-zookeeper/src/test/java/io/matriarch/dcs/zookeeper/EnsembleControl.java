@@ -1,10 +1,12 @@
 package io.matriarch.dcs.zookeeper;
 
 import io.matriarch.conformance.Link;
+import io.matriarch.conformance.LocalServers;
 import io.matriarch.conformance.StoreControl;
 import io.matriarch.spi.Scope;
 import io.matriarch.spi.Section;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -18,7 +20,7 @@ import java.util.stream.IntStream;
  * What the kit can do to an {@link Ensemble}. Sessions are counted as far as something is bound to
  * them: a connection without a session does not exist in ZooKeeper.
  */
-final class EnsembleControl implements StoreControl {
+final class EnsembleControl implements StoreControl, LocalServers {
     private static final Pattern BOUND = Pattern.compile("Sessions with Ephemerals \\((\\d+)\\)");
 
     private final Ensemble ensemble;
@@ -92,6 +94,11 @@ final class EnsembleControl implements StoreControl {
 
     private void each(IntConsumer action) {
         IntStream.range(0, ensemble.size()).forEach(action);
+    }
+
+    @Override
+    public List<Long> serverPids() {
+        return ensemble.pids();
     }
 
     @Override

@@ -17,7 +17,7 @@ class ZooKeeperClusterConformanceTest extends ThreeServersConformance {
 
     @BeforeAll
     static void start() {
-        ensemble = Ensemble.start(3);
+        ensemble = Ensemble.start(3, "forceSync=yes");
     }
 
     @AfterAll

@@ -1,0 +1,127 @@
+package io.matriarch.conformance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.spi.EntryKind;
+import io.matriarch.spi.Guard;
+import io.matriarch.spi.Lease;
+import io.matriarch.spi.Version;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+
+/** D2 and O4: whichever request of a call is late or loses its reply, it does no harm. */
+interface LateRequestRules extends Rules {
+    @Test
+    @SlowRule
+    default void D2_aReleaseThatARenewalOvertookDoesNotEndTheLease() {
+        LateRequest.forEachPosition(
+                bench(),
+                late -> {
+                    Client holder = late.sender();
+                    if (!late.holdBack(Call.release(holder, holder.take()))) {
+                        return false;
+                    }
+                    late.allowOvertaking();
+                    Ending renewal = Call.renew(holder).untilAnswered(bench());
+                    return renewal.applied() && survives(Leases.of(renewal), late);
+                });
+    }
+
+    @Test
+    @SlowRule
+    default void D2_aLateAcquireDoesNotReplaceAnotherHolder() {
+        LateRequest.forEachPosition(
+                bench(),
+                late -> late.holdBack(Call.acquire(late.sender())) && nextHolderSurvives(late));
+    }
+
+    @Test
+    @SlowRule
+    default void D2_aLateRenewalDoesNotReplaceTheNextHolder() {
+        LateRequest.forEachPosition(
+                bench(),
+                late -> {
+                    late.sender().take();
+                    return late.holdBack(Call.renew(late.sender())) && nextHolderSurvives(late);
+                });
+    }
+
+    @Test
+    @SlowRule
+    default void D2_aLateReleaseDoesNotRemoveTheNextHolder() {
+        LateRequest.forEachPosition(
+                bench(),
+                late ->
+                        late.holdBack(Call.release(late.sender(), late.sender().take()))
+                                && nextHolderSurvives(late));
+    }
+
+    @Test
+    @SlowRule
+    default void D2_aLateGuardedWriteDoesNotReplaceANewerOne() {
+        LateRequest.forEachPosition(
+                bench(),
+                late -> {
+                    if (!late.holdBack(guardedWrite(late))) {
+                        return false;
+                    }
+                    late.other().put(EntryKind.CONFIG, "newer");
+                    late.deliver();
+                    assertThat(config(late))
+                            .as("the entry after the late request")
+                            .isEqualTo("newer");
+                    return true;
+                });
+    }
+
+    @Test
+    @SlowRule
+    default void O4_aGuardedWriteIsReportedCorrectlyWhicheverReplyIsLost() {
+        LateRequest.forEachPosition(
+                bench(),
+                late -> {
+                    AtomicBoolean applied = new AtomicBoolean();
+                    Ending ending =
+                            late.loseReply(
+                                    guardedWrite(late),
+                                    () -> applied.set(config(late).equals("late")));
+                    assertThat(applied.get() && (ending.refused() || ending.notApplied()))
+                            .as("the DCS applied the request, but %s", ending)
+                            .isFalse();
+                    return applied.get();
+                });
+    }
+
+    private static Call guardedWrite(LateRequest late) {
+        Version version = late.sender().put(EntryKind.CONFIG, "first");
+        return Call.write(late.sender(), EntryKind.CONFIG, "late", Guard.version(version));
+    }
+
+    private static String config(LateRequest late) {
+        return late.other().read(EntryKind.CONFIG).orElseThrow().text();
+    }
+
+    private boolean nextHolderSurvives(LateRequest late) {
+        // That the lease expires in time is rule L13.
+        return RealTime.await(
+                        Leases.bound(late.sender(), bench()),
+                        () -> late.other().acquire().isApplied())
+                && survives(late.other().prolong(), late);
+    }
+
+    /** Returns false if the lease had expired anyway. */
+    private static boolean survives(Lease lease, LateRequest late) {
+        late.deliver();
+        Optional<String> leader = late.other().leader();
+        boolean valid = System.nanoTime() - lease.validUntil() < 0;
+        if (valid) {
+            assertThat(leader)
+                    .as(
+                            "the leader after the late request of a, while %s has a valid lease",
+                            lease.member())
+                    .contains(lease.member());
+        }
+        return valid;
+    }
+}

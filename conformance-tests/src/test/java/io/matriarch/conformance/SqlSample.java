@@ -1,0 +1,75 @@
+package io.matriarch.conformance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayOutputStream;
+import java.io.File;
+import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import javax.tools.ToolProvider;
+
+/** The SQL sample with its tests, compiled against this version of the SPI and of the suite. */
+record SqlSample(List<Path> classPath) {
+    static final Path PROJECT = Path.of("../examples/dcs-plugin");
+    static final String PACKAGE = "com/example/matriarch/sql/";
+
+    static SqlSample compile(Path project, Path output) throws IOException {
+        SqlSample sample = new SqlSample(List.of(output, project.resolve("src/main/resources")));
+        sample.compileSources(project.resolve("src"));
+        return sample;
+    }
+
+    /** A copy whose patched files hide the originals. */
+    SqlSample with(SqlDefect defect, Path output) throws IOException {
+        Path directory = Files.createDirectories(output.resolve(PACKAGE));
+        for (Map.Entry<String, String> file : defect.patchedFiles().entrySet()) {
+            Files.writeString(directory.resolve(file.getKey()), file.getValue());
+        }
+        SqlSample patched =
+                new SqlSample(Stream.concat(Stream.of(output), classPath.stream()).toList());
+        patched.compileSources(output);
+        return patched;
+    }
+
+    private void compileSources(Path directory) throws IOException {
+        List<String> arguments = new ArrayList<>();
+        try (Stream<Path> files = Files.walk(directory)) {
+            files.map(Path::toString)
+                    .filter(file -> file.endsWith(".java"))
+                    .forEach(arguments::add);
+        }
+        if (arguments.isEmpty()) {
+            return;
+        }
+        String libraries =
+                classPath.stream()
+                                .map(each -> each + File.pathSeparator)
+                                .collect(Collectors.joining())
+                        + System.getProperty("java.class.path");
+        arguments.addAll(
+                List.of("-proc:none", "-cp", libraries, "-d", classPath.get(0).toString()));
+        ByteArrayOutputStream errors = new ByteArrayOutputStream();
+        int code =
+                ToolProvider.getSystemJavaCompiler()
+                        .run(null, errors, errors, arguments.toArray(String[]::new));
+        assertThat(code).as("%s", errors).isZero();
+    }
+
+    /** Uses a new class loader each time, so each test class starts its own PostgreSQL server. */
+    Class<?> load(String name) throws IOException, ClassNotFoundException {
+        List<URL> urls = new ArrayList<>();
+        for (Path directory : classPath) {
+            urls.add(directory.toUri().toURL());
+        }
+        return new URLClassLoader(urls.toArray(URL[]::new), SqlSample.class.getClassLoader())
+                .loadClass(PACKAGE.replace('/', '.') + name);
+    }
+}
