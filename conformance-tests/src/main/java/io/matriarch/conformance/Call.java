@@ -69,7 +69,7 @@ record Call(String name, Function<Deadline, Object> made) {
     /** Makes the call and tells how it ended. */
     Ending by(Deadline deadline) {
         try {
-            Object answer = made.apply(deadline);
+            Object answer = HangGuard.call(deadline, made);
             return new Ending(name, Optional.of(answer), Optional.empty(), late(deadline));
         } catch (RuntimeException e) {
             // How a call fails is what the rules O and D are about: the test judges it.

@@ -116,7 +116,9 @@ final class Client implements AutoCloseable {
     }
 
     private Lease held(Outcome<Lease> outcome) {
-        assertThat(outcome).isInstanceOf(Outcome.Applied.class);
+        assertThat(outcome)
+                .as("the request of %s for the lease", name())
+                .isInstanceOf(Outcome.Applied.class);
         Lease lease = outcome.applied().orElseThrow();
         assertThat(lease.member()).isEqualTo(name());
         return lease;

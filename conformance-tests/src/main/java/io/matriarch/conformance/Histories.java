@@ -29,7 +29,7 @@ import java.util.stream.Collectors;
 /** The random histories of one test class, and what they have shown. */
 final class Histories implements Campaign.Observer {
     private static final int SHRINKING_SECONDS = 60;
-    private static final int PROGRESS_EVERY = 10;
+    private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(10);
 
     /** For extra histories, if the planned ones have left a check without evidence. */
     private static final Duration EXTRA_TIME = Duration.ofMinutes(2);
@@ -43,6 +43,7 @@ final class Histories implements Campaign.Observer {
     private final Map<HistoryCheck, Failure> failures = new EnumMap<>(HistoryCheck.class);
     private final Map<Reply.Result, Long> calls = new EnumMap<>(Reply.Result.class);
     private Optional<DcsTraits> traits = Optional.empty();
+    private Deadline nextProgress = Deadline.after(Ticker.system(), PROGRESS_INTERVAL);
     private int started;
     private int completed;
 
@@ -130,7 +131,9 @@ final class Histories implements Campaign.Observer {
     public void played(History history) {
         evidence.add(history);
         traits = Optional.of(history.traits());
-        if (++completed % PROGRESS_EVERY == 0) {
+        completed++;
+        if (nextProgress.passed()) {
+            nextProgress = Deadline.after(Ticker.system(), PROGRESS_INTERVAL);
             progress.accept("%d of %d histories done".formatted(completed, started));
         }
     }

@@ -68,6 +68,27 @@ interface LeaseEndRules extends Rules {
 
     @Test
     @SlowRule
+    default void L4_aRenewalAfterAnOutageStillPostponesTheEnd() {
+        Link link = bench().link();
+        Client holder = bench().member("a", link);
+        Client rival = connected(bench().member("b"));
+        holder.take();
+        link.cut();
+        Call.renew(holder).by(bench().shortly());
+        link.heal();
+        Call.renew(holder).untilAnswered(bench());
+        RealTime.pass(ttl(holder).dividedBy(3));
+        long sentAfter = System.nanoTime();
+        // That it is applied again is rule D4.
+        boolean renewed = Call.renew(holder).by(bench().soon()).applied();
+        bench().evidence().add("renewals after an outage", renewed ? 1 : 0, 1);
+        if (renewed) {
+            Leases.assertHeldUntil(sentAfter + ttl(holder).toNanos(), rival);
+        }
+    }
+
+    @Test
+    @SlowRule
     default void L4_aRenewedLeaseOutlivesItsTtl() {
         Client holder = bench().member("a");
         Client rival = connected(bench().member("b"));
@@ -178,7 +199,7 @@ interface LeaseEndRules extends Rules {
 
     private static void awaitFree(Client reader, Duration patience) {
         boolean free = RealTime.await(patience, () -> reader.read(EntryKind.LEADER).isEmpty());
-        assertThat(free).as("the leader key has expired after %s", patience).isTrue();
+        assertThat(free).as("the leader key has expired after the ttl and slack()").isTrue();
     }
 
     private static Duration ttl(Client client) {

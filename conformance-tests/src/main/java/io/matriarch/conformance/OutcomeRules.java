@@ -12,6 +12,7 @@ import io.matriarch.spi.Section;
 import io.matriarch.spi.Version;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
@@ -94,14 +95,13 @@ interface OutcomeRules extends Rules {
         Client client = bench().member("a", link);
         client.read();
         link.dropReplies();
+        AtomicBoolean arrived = new AtomicBoolean();
         Ending ending =
                 Call.write(client, EntryKind.CONFIG, "1", Guard.any())
                         .during(
                                 bench().soon(),
                                 () -> {
-                                    assertThat(arrives(direct, "1"))
-                                            .as("the request reaches the DCS")
-                                            .isTrue();
+                                    arrived.set(arrives(direct, "1"));
                                     direct.put(EntryKind.CONFIG, "2");
                                     // Another client can see the write before its reply has reached
                                     // the link.
@@ -109,8 +109,34 @@ interface OutcomeRules extends Rules {
                                     link.heal();
                                 });
         assertThat(ending.refused()).isFalse();
+        if (!arrived.get()) {
+            // The client needs the reply to an earlier request before it writes.
+            LateRequest.forEachPosition(bench(), this::isNotAppliedTwice);
+            return;
+        }
+        assertNotOverwritten(direct);
+    }
+
+    /** Returns whether the lost reply was that of the write. */
+    private boolean isNotAppliedTwice(LateRequest late) {
+        late.sender().put(EntryKind.CONFIG, "0");
+        AtomicBoolean arrived = new AtomicBoolean();
+        late.loseReply(
+                Call.write(late.sender(), EntryKind.CONFIG, "1", Guard.any()),
+                () -> {
+                    arrived.set(
+                            late.other().read(EntryKind.CONFIG).orElseThrow().text().equals("1"));
+                    late.other().put(EntryKind.CONFIG, "2");
+                });
+        if (arrived.get()) {
+            assertNotOverwritten(late.other());
+        }
+        return arrived.get();
+    }
+
+    private void assertNotOverwritten(Client reader) {
         RealTime.pass(bench().timing().shortTimeout());
-        assertThat(direct.read(EntryKind.CONFIG).orElseThrow().text())
+        assertThat(reader.read(EntryKind.CONFIG).orElseThrow().text())
                 .as("the entry after a newer write")
                 .isEqualTo("2");
     }

@@ -132,7 +132,15 @@ final class RealTime {
     /** The result of a task; what it threw is thrown as the test's own failure. */
     static <T> T result(Future<T> task) {
         try {
-            return task.get(LONGEST_SECONDS, TimeUnit.SECONDS);
+            return result(task, Duration.ofSeconds(LONGEST_SECONDS));
+        } catch (TimeoutException e) {
+            throw new AssertionError("did not finish within " + LONGEST_SECONDS + " s", e);
+        }
+    }
+
+    static <T> T result(Future<T> task, Duration timeout) throws TimeoutException {
+        try {
+            return task.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (ExecutionException e) {
             if (e.getCause() instanceof RuntimeException thrown) {
                 throw thrown;
@@ -141,8 +149,6 @@ final class RealTime {
                 throw thrown;
             }
             throw new AssertionError(e.getCause());
-        } catch (TimeoutException e) {
-            throw new AssertionError("did not finish within " + LONGEST_SECONDS + " s", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new AssertionError("interrupted", e);
@@ -150,12 +156,12 @@ final class RealTime {
     }
 
     static ExecutorService daemons(int count) {
-        return Executors.newFixedThreadPool(
-                count,
-                task -> {
-                    Thread thread = new Thread(task, "conformance");
-                    thread.setDaemon(true);
-                    return thread;
-                });
+        return Executors.newFixedThreadPool(count, RealTime::daemon);
+    }
+
+    static Thread daemon(Runnable task) {
+        Thread thread = new Thread(task, "conformance");
+        thread.setDaemon(true);
+        return thread;
     }
 }

@@ -11,6 +11,7 @@ import io.matriarch.conformance.history.World;
 import io.matriarch.conformance.proxy.FaultProxy;
 import io.matriarch.spi.Dcs;
 import io.matriarch.spi.DcsListener;
+import io.matriarch.spi.Deadline;
 import io.matriarch.spi.Scope;
 import io.matriarch.spi.Section;
 import io.matriarch.spi.Ticker;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /** The store under test in real time, with a link for each seat if the author offers links. */
@@ -175,6 +177,11 @@ final class RealWorld implements World {
             }
         }
         ailing = Optional.of(action);
+    }
+
+    @Override
+    public Object call(Deadline deadline, Function<Deadline, Object> call) {
+        return HangGuard.call(deadline, call);
     }
 
     @Override

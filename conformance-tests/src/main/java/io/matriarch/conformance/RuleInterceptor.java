@@ -73,7 +73,7 @@ final class RuleInterceptor implements InvocationInterceptor {
         boolean compared = thrown instanceof AssertionError;
         AssertionError failure =
                 new AssertionError(
-                        "%s fails: %s%s\nThe contract: %s\n%s"
+                        "%s fails: expected that %s%s\nThe contract: %s\n%s"
                                 .formatted(
                                         rule,
                                         words(test),

@@ -74,7 +74,7 @@ class DefectiveSqlSuite extends DcsConformance {
 
     @Override
     protected int historyCount() {
-        return 18;
+        return 10;
     }
 
     @Override

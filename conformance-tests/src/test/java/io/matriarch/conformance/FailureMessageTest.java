@@ -114,7 +114,7 @@ class FailureMessageTest {
                 .singleElement()
                 .asString()
                 .startsWith(
-                        "W2 fails: an outdated write is refused and changes nothing\n"
+                        "W2 fails: expected that an outdated write is refused and changes nothing\n"
                                 + "The contract: A write guarded by an outdated version MUST be"
                                 + " refused and leave the entry as it was.\n")
                 .contains("Refused");

@@ -190,7 +190,7 @@ final class Seat {
     }
 
     private Asked ask(Action action, Optional<Change> change, Function<Deadline, Object> call) {
-        return recorder.ask(client, number, action, change, call);
+        return recorder.ask(client, number, action, change, deadline -> world.call(deadline, call));
     }
 
     /** As the daemon does, a former holder tries to take its lease over at once. */

@@ -6,7 +6,8 @@ import java.util.concurrent.TimeUnit;
 
 /** Describes a machine that was too slow for a test with time limits. */
 public final class SlowMachine {
-    private static final int SIGNIFICANT_PERCENT = 25;
+    /** A machine that is merely fully used stays below this. */
+    private static final int SIGNIFICANT_PERCENT = 50;
 
     private SlowMachine() {}
 

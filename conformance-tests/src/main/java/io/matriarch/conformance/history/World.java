@@ -2,10 +2,12 @@ package io.matriarch.conformance.history;
 
 import io.matriarch.spi.Dcs;
 import io.matriarch.spi.DcsListener;
+import io.matriarch.spi.Deadline;
 import io.matriarch.spi.Scope;
 import io.matriarch.spi.Ticker;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** Where one history takes place: a store, a link for each seat, and time. Closed after it. */
 public interface World extends AutoCloseable {
@@ -34,6 +36,13 @@ public interface World extends AutoCloseable {
     /** The same for a step, whose choice can select one of several servers. */
     default void inflict(Step step) {
         inflict(step.seat(), step.action());
+    }
+
+    /**
+     * Makes a client's call. In real time, one that never returns is abandoned with an exception.
+     */
+    default Object call(Deadline deadline, Function<Deadline, Object> call) {
+        return call.apply(deadline);
     }
 
     /** Whether the store may know none of the members, and refuse their records as missing. */

@@ -62,7 +62,8 @@ record RuleVerdict(String rule, List<TestVerdict> tests) {
                         verdict() == Verdict.PASSED
                                 ? evidence()
                                 : String.join("; ", reasons())
-                                        .replaceAll(rule + " fails: |not tested: ", ""));
+                                        .replaceAll(rule + " fails: |not tested: ", "")
+                                        .replace("not selected", "some tests were not selected"));
     }
 
     private static String firstLine(String text) {

@@ -14,8 +14,8 @@ class SlowMachineTest {
     @ParameterizedTest
     @CsvSource({
         "0, 0, ^$",
-        "10, 40, ^$",
-        "20, 40, '40% of the time .* up to 40 ms at once'",
+        "20, 40, ^$",
+        "20, 60, '60% of the time .* up to 60 ms at once'",
         "1, 300, '15% of the time .* up to 300 ms at once'"
     })
     void isNamedAfterManyShortStallsOrALongOne(int count, long millis, String note) {
