@@ -2,6 +2,7 @@ package io.matriarch.conformance;
 
 import io.matriarch.conformance.proxy.FaultProxy;
 import io.matriarch.spi.Scope;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -15,6 +16,7 @@ import java.util.stream.IntStream;
  */
 final class LateRequest {
     private static final int MOST_REQUESTS = 4;
+    private static final int ATTEMPTS = 3;
 
     private final Bench bench;
     private final int position;
@@ -23,11 +25,10 @@ final class LateRequest {
     private final Client other;
     private boolean timedOut;
 
-    private LateRequest(Bench bench, int position) {
+    private LateRequest(Bench bench, Scope scope, int position) {
         this.bench = bench;
         this.position = position;
         this.link = bench.proxyLink();
-        Scope scope = bench.scope("late" + position);
         this.sender =
                 bench.open(Optional.of("a"), scope, link.section(), bench.timing().settings());
         this.other = bench.member("b", scope);
@@ -39,18 +40,28 @@ final class LateRequest {
      * @param scenario returns whether a late request arrived at a time when it could do harm
      */
     static void forEachPosition(Bench bench, Predicate<LateRequest> scenario) {
-        List<LateRequest> requests =
-                IntStream.range(0, MOST_REQUESTS)
-                        .mapToObj(position -> new LateRequest(bench, position))
-                        .toList();
-        List<Boolean> tested =
-                RealTime.together(
-                        requests.stream()
-                                .<Callable<Boolean>>map(request -> () -> scenario.test(request))
-                                .toList());
-        // Any of a call's requests can be the dangerous one, so each must have been tested.
-        long needed = Math.max(1, requests.stream().filter(request -> request.timedOut).count());
-        bench.evidence().add("late requests", Collections.frequency(tested, true), needed);
+        List<Integer> untested = IntStream.range(0, MOST_REQUESTS).boxed().toList();
+        int tested = 0;
+        // Any request can be the dangerous one, so a position that was inconclusive runs again.
+        for (int attempt = 0; attempt < ATTEMPTS && !untested.isEmpty(); attempt++) {
+            List<LateRequest> requests = new ArrayList<>();
+            for (int position : untested) {
+                requests.add(
+                        new LateRequest(bench, bench.scope("late" + position + attempt), position));
+            }
+            List<Boolean> results =
+                    RealTime.together(
+                            requests.stream()
+                                    .<Callable<Boolean>>map(request -> () -> scenario.test(request))
+                                    .toList());
+            tested += Collections.frequency(results, true);
+            untested =
+                    IntStream.range(0, requests.size())
+                            .filter(i -> requests.get(i).timedOut && !results.get(i))
+                            .mapToObj(i -> requests.get(i).position)
+                            .toList();
+        }
+        bench.evidence().add("late requests", tested, Math.max(1, tested + untested.size()));
     }
 
     /** Member a, whose request is late. */
