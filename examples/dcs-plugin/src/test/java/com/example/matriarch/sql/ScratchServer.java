@@ -74,8 +74,9 @@ final class ScratchServer {
             if (isRoot()) {
                 server.run(List.of("chown", "-R", "postgres", folder.toString()));
             }
+            // SCRAM would cost the test much CPU time for each of its thousands of connections.
             server.asServer(
-                    "initdb", "-U", "postgres", "-A", "scram-sha-256", "--no-sync",
+                    "initdb", "-U", "postgres", "-A", "password", "--no-sync",
                     "-E", "UTF8", "--pwfile=" + password, "-D", server.data.toString());
             server.start();
             Runtime.getRuntime().addShutdownHook(new Thread(server::remove));

@@ -15,5 +15,6 @@ class SqlConformanceTest extends DcsConformance {
     @Override protected Section section() { return server.section(); }
     @Override protected StoreControl control() { return new ServerControl(server); }
     @Override protected Duration ttl() { return Duration.ofSeconds(2); }
+    @Override protected int historiesTogether() { return 8; }
     @Override protected Optional<String> storeVersion() { return Optional.of(server.version()); }
 }
