@@ -41,6 +41,15 @@ class ZooKeeperClusterConformanceTest extends ThreeServersConformance {
         return Duration.ofSeconds(3);
     }
 
+    /**
+     * A server that rejoins the ensemble renews each session whose creation it has missed, even if
+     * the client is dead by then. The test on one server checks the usual bound.
+     */
+    @Override
+    protected Duration slack() {
+        return super.slack().plus(ttl());
+    }
+
     @Override
     protected String reportName() {
         return "zookeeper-cluster";
