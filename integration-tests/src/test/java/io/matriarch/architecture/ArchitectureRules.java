@@ -123,13 +123,17 @@ final class ArchitectureRules {
                 "decide and model are pure",
                 classes()
                         .that()
-                        .resideInAnyPackage(under("engine.decide"), under("engine.model"))
+                        .resideInAnyPackage(
+                                under("engine.decide"),
+                                under("engine.model"),
+                                under("engine.replication"))
                         .should()
                         .onlyDependOnClassesThat(
                                 resideInAnyPackage(
                                                 under("engine.decide"),
                                                 under("engine.model"),
                                                 under("engine.port"),
+                                                under("engine.replication"),
                                                 under("spi"),
                                                 "java.lang..",
                                                 "java.util",

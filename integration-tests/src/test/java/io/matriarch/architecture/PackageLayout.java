@@ -23,7 +23,7 @@ record PackageLayout(String name, List<String> layers, Set<String> entryTypes) {
             List.of(
                     of(
                             "postgres",
-                            "os sql server conf slots lifecycle wal rewind replication clone bootstrap"
+                            "os sql wal server conf slots lifecycle archive rewind replication clone bootstrap"
                                     + " monitor diagnostics pooler procedure upgrade restore .",
                             "LocalPostgres LocalPostgresSetup DirectoryLock RunningServer StartupGuard Poolers LocalProcedures ProcedureCluster MemberUpgrade UpgradeCluster MemberRestore RestoreCluster"),
                     of(

@@ -8,6 +8,8 @@ import io.matriarch.lab.LabPlan;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.SocketTimeoutException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.assertj.core.api.SoftAssertions;
@@ -152,6 +154,38 @@ class UpgradeCheckTest {
         }
         lab.upgrade("--bin-dir", UpgradeLab.binDir(18)).succeed();
         assertThat(leader.value("select count(*) from pg_replication_origin")).isEqualTo("11");
+    }
+
+    /** The old server need not know the parameter: it was added in a minor release. */
+    @Test
+    void keepsASlotWhosePluginMustBeAllowed() throws Exception {
+        String plugin = "$libdir/test_decoding";
+        lab.beforeStart(
+                () -> {
+                    Path file = lab.directory().resolve("node1.yml");
+                    Files.writeString(
+                            file,
+                            Files.readString(file)
+                                    .replace(
+                                            "shared_buffers:",
+                                            "output_plugin_libraries: "
+                                                    + plugin
+                                                    + "\n        shared_buffers:"));
+                });
+        Node leader = lab.withMembers(1).start(LabPlan.Store.ETCD3, 17, "wal_level: logical");
+        leader.execute("select pg_create_logical_replication_slot('orders', '" + plugin + "')");
+        lab.background(
+                "PGPASSWORD=%s exec %s/pg_recvlogical -h 127.0.0.1 -p %d -U postgres -d postgres -S orders --start -F 1 -s 1 -f changes"
+                        .formatted(
+                                lab.cluster.lab().password(),
+                                UpgradeLab.binDir(17),
+                                lab.cluster.lab().member("node1").postgresPort()));
+        lab.cluster.await(
+                "the consumer",
+                () -> leader.value("select active from pg_replication_slots").equals("t"));
+
+        lab.upgrade("--bin-dir", UpgradeLab.binDir(18)).succeed();
+        assertThat(leader.value("select plugin from pg_replication_slots")).isEqualTo(plugin);
     }
 
     private String check(int major) throws Exception {

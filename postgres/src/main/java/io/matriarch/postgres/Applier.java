@@ -8,17 +8,20 @@ import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.model.Settings.SynchronousMode;
 import io.matriarch.engine.model.StandbyNames;
+import io.matriarch.engine.port.LocalState;
+import io.matriarch.engine.port.PostgresStatus;
 import io.matriarch.postgres.conf.Reloader;
+import io.matriarch.postgres.monitor.Heartbeat;
+import io.matriarch.postgres.monitor.Observations;
 import io.matriarch.postgres.os.Exits;
 import io.matriarch.postgres.os.ServerProcess;
 import io.matriarch.postgres.replication.Reconnector;
-import io.matriarch.postgres.replication.StalledReceiver;
-import io.matriarch.postgres.replication.StalledReplay;
+import io.matriarch.postgres.replication.StandbyRepair;
 import io.matriarch.postgres.server.Callbacks;
 import io.matriarch.postgres.server.DynamicCache;
 import io.matriarch.postgres.server.Instance;
 import io.matriarch.postgres.server.OwnDatabase;
-import io.matriarch.postgres.slots.SlotKeeper;
+import io.matriarch.postgres.slots.SlotMaintenance;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.util.List;
@@ -39,13 +42,14 @@ final class Applier {
     private final Executor lane;
     private final Reloader reloader;
     private final Callbacks callbacks;
-    private final SlotKeeper slots;
+    private final SlotMaintenance slots;
+    private final Observations observations;
+    private final Heartbeat heartbeat;
     private final Reconnector reconnector;
     private final OwnDatabase database;
-    private final StalledReplay replay;
-    private final StalledReceiver receiver;
+    private final StandbyRepair repair;
     private final BooleanSupplier busy;
-    private final Runnable wakeUp;
+
     private final AtomicBoolean asked = new AtomicBoolean();
     private final AtomicReference<Optional<Wish>> wish = new AtomicReference<>(Optional.empty());
 
@@ -69,7 +73,9 @@ final class Applier {
             Executor lane,
             Reloader reloader,
             Callbacks callbacks,
-            SlotKeeper slots,
+            SlotMaintenance slots,
+            Observations observations,
+            Heartbeat heartbeat,
             BooleanSupplier busy,
             Runnable streams) {
         this.instance = instance;
@@ -79,10 +85,11 @@ final class Applier {
         this.slots = slots;
         this.reconnector = new Reconnector(instance, exits, lane, reloader::upstream, streams);
         this.database = new OwnDatabase(instance);
-        this.replay = new StalledReplay(instance);
-        this.receiver = new StalledReceiver(instance);
+        this.repair = new StandbyRepair(instance);
+        this.observations = observations;
+        this.heartbeat = heartbeat;
         this.busy = busy;
-        this.wakeUp = streams;
+
         this.unheard = instance.postmaster();
     }
 
@@ -184,9 +191,20 @@ final class Applier {
         if (document.equals(configuredBy)) {
             applied = Optional.of(document);
         }
-        replay.letGo(next.settings());
-        receiver.end(reconnector.receiver().filter(ServerProcess::alive), next.settings());
-        next.view().ifPresent(view -> slots.keep(next.settings(), view, wakeUp));
+        Optional<PostgresStatus> status = observations.last().flatMap(LocalState::status);
+        status.ifPresent(
+                it ->
+                        repair.run(
+                                next.settings(),
+                                reconnector.receiver().filter(ServerProcess::alive),
+                                heartbeat
+                                        .activity()
+                                        .filter(activity -> activity.walReceiver() != 0)
+                                        .isPresent(),
+                                it.replayPaused()));
+        int timeline =
+                status.filter(it -> !it.inRecovery()).map(PostgresStatus::timeline).orElse(0);
+        next.view().ifPresent(view -> slots.run(next.settings(), view, timeline));
     }
 
     /**

@@ -7,6 +7,7 @@ import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.HealthProbe;
 import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.Lsn;
+import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.ServerState;
 import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.model.StandbyNames;
@@ -22,6 +23,7 @@ import io.matriarch.engine.port.PostgresStatus;
 import io.matriarch.engine.port.Scheduler;
 import io.matriarch.engine.port.ServerDiagnostics;
 import io.matriarch.engine.port.StopMode;
+import io.matriarch.postgres.archive.ArchiveMonitor;
 import io.matriarch.postgres.bootstrap.OutsideServer;
 import io.matriarch.postgres.conf.AwaitedStandbys;
 import io.matriarch.postgres.conf.ConfigFiles;
@@ -48,23 +50,24 @@ import io.matriarch.postgres.os.Exits;
 import io.matriarch.postgres.os.Lanes;
 import io.matriarch.postgres.procedure.HeldServer;
 import io.matriarch.postgres.procedure.ProcedureCluster;
-import io.matriarch.postgres.replication.ArchiveMonitor;
 import io.matriarch.postgres.replication.ConfirmedWalCheck;
+import io.matriarch.postgres.rewind.DiscardedWal;
 import io.matriarch.postgres.server.Callbacks;
 import io.matriarch.postgres.server.DynamicCache;
 import io.matriarch.postgres.server.FailsafeNotes;
 import io.matriarch.postgres.server.FormerMembersFile;
-import io.matriarch.postgres.server.HistoryFile;
 import io.matriarch.postgres.server.Instance;
 import io.matriarch.postgres.server.LeaseNote;
 import io.matriarch.postgres.server.LocalPostgresSetup;
 import io.matriarch.postgres.server.OwnDatabase;
 import io.matriarch.postgres.slots.SlotCopies;
-import io.matriarch.postgres.slots.SlotKeeper;
+import io.matriarch.postgres.slots.SlotExecutor;
+import io.matriarch.postgres.slots.SlotFetcher;
+import io.matriarch.postgres.slots.SlotMaintenance;
 import io.matriarch.postgres.slots.SlotTroubles;
 import io.matriarch.postgres.sql.Addresses;
 import io.matriarch.postgres.sql.Sql;
-import io.matriarch.postgres.wal.DiscardedWal;
+import io.matriarch.postgres.wal.HistoryFile;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -119,6 +122,7 @@ public final class LocalPostgres implements PostgresPort {
     private final ArchiveMonitor archive;
     private final ConfirmedWalCheck confirmedWal;
     private final SlotCopies slotCopies;
+    private final SlotExecutor slots;
     private final Callbacks callbacks;
     private final LeaseNote note;
     private final FailsafeNotes failsafe;
@@ -164,6 +168,7 @@ public final class LocalPostgres implements PostgresPort {
         commands.signalBy(guardian::signal);
         this.exits = new Exits(setup.guardian().map(Path::getParent));
         SlotTroubles slotTroubles = new SlotTroubles();
+        this.slots = new SlotExecutor(instance, lanes.readers(), slotTroubles);
         this.slotCopies = new SlotCopies(instance, slotTroubles);
         Starter starter = new Starter(instance, files, launcher, guardian, slotCopies);
         Stopper stopper = new Stopper(instance, new Killer(instance), guardian);
@@ -210,7 +215,18 @@ public final class LocalPostgres implements PostgresPort {
                         lanes.applying(),
                         reloader,
                         callbacks,
-                        new SlotKeeper(instance, lanes.readers(), slotCopies, slotTroubles),
+                        new SlotMaintenance(
+                                instance,
+                                slots,
+                                new SlotFetcher(
+                                        instance,
+                                        lanes.readers(),
+                                        slotCopies,
+                                        slotTroubles,
+                                        () -> tell("logical slots are fetched")),
+                                slotTroubles),
+                        observations,
+                        heartbeat,
                         () -> !running.isEmpty(),
                         () -> tell("the standby is streaming"));
         this.archive = new ArchiveMonitor(instance, lanes.readers());
@@ -311,7 +327,16 @@ public final class LocalPostgres implements PostgresPort {
 
     /** See {@link Diagnostics#diagnose}. */
     public void diagnose(Consumer<ServerDiagnostics> to) {
-        diagnostics.diagnose(archive.gap(), to);
+        diagnostics.diagnose(
+                archive.gap(),
+                found ->
+                        to.accept(
+                                found.plus(
+                                        slots
+                                                .fault()
+                                                .filter(any -> instance.role() == Role.PRIMARY)
+                                                .stream()
+                                                .toList())));
     }
 
     /** Empty if the server is not running, or if the observation takes too long. */

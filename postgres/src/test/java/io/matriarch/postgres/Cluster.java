@@ -8,7 +8,7 @@ import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.SyncState;
-import io.matriarch.postgres.server.HistoryFile;
+import io.matriarch.postgres.wal.HistoryFile;
 import io.matriarch.spi.Snapshot;
 import java.io.IOException;
 import java.util.ArrayList;

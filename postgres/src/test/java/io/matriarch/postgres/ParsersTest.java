@@ -7,6 +7,7 @@ import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.SlotName;
 import io.matriarch.engine.port.ControlData;
+import io.matriarch.postgres.archive.WalCommand;
 import io.matriarch.postgres.conf.ConfigFiles;
 import io.matriarch.postgres.conf.ConfigLine;
 import io.matriarch.postgres.conf.StandbyMinimums;
@@ -15,13 +16,12 @@ import io.matriarch.postgres.os.Commands;
 import io.matriarch.postgres.os.ProcFs;
 import io.matriarch.postgres.os.ShellWords;
 import io.matriarch.postgres.rewind.CrashRecoverer;
-import io.matriarch.postgres.rewind.WalCommand;
 import io.matriarch.postgres.server.ControlFile;
-import io.matriarch.postgres.server.HistoryFile;
 import io.matriarch.postgres.server.PostmasterFile;
 import io.matriarch.postgres.sql.ConnInfo;
 import io.matriarch.postgres.sql.PasswordFile;
 import io.matriarch.postgres.sql.Sql;
+import io.matriarch.postgres.wal.HistoryFile;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -252,6 +252,12 @@ class ParsersTest {
         assertThat(environment).isEqualTo(Map.of("PATH", "/bin", "MALLOC_ARENA_MAX", "1"));
         Commands.clean(environment);
         assertThat(environment).as("without PG_MALLOC_ARENA_MAX").containsOnlyKeys("PATH");
+    }
+
+    @Test
+    void scriptsCanReachTheKubernetesApi() {
+        assertThat(cleaned(Map.of("KUBERNETES_SERVICE_PORT", "443")))
+                .containsKey("KUBERNETES_SERVICE_PORT");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.matriarch.postgres;
 
+import static io.matriarch.postgres.Standbys.eventually;
 import static org.awaitility.Awaitility.await;
 
 import io.matriarch.engine.model.Lsn;

@@ -1,11 +1,11 @@
 package io.matriarch.daemon.wiring;
 
-import io.matriarch.engine.codec.Fields;
 import io.matriarch.engine.port.MemberControl;
 import io.matriarch.engine.procedure.Directive;
 import io.matriarch.engine.procedure.StepResult;
 import io.matriarch.engine.restore.RestoreState;
 import io.matriarch.engine.restore.RestoreStep;
+import io.matriarch.engine.restore.RestoreTask;
 import io.matriarch.postgres.restore.MemberRestore;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
@@ -22,7 +22,8 @@ record RestoreStepExecutor(MemberRestore restore, MemberControl member) implemen
 
     @Override
     public StepResult run(Directive.Run run) {
-        RestoreStep step = RestoreStep.ofLabel(run.step());
+        RestoreTask task = (RestoreTask) run;
+        RestoreStep step = task.kind();
         List<String> warnings = new ArrayList<>();
         try {
             LOG.info("began step \"{}\" of the restore", step.text());
@@ -35,7 +36,7 @@ record RestoreStepExecutor(MemberRestore restore, MemberControl member) implemen
                 // nothing.
                 warnings.addAll(MemberSteps.poolerErrors(member.poolers().release(), warnings));
             }
-            restore.run(step, new Fields(run.arguments()), warnings);
+            restore.run(task, warnings);
             warnings.forEach(LOG::warn);
             return StepResult.done(warnings);
         } catch (IOException | SQLException e) {

@@ -9,6 +9,7 @@ import io.matriarch.engine.port.MemberControl;
 import io.matriarch.engine.port.MemberControl.Reply;
 import io.matriarch.engine.port.Scheduler;
 import io.matriarch.engine.upgrade.UpgradeProcedure;
+import io.matriarch.engine.upgrade.UpgradeTask;
 import io.matriarch.postgres.LocalProcedures;
 import io.matriarch.postgres.upgrade.MemberUpgrade;
 import java.io.IOException;
@@ -84,7 +85,8 @@ final class UpgradeService extends ProcedureService {
                         throw new IOException(
                                 "the daemons run this upgrade, and do not accept steps from a client");
                     }
-                    Optional<String> failure = executor.run(step, request).failure();
+                    Optional<String> failure =
+                            executor.run(UpgradeTask.read(step, request)).failure();
                     if (failure.isPresent()) {
                         throw new IOException(failure.get());
                     }

@@ -1,13 +1,13 @@
 package io.matriarch.daemon.wiring;
 
 import io.matriarch.engine.codec.UpgradeCodec;
-import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.UpgradeState;
 import io.matriarch.engine.model.UpgradeStep;
 import io.matriarch.engine.port.MemberControl;
 import io.matriarch.engine.port.PoolerControl;
 import io.matriarch.engine.procedure.Directive;
 import io.matriarch.engine.procedure.StepResult;
+import io.matriarch.engine.upgrade.UpgradeTask;
 import io.matriarch.postgres.upgrade.MemberUpgrade;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
@@ -15,7 +15,6 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,16 +22,14 @@ import org.slf4j.LoggerFactory;
 record UpgradeStepExecutor(MemberUpgrade upgrade, MemberControl member) implements MemberSteps {
     private static final Logger LOG = LoggerFactory.getLogger(UpgradeStepExecutor.class);
 
-    /**
-     * Blocks until the step has ended.
-     *
-     * @throws IllegalArgumentException if an argument is missing
-     */
-    StepResult run(UpgradeStep step, Map<String, Object> arguments) {
+    @Override
+    public StepResult run(Directive.Run run) {
+        UpgradeTask task = (UpgradeTask) run;
+        UpgradeStep step = task.kind();
         List<String> warnings = new ArrayList<>();
         try {
             LOG.info("began step \"{}\" of the major upgrade", step.text());
-            dispatch(step, arguments, warnings);
+            dispatch(task, warnings);
             upgrade.completed(step);
             warnings.forEach(LOG::warn);
             return StepResult.done(warnings);
@@ -47,24 +44,22 @@ record UpgradeStepExecutor(MemberUpgrade upgrade, MemberControl member) implemen
         }
     }
 
-    private void dispatch(UpgradeStep step, Map<String, Object> arguments, List<String> warnings)
+    private void dispatch(UpgradeTask task, List<String> warnings)
             throws IOException, SQLException {
-        String id = UpgradeCodec.text(arguments, "id");
-        Predicate<String> flag = key -> Boolean.TRUE.equals(arguments.get(key));
+        String id = task.id();
         PoolerControl poolers = member.poolers();
-        switch (step) {
-            case PREPARE -> upgrade.prepare(UpgradeCodec.plan(arguments));
+        switch (task.kind()) {
+            case PREPARE -> upgrade.prepare(task.plan().orElseThrow());
             case PAUSE_POOLERS -> pausePoolers(warnings);
             case STOP_LEADER -> upgrade.stopLeader(id);
-            case STOP_STANDBY ->
-                    upgrade.stopStandby(id, Lsn.parse(UpgradeCodec.text(arguments, "checkpoint")));
+            case STOP_STANDBY -> upgrade.stopStandby(id, task.checkpoint().orElseThrow());
             case CONVERT -> upgrade.convert(id);
             case START -> upgrade.start(id);
             // The daemons also resume them when maintenance mode ends, so an error stops nothing.
             case RESUME_POOLERS ->
                     warnings.addAll(MemberSteps.poolerErrors(poolers.release(), warnings));
             case LINK -> {
-                upgrade.link(id, flag.test("leader_is_gone"));
+                upgrade.link(id, task.leaderIsGone());
                 upgrade.state()
                         .flatMap(UpgradeState::cloneReason)
                         .ifPresent(
@@ -83,7 +78,7 @@ record UpgradeStepExecutor(MemberUpgrade upgrade, MemberControl member) implemen
             case ANALYZE -> analyze(id, warnings);
             case FINISH -> upgrade.finish(id);
             case TRY_OLD_VERSION -> upgrade.tryOldVersion(id);
-            case REVERT -> upgrade.revert(id, flag.test("discard_writes"));
+            case REVERT -> upgrade.revert(id, task.discardWrites());
             case RESTORE -> upgrade.restore(id);
             case GIVE_UP_ROLLBACK -> upgrade.giveUpRollback(id);
             case REJOIN -> {
@@ -113,11 +108,6 @@ record UpgradeStepExecutor(MemberUpgrade upgrade, MemberControl member) implemen
                             + ErrorText.of(e)
                             + "; run vacuumdb --all --analyze-in-stages yourself");
         }
-    }
-
-    @Override
-    public StepResult run(Directive.Run step) {
-        return run(UpgradeStep.parse(step.step()), step.arguments());
     }
 
     @Override

@@ -49,6 +49,11 @@ public record LogicalSlots(
         return SlotSettings.of(settings.document()).permanent().containsKey(name);
     }
 
+    /** With a new slot in place of a lost one, the consumer would skip changes without an error. */
+    public boolean mayCreate(String name) {
+        return !failover.contains(name) && !lost.contains(name);
+    }
+
     /** The required slots that are not among these. */
     public List<String> missingIn(Set<String> usable) {
         return required.stream().filter(name -> !usable.contains(name)).toList();

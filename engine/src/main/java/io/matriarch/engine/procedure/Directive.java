@@ -17,7 +17,10 @@ public sealed interface Directive {
     record Cancel() implements Directive {}
 
     /** Runs a step on this member. It must be safe to repeat. */
-    record Run(String step, Map<String, Object> arguments) implements Directive {}
+    non-sealed interface Run extends Directive {
+        /** The name under which the other members see it. */
+        String step();
+    }
 
     /**
      * Changes the config key, unless it has changed since the facts were read.

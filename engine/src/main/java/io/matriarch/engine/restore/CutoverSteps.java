@@ -2,8 +2,6 @@ package io.matriarch.engine.restore;
 
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.procedure.Directive;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -55,19 +53,17 @@ final class CutoverSteps {
         if (stopped) {
             return Optional.of(f.record(f.cutover().committed()));
         }
-        Map<String, Object> arguments = new LinkedHashMap<>();
-        if (f.order().needsAllCommits()) {
-            arguments.put(
-                    "checkpoint",
-                    f.states().get(f.primaries().get(0)).checkpoint().orElseThrow().toString());
-        }
-        return Optional.of(f.run(RestoreStep.STOP, arguments));
+        return Optional.of(
+                f.order().needsAllCommits()
+                        ? RestoreTask.stopAfter(
+                                f.states().get(f.primaries().get(0)).checkpoint().orElseThrow(),
+                                f.order())
+                        : f.run(RestoreStep.STOP));
     }
 
     private static Optional<Directive> start(RestoreFacts f) {
         if (!f.hasDone(f.me(), RestoreStep.SWITCH)) {
-            return Optional.of(
-                    f.run(RestoreStep.SWITCH, Map.of("highest_timeline", f.highestTimeline())));
+            return Optional.of(RestoreTask.switchAbove(f.highestTimeline(), f.order()));
         }
         int timeline = f.states().get(f.me()).timeline();
         if (f.isReleased(f.me())) {
@@ -99,6 +95,6 @@ final class CutoverSteps {
                         leader ->
                                 leader.equals(f.me())
                                         ? f.run(RestoreStep.RELEASE)
-                                        : f.run(RestoreStep.REJOIN, Map.of("leader", leader)));
+                                        : RestoreTask.rejoin(leader, f.order()));
     }
 }

@@ -4,7 +4,6 @@ import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.Term;
 import io.matriarch.engine.procedure.Directive;
 import io.matriarch.engine.procedure.RunFacts;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -108,13 +107,7 @@ record RestoreFacts(RunFacts raw, RestoreOrder order, Map<String, RestoreState> 
     }
 
     Directive run(RestoreStep step) {
-        return run(step, Map.of());
-    }
-
-    Directive run(RestoreStep step, Map<String, Object> more) {
-        Map<String, Object> arguments = new LinkedHashMap<>(more);
-        arguments.put(RestoreOrder.KEY, order.toJson());
-        return new Directive.Run(step.label(order), arguments);
+        return RestoreTask.of(step, order);
     }
 
     /** The first of these steps that this member has not done. */

@@ -150,7 +150,7 @@ public record RestoreOrder(
     }
 
     /**
-     * Reads the order in the data of a run, the arguments of a step, or the state of a member.
+     * Reads the order in the data of a run or in the state of a member.
      *
      * @throws IllegalArgumentException if it is missing or incomplete
      */

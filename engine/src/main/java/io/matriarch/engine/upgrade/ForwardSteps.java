@@ -4,7 +4,6 @@ import io.matriarch.engine.model.UpgradeState;
 import io.matriarch.engine.model.UpgradeState.Phase;
 import io.matriarch.engine.model.UpgradeStep;
 import io.matriarch.engine.procedure.Directive;
-import java.util.Map;
 
 /** The steps towards the new version. */
 final class ForwardSteps {
@@ -65,15 +64,9 @@ final class ForwardSteps {
         return switch (own.phase()) {
             case PREPARED ->
                     f.hasReached(f.leader(), Phase.STOPPED)
-                            ? f.run(
-                                    UpgradeStep.STOP_STANDBY,
-                                    Map.of(
-                                            "checkpoint",
-                                            f.states()
-                                                    .get(f.leader())
-                                                    .checkpoint()
-                                                    .orElseThrow()
-                                                    .toString()))
+                            ? f.run(UpgradeStep.STOP_STANDBY)
+                                    .withCheckpoint(
+                                            f.states().get(f.leader()).checkpoint().orElseThrow())
                             : Directive.WAIT;
             case STOPPED ->
                     f.runIf(
@@ -131,7 +124,7 @@ final class ForwardSteps {
             return hasGivenUp(f) ? f.setPause(false) : Directive.WAIT;
         }
         if (phase.isBefore(Phase.BUILT)) {
-            return f.run(UpgradeStep.LINK, Map.of("leader_is_gone", f.isOut(f.leader())));
+            return f.run(UpgradeStep.LINK).withLeaderGone(f.isOut(f.leader()));
         }
         if (phase != Phase.RELEASED) {
             // The old data is the way back for as long as the new version has no primary.

@@ -4,7 +4,6 @@ import io.matriarch.engine.model.UpgradeState;
 import io.matriarch.engine.model.UpgradeState.Phase;
 import io.matriarch.engine.model.UpgradeStep;
 import io.matriarch.engine.procedure.Directive;
-import java.util.Map;
 import java.util.Optional;
 
 /** The steps back to the old version. */
@@ -32,9 +31,7 @@ final class RollbackSteps {
                                             .filter(name -> f.isReverted(name) && !f.isOut(name))
                                             .isPresent();
             return due
-                    ? f.run(
-                            UpgradeStep.REVERT,
-                            Map.of("discard_writes", rollback.discardsNewData()))
+                    ? f.run(UpgradeStep.REVERT).discardingWrites(rollback.discardsNewData())
                     : Directive.WAIT;
         }
         // A primary is not fenced while it is held, so it returns to the HA loop first.

@@ -98,14 +98,8 @@ record UpgradeFacts(RunFacts raw, UpgradeOrder order, Map<String, UpgradeState> 
         return Directive.Write.of(raw.run()).pausing(on);
     }
 
-    Directive.Run run(UpgradeStep step) {
-        return run(step, Map.of());
-    }
-
-    Directive.Run run(UpgradeStep step, Map<String, Object> more) {
-        Map<String, Object> arguments = UpgradeCodec.write(order.plan());
-        arguments.putAll(more);
-        return new Directive.Run(step.text(), arguments);
+    UpgradeTask run(UpgradeStep step) {
+        return UpgradeTask.of(step, order.plan());
     }
 
     Directive runIf(boolean condition, UpgradeStep step) {

@@ -1,6 +1,5 @@
 package io.matriarch.engine.simulation;
 
-import io.matriarch.engine.codec.Fields;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.StandbyNames;
@@ -11,6 +10,7 @@ import io.matriarch.engine.restore.DataSet;
 import io.matriarch.engine.restore.RestoreOrder;
 import io.matriarch.engine.restore.RestoreState;
 import io.matriarch.engine.restore.RestoreStep;
+import io.matriarch.engine.restore.RestoreTask;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
@@ -44,8 +44,9 @@ final class ModelRestore extends ModelSteps {
         this.disk = simulation.disk(node.name());
     }
 
-    List<BooleanSupplier> plan(RestoreStep step, Fields arguments) {
-        RestoreOrder order = RestoreOrder.in(arguments.values());
+    List<BooleanSupplier> plan(RestoreTask task) {
+        RestoreStep step = task.kind();
+        RestoreOrder order = task.order();
         then(() -> disk.state = Optional.of(RestoreState.following(disk.state, order)));
         switch (step) {
             case FETCH -> then(() -> disk.aside.remove(DataSet.RESTORED));
@@ -68,15 +69,15 @@ final class ModelRestore extends ModelSteps {
                                                 Math.max(
                                                         state.timeline(), server.newestHistory())));
             }
-            case STOP -> stop(order, arguments.text("checkpoint").map(Lsn::parse));
-            case SWITCH -> switchTo(order.incoming(), arguments.integer("highest_timeline"));
+            case STOP -> stop(order, task.checkpoint());
+            case SWITCH -> switchTo(order.incoming(), task.highestTimeline());
             case START -> {
                 disk.isStarted = true;
                 becomePrimary();
             }
             case RESUME_POOLERS -> {}
             case VERIFY -> then(() -> require(node.noise("archive").chance(0.8), "not archived"));
-            case REJOIN -> rejoin(arguments.required("leader"));
+            case REJOIN -> rejoin(task.leader().orElseThrow());
             case RELEASE -> {
                 disk.isStarted = false;
                 awaitHaLoop();

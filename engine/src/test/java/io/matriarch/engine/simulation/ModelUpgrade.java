@@ -1,6 +1,6 @@
 package io.matriarch.engine.simulation;
 
-import io.matriarch.engine.codec.UpgradeCodec;
+import io.matriarch.conformance.history.Failure;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.UpgradePlan;
@@ -8,8 +8,8 @@ import io.matriarch.engine.model.UpgradeState;
 import io.matriarch.engine.model.UpgradeState.Phase;
 import io.matriarch.engine.model.UpgradeStep;
 import io.matriarch.engine.port.PostgresPort;
+import io.matriarch.engine.upgrade.UpgradeTask;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
@@ -38,9 +38,10 @@ final class ModelUpgrade extends ModelSteps {
         this.disk = simulation.disk(node.name());
     }
 
-    List<BooleanSupplier> plan(UpgradeStep step, Map<String, Object> arguments) {
+    List<BooleanSupplier> plan(UpgradeTask task) {
+        UpgradeStep step = task.kind();
         switch (step) {
-            case PREPARE -> prepare(UpgradeCodec.plan(arguments));
+            case PREPARE -> prepare(task.plan().orElseThrow());
             case STOP_LEADER -> {
                 stop();
                 then(
@@ -50,7 +51,7 @@ final class ModelUpgrade extends ModelSteps {
                         });
             }
             case STOP_STANDBY -> {
-                Lsn checkpoint = Lsn.parse(arguments.get("checkpoint").toString());
+                Lsn checkpoint = task.checkpoint().orElseThrow();
                 stop();
                 then(
                         () ->
@@ -71,7 +72,7 @@ final class ModelUpgrade extends ModelSteps {
                 enter(Phase.BUILT);
             }
             case START -> start();
-            case LINK -> link(Boolean.TRUE.equals(arguments.get("leader_is_gone")));
+            case LINK -> link(task.leaderIsGone());
             case RELEASE -> release();
             case TRY_OLD_VERSION -> {
                 if (disk.oldData.isEmpty()) {
@@ -79,7 +80,7 @@ final class ModelUpgrade extends ModelSteps {
                     stop();
                 }
             }
-            case REVERT -> revert(Boolean.TRUE.equals(arguments.get("discard_writes")));
+            case REVERT -> revert(task.discardWrites());
             case RESTORE -> {
                 enter(Phase.RESTORING);
                 becomePrimary();

@@ -1,6 +1,5 @@
 package io.matriarch.engine.simulation;
 
-import io.matriarch.engine.codec.Fields;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.MaintenanceRun;
 import io.matriarch.engine.port.PostgresPort;
@@ -10,8 +9,8 @@ import io.matriarch.engine.restore.DataSet;
 import io.matriarch.engine.restore.RestoreOrder;
 import io.matriarch.engine.restore.RestorePlanner;
 import io.matriarch.engine.restore.RestoreState;
-import io.matriarch.engine.restore.RestoreStep;
 import io.matriarch.engine.restore.RestoreTarget;
+import io.matriarch.engine.restore.RestoreTask;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -71,8 +70,7 @@ final class RestoreSimulation extends ProcedureSimulation {
 
     @Override
     List<BooleanSupplier> plan(Node node, PostgresPort postgres, Directive.Run step) {
-        return new ModelRestore(this, node, postgres)
-                .plan(RestoreStep.ofLabel(step.step()), new Fields(step.arguments()));
+        return new ModelRestore(this, node, postgres).plan((RestoreTask) step);
     }
 
     @Override

@@ -3,8 +3,8 @@ package io.matriarch.engine.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.engine.procedure.DaemonProcedure;
-import io.matriarch.engine.procedure.Directive;
 import io.matriarch.engine.restore.RestoreProcedure;
+import io.matriarch.engine.restore.RestoreTask;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -65,11 +65,8 @@ class RestoreSimulationTest {
                 ProcedureSimulation.altered(
                         new RestoreProcedure(),
                         next ->
-                                next instanceof Directive.Run run
-                                                && run.arguments().containsKey("checkpoint")
-                                        ? new Directive.Run(
-                                                run.step(),
-                                                Map.of("order", run.arguments().get("order")))
+                                next instanceof RestoreTask task && task.checkpoint().isPresent()
+                                        ? RestoreTask.of(task.kind(), task.order())
                                         : next);
         // The primary stops at about these points of a run.
         assertThat(

@@ -11,6 +11,7 @@ import io.matriarch.engine.port.PostgresPort;
 import io.matriarch.engine.procedure.DaemonProcedure;
 import io.matriarch.engine.procedure.Directive;
 import io.matriarch.engine.upgrade.OrderPlanner;
+import io.matriarch.engine.upgrade.UpgradeTask;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -56,8 +57,7 @@ final class UpgradeSimulation extends ProcedureSimulation {
 
     @Override
     List<BooleanSupplier> plan(Node node, PostgresPort postgres, Directive.Run step) {
-        return new ModelUpgrade(this, node, postgres)
-                .plan(UpgradeStep.parse(step.step()), step.arguments());
+        return new ModelUpgrade(this, node, postgres).plan((UpgradeTask) step);
     }
 
     @Override

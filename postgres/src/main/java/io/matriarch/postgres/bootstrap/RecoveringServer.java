@@ -3,6 +3,7 @@ package io.matriarch.postgres.bootstrap;
 import io.matriarch.engine.model.PostgresFeature;
 import io.matriarch.postgres.conf.ConfigFiles;
 import io.matriarch.postgres.conf.Recovery;
+import io.matriarch.postgres.conf.SocketLocks;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.Commands;
 import io.matriarch.postgres.os.ProcFs;
@@ -86,6 +87,7 @@ final class RecoveringServer {
             throws IOException, BootstrapFailure {
         instance.files().write(rules(), "local all all reject\n");
         RuntimeDirectories.create(instance);
+        SocketLocks.removeStale(instance, files);
         RecoveryLog said = new RecoveryLog(output());
         Watch watch = new Watch(said, cancellation);
         Commands.Result result =
@@ -176,6 +178,7 @@ final class RecoveringServer {
 
     private Map<String, String> environment() {
         Map<String, String> environment = new HashMap<>(instance.staleOwner());
+        environment.putAll(Commands.forPostmaster());
         environment.putAll(instance.unfinished().environment());
         return environment;
     }

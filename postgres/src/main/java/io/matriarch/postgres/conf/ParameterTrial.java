@@ -5,6 +5,7 @@ import io.matriarch.postgres.server.Instance;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +17,7 @@ import java.util.regex.Pattern;
  * Has {@code postgres -C} check parameter values. They may contain secrets, so they are passed in a
  * private temporary configuration file and not on the command line.
  */
-final class ParameterTrial {
+public final class ParameterTrial {
     /**
      * The values under test must not translate or hide the error message. PostgreSQL still checks a
      * value in the file if the command line overrides it.
@@ -38,20 +39,21 @@ final class ParameterTrial {
     /**
      * Why PostgreSQL refuses one of the values; empty if it accepts all.
      *
+     * @param postgres the program that checks them
      * @throws IOException if the values could not be checked
      */
-    static Optional<String> refusal(Instance instance, Map<String, String> values)
-            throws IOException {
+    public static Optional<String> refusal(
+            Instance instance, String postgres, Map<String, String> values) throws IOException {
         Path directory = temporaryDirectory(instance);
         Path file = directory.resolve("postgresql.conf");
         try {
             StringBuilder text = new StringBuilder();
             values.forEach((name, value) -> text.append(ConfigLine.write(name, value)));
             instance.files().writePrivate(file, text.toString());
-            List<String> words = new ArrayList<>(List.of("-D", directory.toString()));
+            List<String> words = new ArrayList<>(List.of(postgres, "-D", directory.toString()));
             words.addAll(PLAIN_MESSAGES);
             words.addAll(List.of("-C", "port"));
-            return refusal(instance.runTool("postgres", words));
+            return refusal(instance.commands().run(words, Map.of(), Duration.ofSeconds(30)));
         } finally {
             Files.deleteIfExists(file);
             Files.deleteIfExists(directory.resolve("postgresql.conf.new"));

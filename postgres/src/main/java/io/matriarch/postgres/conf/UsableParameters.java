@@ -105,7 +105,8 @@ final class UsableParameters {
     /** Why PostgreSQL refuses one of these; empty text if it accepts all, nothing if unknown. */
     private Optional<String> verdict(Map<String, String> values) {
         try {
-            return ParameterTrial.refusal(instance, values).or(() -> Optional.of(""));
+            return ParameterTrial.refusal(instance, instance.tool("postgres"), values)
+                    .or(() -> Optional.of(""));
         } catch (IOException e) {
             log.warn("could not validate the PostgreSQL parameters: {}", ErrorText.of(e));
             return Optional.empty();

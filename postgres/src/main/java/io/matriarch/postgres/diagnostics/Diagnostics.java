@@ -17,9 +17,10 @@ import io.matriarch.postgres.monitor.Activity;
 import io.matriarch.postgres.monitor.Heartbeat;
 import io.matriarch.postgres.monitor.Observations;
 import io.matriarch.postgres.os.Lanes;
+import io.matriarch.postgres.rewind.DiscardedWal;
 import io.matriarch.postgres.server.Instance;
 import io.matriarch.postgres.sql.SqlErrors;
-import io.matriarch.postgres.wal.DiscardedWal;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -158,8 +159,9 @@ public final class Diagnostics {
     private synchronized ServerDiagnostics collect(Optional<ArchiveGap> gap) {
         Optional<LocalState> state = observations.last();
         boolean running = state.filter(LocalState::postmasterAlive).isPresent();
+        Optional<SQLException> login = heartbeat.loginError().filter(error -> running);
         return new ServerDiagnostics(
-                heartbeat.loginError().filter(error -> running),
+                login.filter(SqlErrors::loginRejected).map(SqlErrors::text),
                 startErrors.update(instance.state(), instance.problem(), System.nanoTime()),
                 replication.result(),
                 activity().filter(Activity::replayDelayed).isPresent(),
@@ -170,6 +172,6 @@ public final class Diagnostics {
                 guardian.unprotected().map(SqlErrors::oneLine),
                 disks.result(),
                 discarded.result(),
-                faults.result());
+                login.flatMap(FaultCheck::ofLogin).map(List::of).orElseGet(faults::result));
     }
 }

@@ -1,7 +1,7 @@
 package io.matriarch.postgres.diagnostics;
 
 import io.matriarch.engine.port.ServerDiagnostics.Disk;
-import io.matriarch.postgres.server.WalDirectory;
+import io.matriarch.postgres.wal.WalDirectory;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -22,7 +22,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs each {@link FaultQuery}. It has a connection of its own, so that a slow query cannot delay
- * the HA loop. It keeps that connection, so that a healthy server logs no logins.
+ * the HA loop. It renews that connection at intervals, because an open session does not show that
+ * logins fail.
  */
 final class FaultCheck {
     private static final Logger log = LoggerFactory.getLogger(FaultCheck.class);
@@ -30,10 +31,13 @@ final class FaultCheck {
     /** Clients of the REST API must not be able to multiply the load on PostgreSQL. */
     private static final Duration INTERVAL = Duration.ofSeconds(4);
 
+    private static final Duration LOGIN_INTERVAL = Duration.ofSeconds(30);
+
     private final Instance instance;
     private final Set<FaultQuery> failing = EnumSet.noneOf(FaultQuery.class);
     private final AtomicReference<Connection> kept = new AtomicReference<>();
     private List<Fault> faults = List.of();
+    private long loggedInAt;
     private long dueAt = System.nanoTime();
 
     FaultCheck(Instance instance) {
@@ -58,7 +62,11 @@ final class FaultCheck {
     private List<Fault> find(boolean standby) {
         List<Fault> found = new ArrayList<>();
         try {
-            Connection connection = connect();
+            renewConnection().ifPresent(found::add);
+            Connection connection = kept.get();
+            if (connection == null) {
+                return found;
+            }
             for (FaultQuery query : FaultQuery.values()) {
                 if (query.appliesTo(standby)) {
                     run(query, connection).ifPresent(found::add);
@@ -70,22 +78,41 @@ final class FaultCheck {
                 disconnect();
             }
         } catch (SQLException e) {
-            // A server that is down or rejects the daemon is a problem of its own.
+
             log.debug("the connection for diagnostics failed: {}", SqlErrors.text(e));
             disconnect();
         }
         return found;
     }
 
-    private Connection connect() throws SQLException {
-        Connection connection = kept.get();
-        if (connection == null) {
-            connection =
-                    Sql.diagnostics(
-                            Addresses.local(instance.config(), instance.config().superuser()));
-            kept.set(connection);
+    /** Keeps the old connection if the login fails. */
+    private Optional<Fault> renewConnection() throws SQLException {
+        if (kept.get() != null && System.nanoTime() - loggedInAt < LOGIN_INTERVAL.toNanos()) {
+            return Optional.empty();
         }
-        return connection;
+        Connection old;
+        try {
+            old =
+                    kept.getAndSet(
+                            Sql.diagnostics(
+                                    Addresses.local(
+                                            instance.config(), instance.config().superuser())));
+        } catch (SQLException e) {
+            log.debug("the login for diagnostics failed: {}", SqlErrors.text(e));
+            return ofLogin(e);
+        }
+        loggedInAt = System.nanoTime();
+        if (old != null) {
+            old.close();
+        }
+        return Optional.empty();
+    }
+
+    /** A server that is down, full or rejects the daemon has a problem of another kind. */
+    static Optional<Fault> ofLogin(SQLException failure) {
+        return Optional.of(failure)
+                .filter(SqlErrors::loginBroken)
+                .map(e -> Fault.of(Fault.Kind.BROKEN_LOGIN, SqlErrors.text(e)));
     }
 
     private Optional<Fault> run(FaultQuery query, Connection connection) throws SQLException {

@@ -151,8 +151,9 @@ enum FaultQuery {
             """),
 
     /**
-     * The view also has an error for a valid change that needs a restart. An error of a pg_hba rule
-     * can quote a secret after its colon.
+     * The view also has an error for a valid change that needs a restart, and for the name of an
+     * object that does not exist, which a start does not look up. An error of a pg_hba rule can
+     * quote a secret after its colon.
      */
     SERVER_FILE(
             Fault.Kind.SERVER_FILE,
@@ -163,6 +164,8 @@ enum FaultQuery {
             FROM pg_file_settings f
             WHERE CASE WHEN error IS NOT NULL AND sourcefile IS NOT NULL THEN NOT EXISTS (
                 SELECT FROM pg_settings s WHERE pending_restart AND lower(s.name) = lower(f.name)) END
+              AND COALESCE(lower(name), '') NOT IN ('default_tablespace', 'default_table_access_method',
+                  'default_text_search_config', 'synchronized_standby_slots')
             UNION ALL
             SELECT format('"%s", line %s: %s',
                           COALESCE(to_jsonb(r) ->> 'file_name', current_setting('hba_file')),

@@ -5,8 +5,8 @@ import io.matriarch.engine.model.WalPosition;
 import io.matriarch.engine.port.ServerDiagnostics;
 import io.matriarch.postgres.rewind.LeaderProbe;
 import io.matriarch.postgres.server.Instance;
-import io.matriarch.postgres.server.WalDirectory;
-import io.matriarch.postgres.server.WalReader;
+import io.matriarch.postgres.wal.WalDirectory;
+import io.matriarch.postgres.wal.WalReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -48,7 +48,8 @@ public final class StandbyProbe {
         scanned = end.valid();
         int timeline =
                 UpstreamProbe.timelineAt(
-                        scanned, new LeaderProbe.Timelines(newest.number(), newest.history()));
+                        scanned,
+                        new LeaderProbe.Timelines(newest.number(), newest.history(), scanned));
         // The last record can continue in the segment that is missing.
         StandbyWal.Position position = new StandbyWal.Position(timeline, scanned, end.partial());
         return new Result(scanned, upstream.run(Optional.empty(), position, Optional.empty()));

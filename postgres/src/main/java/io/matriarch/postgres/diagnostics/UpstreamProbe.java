@@ -87,7 +87,11 @@ final class UpstreamProbe {
         Timelines timelines;
         try (Statement statement = connection.createStatement()) {
             upstream = identify(statement);
-            timelines = LeaderProbe.timelines(statement, upstream.timeline(), local.timeline());
+            timelines =
+                    new Timelines(
+                            upstream.timeline(),
+                            LeaderProbe.history(statement, upstream.timeline(), local.timeline()),
+                            upstream.flushed());
         }
         if (systemId.filter(id -> !id.equals(upstream.systemId())).isPresent()) {
             return failure(

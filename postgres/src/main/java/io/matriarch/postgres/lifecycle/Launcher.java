@@ -1,6 +1,7 @@
 package io.matriarch.postgres.lifecycle;
 
 import io.matriarch.postgres.os.Cancellation;
+import io.matriarch.postgres.os.Commands;
 import io.matriarch.postgres.os.ServerProcess;
 import io.matriarch.postgres.server.Instance;
 import java.io.BufferedReader;
@@ -100,6 +101,7 @@ public final class Launcher {
         List<String> all = new ArrayList<>(List.of("/bin/sh", "-c", SCRIPT, "sh"));
         all.addAll(words);
         Map<String, String> environment = new HashMap<>(instance.staleOwner());
+        environment.putAll(Commands.forPostmaster());
         environment.putAll(instance.passwords().serverEnvironment());
         ProcessBuilder builder = instance.commands().builder(all, environment);
         builder.redirectError(instance.setup().serverOutput());

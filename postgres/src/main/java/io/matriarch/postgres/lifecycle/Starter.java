@@ -9,6 +9,7 @@ import io.matriarch.engine.port.ActionResult;
 import io.matriarch.postgres.conf.ConfigFiles;
 import io.matriarch.postgres.conf.Recovery;
 import io.matriarch.postgres.conf.SlotMinimums;
+import io.matriarch.postgres.conf.SocketLocks;
 import io.matriarch.postgres.conf.StandbyMinimums;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.ProcFs;
@@ -97,6 +98,7 @@ public final class Starter {
             RuntimeDirectories.create(instance);
             files.writeSignals(recovery);
             files.write(role, recovery);
+            SocketLocks.removeStale(instance, files);
             if (recovery.standby()) {
                 slots.write();
             }

@@ -3,10 +3,9 @@ package io.matriarch.postgres.monitor;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.postgres.server.ControlFile;
 import io.matriarch.postgres.server.Instance;
-import io.matriarch.postgres.server.WalDirectory;
 import io.matriarch.postgres.sql.Addresses;
 import io.matriarch.postgres.sql.Sql;
-import io.matriarch.postgres.sql.SqlErrors;
+import io.matriarch.postgres.wal.WalDirectory;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.sql.Connection;
@@ -38,7 +37,7 @@ public final class Heartbeat {
     private Lsn timelineAt = Lsn.ZERO;
     private int timeline;
     private volatile Optional<Activity> activity = Optional.empty();
-    private volatile Optional<String> loginError = Optional.empty();
+    private volatile Optional<SQLException> loginError = Optional.empty();
 
     public Heartbeat(Instance instance, CommitWaitMonitor commitWaits) {
         this.commitWaits = commitWaits;
@@ -50,8 +49,8 @@ public final class Heartbeat {
         return activity;
     }
 
-    /** Why the server rejected the last login, if it did. Any thread may call this. */
-    public Optional<String> loginError() {
+    /** Why the last login has failed, if it has. Any thread may call this. */
+    public Optional<SQLException> loginError() {
         return loginError;
     }
 
@@ -111,7 +110,7 @@ public final class Heartbeat {
                 query = Optional.of(new StatusQuery(connect(keys)));
                 loginError = Optional.empty();
             } catch (SQLException e) {
-                loginError = Optional.of(e).filter(SqlErrors::loginRejected).map(SqlErrors::text);
+                loginError = Optional.of(e);
                 throw e;
             }
             connectedWith = keys;

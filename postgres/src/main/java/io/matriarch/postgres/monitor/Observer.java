@@ -223,7 +223,7 @@ public final class Observer {
     }
 
     private void learn(StatusQuery.Answer answer) {
-        instance.replayPaused(answer.status().replayPaused());
+
         if (answer.status().streaming()) {
             instance.receiverStreams();
         }

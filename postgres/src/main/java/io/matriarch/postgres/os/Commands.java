@@ -19,6 +19,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -203,12 +204,20 @@ public final class Commands {
                                 name.equals("NOTIFY_SOCKET")
                                         || name.equals("MALLOC_ARENA_MAX")
                                         || name.startsWith("PATRONI_")
-                                        || name.startsWith("MATRIARCH_")
-                                        || name.startsWith("KUBERNETES_"));
+                                        || name.startsWith("MATRIARCH_"));
         String arenas = environment.remove("PG_MALLOC_ARENA_MAX");
         if (arenas != null && !arenas.isEmpty()) {
             environment.put("MALLOC_ARENA_MAX", arenas);
         }
+    }
+
+    /**
+     * As in Patroni, scripts inherit the address of the Kubernetes API, but PostgreSQL does not.
+     */
+    public static Map<String, String> forPostmaster() {
+        return System.getenv().keySet().stream()
+                .filter(name -> name.startsWith("KUBERNETES_"))
+                .collect(Collectors.toMap(name -> name, name -> UNSET));
     }
 
     /**

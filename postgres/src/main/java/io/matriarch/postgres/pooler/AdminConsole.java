@@ -35,6 +35,9 @@ final class AdminConsole implements AutoCloseable {
     /** The application name of a session that is responsible for a pause begins with this. */
     private static final String OWNER = "Matriarch pause ";
 
+    /** All of them reach the same one of two processes in one case of 65,536. */
+    private static final int TRIAL_SESSIONS = 16;
+
     private static final int STALLED_SECONDS = 5;
     private static final int PAUSE_RESPONSE_MILLIS = 500;
     private static final String LOOPBACK = "localhost|::1|127(\\.\\d+){3}";
@@ -100,6 +103,22 @@ final class AdminConsole implements AutoCloseable {
                 .filter(row -> !application.equals(row.get("application_name")))
                 .map(row -> row.get("application_name") + " " + row.get("request_time"))
                 .collect(Collectors.toSet());
+    }
+
+    /** Whether new sessions can reach another process, which this session would not pause. */
+    boolean sharesAddress() throws SQLException {
+        for (int i = 0; i < TRIAL_SESSIONS; i++) {
+            String name = "Matriarch check " + UUID.randomUUID();
+            try (AdminConsole other = new AdminConsole(config, address, name)) {
+                other.connection();
+                if (show("CLIENTS").stream()
+                        .noneMatch(
+                                row -> name.equals(row.getOrDefault("application_name", name)))) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     /** The pooler's connections to PostgreSQL. A paused pooler closes each one once it is idle. */

@@ -194,7 +194,13 @@ public final class Poolers implements PoolerPort, PoolerControl, AutoCloseable {
             // It changes nothing, but a user that is only in stats_users is not allowed to run it.
             console.clearHold();
         }
-        PoolerStatus status = console.status(marker.set() ? State.PAUSED : State.RUNNING);
+        PoolerStatus found = console.status(marker.set() ? State.PAUSED : State.RUNNING);
+        PoolerStatus status =
+                console.sharesAddress()
+                        ? found.withWarning(
+                                "pooler \"%s\" is several PgBouncer processes, and a pause reaches only one; give each its own address, without so_reuseport or a load balancer"
+                                        .formatted(console.address()))
+                        : found;
         return probe.problemOfLayout(console, marker)
                 .map(problem -> status.withError(console.couldNot("use", problem)))
                 .orElse(status);

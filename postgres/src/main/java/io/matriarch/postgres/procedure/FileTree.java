@@ -1,7 +1,9 @@
 package io.matriarch.postgres.procedure;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -14,6 +16,8 @@ import java.util.stream.Stream;
 
 /** File operations that survive a power failure, and the links of a data directory. */
 public final class FileTree {
+    private static final int TAIL_BYTES = 64 << 10;
+
     private FileTree() {}
 
     /** The entries in the order of their names; none if the directory does not exist. */
@@ -90,5 +94,13 @@ public final class FileTree {
             rename(data, data.resolveSibling(name(data) + ".stray-" + System.currentTimeMillis()));
         }
         rename(directory, data);
+    }
+
+    /** The end of a log file. */
+    public static String tail(Path file) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            in.skipNBytes(Math.max(0, Files.size(file) - TAIL_BYTES));
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        }
     }
 }

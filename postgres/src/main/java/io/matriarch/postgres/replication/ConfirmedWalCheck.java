@@ -6,7 +6,7 @@ import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.postgres.conf.RestoreCommand;
 import io.matriarch.postgres.server.ControlFile;
 import io.matriarch.postgres.server.Instance;
-import io.matriarch.postgres.server.WalDirectory;
+import io.matriarch.postgres.wal.WalDirectory;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.file.Files;

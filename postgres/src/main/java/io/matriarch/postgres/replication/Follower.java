@@ -6,6 +6,9 @@ import io.matriarch.engine.model.Role;
 import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.StopMode;
 import io.matriarch.engine.port.Upstream;
+import io.matriarch.postgres.archive.HistoryRestorer;
+import io.matriarch.postgres.archive.ShutdownSegment;
+import io.matriarch.postgres.archive.WalArchive;
 import io.matriarch.postgres.conf.ConfigFiles;
 import io.matriarch.postgres.conf.Recovery;
 import io.matriarch.postgres.conf.Reloader;
@@ -13,7 +16,6 @@ import io.matriarch.postgres.conf.StoppedSettings;
 import io.matriarch.postgres.lifecycle.Starter;
 import io.matriarch.postgres.lifecycle.Stopper;
 import io.matriarch.postgres.os.Cancellation;
-import io.matriarch.postgres.rewind.ShutdownSegment;
 import io.matriarch.postgres.server.Callbacks;
 import io.matriarch.postgres.server.Instance;
 import io.matriarch.spi.ErrorText;
@@ -51,7 +53,7 @@ public final class Follower {
         this.stopper = stopper;
         this.reloader = reloader;
         this.shutdownSegment = new ShutdownSegment(instance, new StoppedSettings(instance, files));
-        this.history = new HistoryRestorer(instance, new ArchivedHistory(instance, "start"));
+        this.history = new HistoryRestorer(instance, new WalArchive(instance, "start"));
     }
 
     /** By postgresql.conf. */

@@ -4,6 +4,8 @@ import io.matriarch.engine.model.Role;
 import io.matriarch.engine.port.ActionProgress;
 import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.StopMode;
+import io.matriarch.postgres.archive.ArchiveBackfill;
+import io.matriarch.postgres.archive.BackfillFiles;
 import io.matriarch.postgres.conf.Reloader;
 import io.matriarch.postgres.lifecycle.Guardian;
 import io.matriarch.postgres.lifecycle.Stopper;

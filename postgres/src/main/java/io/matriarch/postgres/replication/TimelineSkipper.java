@@ -1,11 +1,13 @@
 package io.matriarch.postgres.replication;
 
+import io.matriarch.postgres.archive.ArchiveBackfill;
+import io.matriarch.postgres.archive.WalArchive;
 import io.matriarch.postgres.conf.RestoreCommand;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.server.ControlFile;
-import io.matriarch.postgres.server.HistoryFile;
 import io.matriarch.postgres.server.Instance;
 import io.matriarch.postgres.server.TimelinePlaceholders;
+import io.matriarch.postgres.wal.HistoryFile;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,12 +21,12 @@ final class TimelineSkipper {
 
     private final Instance instance;
     private final TimelinePlaceholders placeholders;
-    private final ArchivedHistory archive;
+    private final WalArchive archive;
 
     TimelineSkipper(Instance instance, TimelinePlaceholders placeholders) {
         this.instance = instance;
         this.placeholders = placeholders;
-        this.archive = new ArchivedHistory(instance, "promotion");
+        this.archive = new WalArchive(instance, "promotion");
     }
 
     /**
@@ -57,7 +59,7 @@ final class TimelineSkipper {
                         .timeline();
         for (int timeline = current + 1; ; timeline++) {
             if (!Files.exists(HistoryFile.of(instance.dataPath(), timeline))) {
-                if (archive.read(command, timeline, cancellation).isEmpty()) {
+                if (archive.history(command, timeline, cancellation).isEmpty()) {
                     return;
                 }
                 placeholders.write(timeline);

@@ -2,8 +2,8 @@ package io.matriarch.postgres.restore;
 
 import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.restore.RestoreTarget;
-import io.matriarch.postgres.server.HistoryFile;
-import io.matriarch.postgres.server.WalDirectory;
+import io.matriarch.postgres.wal.HistoryFile;
+import io.matriarch.postgres.wal.WalDirectory;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;

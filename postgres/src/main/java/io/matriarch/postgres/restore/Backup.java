@@ -3,7 +3,7 @@ package io.matriarch.postgres.restore;
 import io.matriarch.engine.codec.Fields;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.restore.RestoreTarget;
-import io.matriarch.postgres.server.WalDirectory;
+import io.matriarch.postgres.wal.WalDirectory;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;

@@ -5,9 +5,11 @@ import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Sizes;
 import io.matriarch.engine.restore.DataSet;
 import io.matriarch.engine.restore.RestoreTarget;
+import io.matriarch.postgres.archive.ArchiveProbe;
 import io.matriarch.postgres.procedure.FileTree;
 import io.matriarch.postgres.server.ControlFile;
 import io.matriarch.postgres.server.DataDirectory;
+import io.matriarch.postgres.server.ProgramRunner;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,7 +30,7 @@ import org.slf4j.LoggerFactory;
 /** Chooses a base backup, and restores it beside the data directory. */
 record BackupFetch(
         RestoreDirectory directory,
-        RestorePrograms programs,
+        ProgramRunner programs,
         BackupTool tool,
         RestoreCluster cluster) {
     private static final Logger log = LoggerFactory.getLogger(BackupFetch.class);

@@ -5,6 +5,7 @@ import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Role;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.ProgramRunner;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.time.Duration;
@@ -54,7 +55,7 @@ public final class BackupGuard {
             objection =
                     BackupTool.of(
                                     tool,
-                                    new RestorePrograms(
+                                    ProgramRunner.ofRestore(
                                             instance,
                                             UUID.randomUUID().toString(),
                                             new Cancellation()))

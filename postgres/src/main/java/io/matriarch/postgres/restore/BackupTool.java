@@ -3,6 +3,7 @@ package io.matriarch.postgres.restore;
 import io.matriarch.engine.config.RestoreConfig;
 import io.matriarch.engine.restore.RestoreTarget;
 import io.matriarch.postgres.os.ShellWords;
+import io.matriarch.postgres.server.ProgramRunner;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -42,7 +43,7 @@ interface BackupTool {
             Map<String, Path> tablespaces,
             Path scratch) {}
 
-    void restore(Job job, RestorePrograms.Watch watch) throws IOException;
+    void restore(Job job, ProgramRunner.Watch watch) throws IOException;
 
     /** The restore_command for a server in this data directory. */
     String restoreCommand(Path data) throws IOException;
@@ -55,7 +56,7 @@ interface BackupTool {
     /** Reads a history file from the archive that has this backup. It needs no data directory. */
     Optional<String> history(Optional<Backup> backup, int timeline) throws IOException;
 
-    static BackupTool of(RestoreConfig config, RestorePrograms programs) {
+    static BackupTool of(RestoreConfig config, ProgramRunner programs) {
         String name = config.name().orElse(programs.instance().setup().scope());
         return switch (config.tool()) {
             case PGBACKREST -> new PgBackRest(config, name, programs);

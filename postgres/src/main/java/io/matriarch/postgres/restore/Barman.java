@@ -4,7 +4,9 @@ import io.matriarch.engine.codec.Fields;
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.config.RestoreConfig;
 import io.matriarch.engine.model.Lsn;
+import io.matriarch.postgres.archive.ArchiveProbe;
 import io.matriarch.postgres.procedure.FileTree;
+import io.matriarch.postgres.server.ProgramRunner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +19,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Calls Barman, on this node or through ssh. */
-record Barman(RestoreConfig config, String server, RestorePrograms programs) implements BackupTool {
+record Barman(RestoreConfig config, String server, ProgramRunner programs) implements BackupTool {
     private static final int VERSIONS_PER_MAJOR = 10_000;
 
     private Fields query(String... arguments) throws IOException {
@@ -64,7 +66,7 @@ record Barman(RestoreConfig config, String server, RestorePrograms programs) imp
     }
 
     @Override
-    public void restore(Job job, RestorePrograms.Watch watch) throws IOException {
+    public void restore(Job job, ProgramRunner.Watch watch) throws IOException {
         Backup backup = job.backup().orElseThrow();
         // Without --get-wal, Barman would copy all later WAL too.
         List<String> arguments = new ArrayList<>(List.of("recover", "--get-wal"));

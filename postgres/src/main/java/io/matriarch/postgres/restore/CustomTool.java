@@ -2,8 +2,10 @@ package io.matriarch.postgres.restore;
 
 import io.matriarch.engine.config.RestoreConfig;
 import io.matriarch.engine.restore.RestoreTarget;
+import io.matriarch.postgres.archive.ArchiveProbe;
 import io.matriarch.postgres.conf.RestoreCommand;
 import io.matriarch.postgres.os.Commands;
+import io.matriarch.postgres.server.ProgramRunner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,7 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Calls the operator's command, which gets the job in its environment and chooses the backup. */
-record CustomTool(RestoreConfig config, RestorePrograms programs) implements BackupTool {
+record CustomTool(RestoreConfig config, ProgramRunner programs) implements BackupTool {
     @Override
     public Optional<List<String>> labels() {
         return Optional.empty();
@@ -24,7 +26,7 @@ record CustomTool(RestoreConfig config, RestorePrograms programs) implements Bac
     }
 
     @Override
-    public void restore(Job job, RestorePrograms.Watch watch) throws IOException {
+    public void restore(Job job, ProgramRunner.Watch watch) throws IOException {
         for (Map.Entry<String, Path> entry : job.tablespaces().entrySet()) {
             Files.createSymbolicLink(job.scratch().resolve(entry.getKey()), entry.getValue());
         }

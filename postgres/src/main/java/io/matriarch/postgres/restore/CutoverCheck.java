@@ -46,6 +46,7 @@ record CutoverCheck(SideServer incoming) {
 
     private List<String> preparedTransactions() throws IOException {
         return PreparedTransactions.of(
+                incoming.major(),
                 incoming.data(),
                 SideTimelines.newest(incoming.data()),
                 Lsn.parse(incoming.control().get("Latest checkpoint's REDO location")),

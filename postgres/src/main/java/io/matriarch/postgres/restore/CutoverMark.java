@@ -2,7 +2,7 @@ package io.matriarch.postgres.restore;
 
 import io.matriarch.engine.codec.IsoTime;
 import io.matriarch.engine.model.HistoryLine;
-import io.matriarch.postgres.server.WalDirectory;
+import io.matriarch.postgres.wal.WalDirectory;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;

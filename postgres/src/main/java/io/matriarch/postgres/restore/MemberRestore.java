@@ -1,6 +1,5 @@
 package io.matriarch.postgres.restore;
 
-import io.matriarch.engine.codec.Fields;
 import io.matriarch.engine.config.RestoreConfig;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.restore.DataSet;
@@ -8,9 +7,11 @@ import io.matriarch.engine.restore.RestoreOrder;
 import io.matriarch.engine.restore.RestoreState;
 import io.matriarch.engine.restore.RestoreStep;
 import io.matriarch.engine.restore.RestoreTarget;
+import io.matriarch.engine.restore.RestoreTask;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.procedure.HeldServer;
 import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.ProgramRunner;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.sql.SQLException;
@@ -85,8 +86,8 @@ public final class MemberRestore {
     }
 
     /** A request can run beside a step. */
-    private RestorePrograms programsOfRequest() {
-        return new RestorePrograms(instance, UUID.randomUUID().toString(), new Cancellation());
+    private ProgramRunner programsOfRequest() {
+        return ProgramRunner.ofRestore(instance, UUID.randomUUID().toString(), new Cancellation());
     }
 
     /** See {@link PrimaryRequests#archiveWal}. */
@@ -100,10 +101,10 @@ public final class MemberRestore {
     }
 
     /** Runs a step, except for its part on the poolers, and records its success. */
-    public void run(RestoreStep step, Fields arguments, List<String> warnings)
-            throws IOException, SQLException {
+    public void run(RestoreTask task, List<String> warnings) throws IOException, SQLException {
         cancellation = new Cancellation();
-        RestoreOrder order = RestoreOrder.in(arguments.values());
+        RestoreStep step = task.kind();
+        RestoreOrder order = task.order();
         directory.begin(order);
         RestoreState state = state().orElseThrow();
         LiveSteps live = new LiveSteps(instance, directory, server, cluster, cancellation);
@@ -128,17 +129,16 @@ public final class MemberRestore {
                                 .prepare(Math.max(state.timeline(), cluster.read().timeline())));
             }
             case HOLD -> live.hold();
-            case STOP -> live.stop(state, arguments.text("checkpoint").map(Lsn::parse));
+            case STOP -> live.stop(state, task.checkpoint());
             case SWITCH -> {
                 server.stopSoon(cancellation);
-                recordTimeline(
-                        cutover(order, warnings).switchOver(arguments.integer("highest_timeline")));
+                recordTimeline(cutover(order, warnings).switchOver(task.highestTimeline()));
             }
             case START -> server.becomePrimary(HeldServer.START_LIMIT, cancellation);
             case RESUME_POOLERS -> {}
             case REJOIN ->
                     new StandbyRejoin(programs(), directory, server, cluster, warnings)
-                            .run(arguments.required("leader"));
+                            .run(task.leader().orElseThrow());
             case VERIFY ->
                     new PrimaryRequests(instance, server)
                             .verifyArchiving(this::absenceInArchive, warnings);
@@ -171,11 +171,11 @@ public final class MemberRestore {
         directory.update(state -> state.withTimeline(number));
     }
 
-    private RestorePrograms programs() {
-        return new RestorePrograms(instance, directory.work().toString(), cancellation);
+    private ProgramRunner programs() {
+        return ProgramRunner.ofRestore(instance, directory.work().toString(), cancellation);
     }
 
-    private BackupFetch backups(RestorePrograms programs) throws IOException {
+    private BackupFetch backups(ProgramRunner programs) throws IOException {
         RestoreConfig tool =
                 config.get()
                         .orElseThrow(

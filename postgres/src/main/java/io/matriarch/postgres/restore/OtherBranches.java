@@ -1,8 +1,9 @@
 package io.matriarch.postgres.restore;
 
 import io.matriarch.engine.model.HistoryLine;
-import io.matriarch.postgres.server.HistoryFile;
-import io.matriarch.postgres.server.WalDirectory;
+import io.matriarch.postgres.archive.ArchiveProbe;
+import io.matriarch.postgres.wal.HistoryFile;
+import io.matriarch.postgres.wal.WalDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

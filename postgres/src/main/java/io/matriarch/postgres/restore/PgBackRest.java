@@ -4,7 +4,8 @@ import io.matriarch.engine.codec.Fields;
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.config.RestoreConfig;
 import io.matriarch.engine.model.Lsn;
-import io.matriarch.postgres.server.HistoryFile;
+import io.matriarch.postgres.server.ProgramRunner;
+import io.matriarch.postgres.wal.HistoryFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -36,14 +37,14 @@ final class PgBackRest implements BackupTool {
 
     private final RestoreConfig config;
     private final String stanza;
-    private final RestorePrograms programs;
+    private final ProgramRunner programs;
 
     /** The repository of each backup that was described. */
     private final Map<String, Integer> repositories = new HashMap<>();
 
     private Optional<Fields> overview = Optional.empty();
 
-    PgBackRest(RestoreConfig config, String stanza, RestorePrograms programs) {
+    PgBackRest(RestoreConfig config, String stanza, ProgramRunner programs) {
         this.config = config;
         this.stanza = stanza;
         this.programs = programs;
@@ -79,7 +80,7 @@ final class PgBackRest implements BackupTool {
                     && info.children("backup").isEmpty()) {
                 throw new IOException(
                         "pgBackRest could not read its repository: "
-                                + RestorePrograms.excerpt(status.required("message")));
+                                + ProgramRunner.excerpt(status.required("message")));
             }
         }
         return Optional.of(
@@ -150,7 +151,7 @@ final class PgBackRest implements BackupTool {
     }
 
     @Override
-    public void restore(Job job, RestorePrograms.Watch watch) throws IOException {
+    public void restore(Job job, ProgramRunner.Watch watch) throws IOException {
         String label = job.backup().orElseThrow().label();
         List<String> words =
                 words(
@@ -199,7 +200,7 @@ final class PgBackRest implements BackupTool {
 
     private Optional<String> historyIn(Fields database, int timeline) throws IOException {
         String archive = database.required("version") + "-" + database.integer("id");
-        RestorePrograms.Output file =
+        ProgramRunner.Output file =
                 programs.attempt(
                         words(
                                 "repo-get",
@@ -209,7 +210,7 @@ final class PgBackRest implements BackupTool {
                                 "archive/%s/%s/%s"
                                         .formatted(stanza, archive, HistoryFile.name(timeline))));
         if (file.result().code() > 1) {
-            throw RestorePrograms.failure(
+            throw ProgramRunner.failure(
                     "pgbackrest repo-get",
                     file.result().code(),
                     file.output() + file.result().output());

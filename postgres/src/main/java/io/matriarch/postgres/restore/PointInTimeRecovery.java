@@ -6,6 +6,7 @@ import io.matriarch.engine.model.Member;
 import io.matriarch.engine.restore.DataSet;
 import io.matriarch.engine.restore.RestoreOrder;
 import io.matriarch.engine.restore.RestoreTarget;
+import io.matriarch.postgres.archive.ArchiveProbe;
 import io.matriarch.postgres.procedure.FileTree;
 import io.matriarch.postgres.server.DataDirectory;
 import io.matriarch.spi.ErrorText;

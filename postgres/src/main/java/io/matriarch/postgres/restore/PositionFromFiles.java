@@ -2,10 +2,10 @@ package io.matriarch.postgres.restore;
 
 import io.matriarch.engine.codec.IsoTime;
 import io.matriarch.engine.model.Lsn;
-import io.matriarch.postgres.server.WalDirectory;
-import io.matriarch.postgres.server.WalReader;
 import io.matriarch.postgres.wal.CommitScanner;
 import io.matriarch.postgres.wal.CommitSummary;
+import io.matriarch.postgres.wal.WalDirectory;
+import io.matriarch.postgres.wal.WalReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

@@ -1,8 +1,9 @@
 package io.matriarch.postgres.restore;
 
 import io.matriarch.postgres.os.ShellWords;
+import io.matriarch.postgres.procedure.FileTree;
 import io.matriarch.postgres.server.DataDirectory;
-import io.matriarch.postgres.server.HistoryFile;
+import io.matriarch.postgres.wal.HistoryFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -86,7 +87,7 @@ record RecoveryGate(RestoreDirectory directory) {
     }
 
     WalRequests requests() throws IOException {
-        return WalRequests.parse(SideServer.tail(file("requests")));
+        return WalRequests.parse(FileTree.tail(file("requests")));
     }
 
     /** From now on, the server gets no WAL from the archive. */
@@ -96,7 +97,7 @@ record RecoveryGate(RestoreDirectory directory) {
     }
 
     private List<String> requestedSegments() throws IOException {
-        return SideServer.tail(file("requests")).lines().map(line -> line.split(" ")[0]).toList();
+        return FileTree.tail(file("requests")).lines().map(line -> line.split(" ")[0]).toList();
     }
 
     Optional<String> lastRequest() throws IOException {

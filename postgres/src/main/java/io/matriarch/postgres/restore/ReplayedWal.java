@@ -1,7 +1,7 @@
 package io.matriarch.postgres.restore;
 
 import io.matriarch.engine.model.Lsn;
-import io.matriarch.postgres.server.WalDirectory;
+import io.matriarch.postgres.wal.WalDirectory;
 import java.io.IOException;
 import java.util.List;
 

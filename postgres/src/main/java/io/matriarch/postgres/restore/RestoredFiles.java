@@ -5,7 +5,7 @@ import io.matriarch.postgres.procedure.FileTree;
 import io.matriarch.postgres.procedure.OperatorFiles;
 import io.matriarch.postgres.server.DataDirectory;
 import io.matriarch.postgres.server.ServerFiles;
-import io.matriarch.postgres.server.WalDirectory;
+import io.matriarch.postgres.wal.WalDirectory;
 import java.io.IOException;
 import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.Files;

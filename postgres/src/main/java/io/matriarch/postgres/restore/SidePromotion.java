@@ -22,14 +22,14 @@ record SidePromotion(SideServer server, List<String> warnings) {
         SideTimelines.skipThrough(instance, server.data(), highestTimeline);
         server.gate().allowPromotion();
         server.requestPromotion();
-        server.await("its promotion", server::isOpen);
+        server.await("its promotion", server.process()::isOpen);
         try (Connection connection = server.connect()) {
             server.await("its promotion", () -> hasLeftRecovery(connection));
             new MemberRoles(server.directory()).apply(connection, warnings);
             RestoredRoles.renew(connection, instance.configured());
             StartupEffects.disableSubscriptions(connection).ifPresent(warnings::add);
         }
-        server.stop();
+        server.process().stop();
         if (!server.control().get("Database cluster state").equals("shut down")) {
             throw server.failure();
         }

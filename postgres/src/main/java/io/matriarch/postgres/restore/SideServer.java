@@ -3,19 +3,16 @@ package io.matriarch.postgres.restore;
 import io.matriarch.engine.restore.DataSet;
 import io.matriarch.postgres.conf.ConfigLine;
 import io.matriarch.postgres.os.Cancellation;
-import io.matriarch.postgres.os.ProcFs;
-import io.matriarch.postgres.os.ServerProcess;
 import io.matriarch.postgres.os.ShellWords;
 import io.matriarch.postgres.procedure.FileTree;
 import io.matriarch.postgres.procedure.LoginTriggers;
 import io.matriarch.postgres.procedure.PatientLogin;
+import io.matriarch.postgres.procedure.PrivateServer;
 import io.matriarch.postgres.server.DataDirectory;
 import io.matriarch.postgres.server.Instance;
-import io.matriarch.postgres.server.PostmasterFile;
+import io.matriarch.postgres.server.ProgramRunner;
 import io.matriarch.postgres.sql.Sql;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -23,7 +20,6 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -32,21 +28,17 @@ import java.util.stream.Stream;
  * directory, archives nothing, and outlives the daemon. It runs as a standby without a primary, so
  * no version promotes it at the end of the WAL.
  */
-record SideServer(RestoreDirectory directory, RestorePrograms programs, DataSet set) {
+record SideServer(RestoreDirectory directory, ProgramRunner programs, DataSet set) {
     /** Only names the socket file. */
-    static final String PORT = "5432";
+    private static final String PORT = "5432";
 
     /** PostgreSQL always reads postgresql.auto.conf, which can set anything. */
     static final String SAVED_AUTO_CONF = "postgresql.auto.conf.aside";
 
     static final String AUTO_CONF = "postgresql.auto.conf";
-    private static final String SOCKET = ".s.PGSQL." + PORT;
-    private static final int LONGEST_SOCKET_PATH = 106;
-    private static final int LOG_TAIL_BYTES = 16 << 10;
 
     static void requireShortPath(RestoreDirectory directory) throws IOException {
-        if (directory.file(SOCKET).toString().getBytes(StandardCharsets.UTF_8).length
-                > LONGEST_SOCKET_PATH) {
+        if (PrivateServer.isTooLong(directory.work(), PORT)) {
             throw new IOException(
                     "\""
                             + directory.work()
@@ -58,26 +50,16 @@ record SideServer(RestoreDirectory directory, RestorePrograms programs, DataSet 
         return directory.aside(set);
     }
 
-    private Path log() {
-        return directory.file("postgresql.log");
-    }
-
-    private boolean worksHere(long pid) {
-        return ProcFs.directory(pid).equals(Optional.of(new DataDirectory(data()).realPath()))
-                && ProcFs.executable(pid).filter(file -> file.contains("postgres")).isPresent();
-    }
-
-    /** After a reboot, the PID in the file can be that of the member's own server. */
-    private Optional<PostmasterFile> postmaster() {
-        return PostmasterFile.read(data()).filter(file -> worksHere(file.pid()));
+    PrivateServer process() {
+        return new PrivateServer(programs, data(), directory.work(), PORT);
     }
 
     boolean isRunning() {
-        return postmaster().isPresent();
+        return process().isRunning();
     }
 
-    boolean isOpen() {
-        return postmaster().filter(PostmasterFile::ready).isPresent();
+    void kill() throws IOException {
+        process().kill();
     }
 
     RecoveryGate gate() {
@@ -114,17 +96,10 @@ record SideServer(RestoreDirectory directory, RestorePrograms programs, DataSet 
                 && Files.notExists(data().resolve(SAVED_AUTO_CONF))) {
             FileTree.rename(data().resolve(AUTO_CONF), data().resolve(SAVED_AUTO_CONF));
         }
-        for (Path stale :
-                List.of(
-                        data().resolve(AUTO_CONF),
-                        data().resolve("postmaster.pid"),
-                        directory.file(SOCKET + ".lock"))) {
-            Files.deleteIfExists(stale);
-        }
+        Files.deleteIfExists(data().resolve(AUTO_CONF));
         Instance instance = programs.instance();
         instance.files().writeDurably(data().resolve("standby.signal"), "");
-        Map<String, String> settings =
-                SideSettings.of(instance, data(), directory.work(), control());
+        Map<String, String> settings = SideSettings.of(instance, data(), control());
         settings.putAll(recovery);
         Path file =
                 Files.writeString(
@@ -132,24 +107,7 @@ record SideServer(RestoreDirectory directory, RestorePrograms programs, DataSet 
                         settings.entrySet().stream()
                                 .map(it -> ConfigLine.write(it.getKey(), it.getValue()))
                                 .collect(Collectors.joining()));
-        Process process =
-                instance.commands()
-                        .builder(
-                                List.of(
-                                        "setsid",
-                                        instance.tool("postgres"),
-                                        "-D",
-                                        data().toString(),
-                                        "--config-file=" + file),
-                                Map.of("LC_ALL", "C"))
-                        .directory(data().toFile())
-                        .redirectInput(Path.of("/dev/null").toFile())
-                        .redirectErrorStream(true)
-                        .redirectOutput(log().toFile())
-                        .start();
-        while (process.isAlive() && !isRunning()) {
-            programs.pause(Cancellation.TICK);
-        }
+        process().start(instance.tool("postgres"), List.of("--config-file=" + file), Map.of());
         return settings;
     }
 
@@ -187,47 +145,7 @@ record SideServer(RestoreDirectory directory, RestorePrograms programs, DataSet 
     /** Replay ends, but the server stays in recovery for as long as the gate holds it. */
     void requestPromotion() throws IOException, SQLException {
         Files.writeString(data().resolve("promote"), "");
-        await("the delivery of a signal", () -> signal("USR1"));
-    }
-
-    private boolean signal(String name) {
-        return postmaster()
-                .filter(file -> programs.instance().commands().signal(name, file.pid()))
-                .isPresent();
-    }
-
-    /** A clean shutdown. */
-    void stop() throws IOException {
-        end("INT");
-    }
-
-    /** An immediate shutdown, which writes no page. */
-    void kill() throws IOException {
-        end("QUIT");
-        for (List<Long> left = orphans(); !left.isEmpty(); left = orphans()) {
-            left.forEach(pid -> ServerProcess.of(pid).ifPresent(ServerProcess::kill));
-            programs.pause(Cancellation.TICK);
-        }
-    }
-
-    private List<Long> orphans() {
-        return ProcFs.all().stream()
-                .filter(
-                        pid ->
-                                worksHere(pid)
-                                        && ProcFs.executable(pid)
-                                                .filter(file -> file.endsWith("/postgres"))
-                                                .isPresent())
-                .toList();
-    }
-
-    private void end(String signal) throws IOException {
-        Optional<PostmasterFile> file = postmaster();
-        boolean sent = false;
-        while (file.isPresent() && worksHere(file.get().pid())) {
-            sent = sent || signal(signal);
-            programs.pause(Cancellation.TICK);
-        }
+        await("the delivery of a signal", () -> process().signal("USR1"));
     }
 
     private String superuser() {
@@ -242,18 +160,6 @@ record SideServer(RestoreDirectory directory, RestorePrograms programs, DataSet 
         return programs.instance().configured().database();
     }
 
-    private Map<String, String> address(String database) {
-        return Map.of(
-                "host",
-                directory.work().toString(),
-                "port",
-                PORT,
-                "dbname",
-                database,
-                "user",
-                superuser());
-    }
-
     /** A transaction that is open at the target never releases its locks. No trigger may fire. */
     private List<String> sessionSettings() {
         return Stream.concat(
@@ -263,16 +169,16 @@ record SideServer(RestoreDirectory directory, RestorePrograms programs, DataSet 
     }
 
     Connection connect() throws SQLException {
-        return PatientLogin.connect(address(database()), sessionSettings());
+        return PatientLogin.connect(process().address(database(), superuser()), sessionSettings());
     }
 
     Connection connectOnce(String database) throws SQLException {
-        return Sql.unhurried(address(database), sessionSettings());
+        return Sql.unhurried(process().address(database, superuser()), sessionSettings());
     }
 
     /** False before hot standby begins, and while a locked system catalog blocks all logins. */
     boolean acceptsLogins() throws SQLException {
-        if (!isOpen() || gate().isHolding()) {
+        if (!process().isOpen() || gate().isHolding()) {
             return false;
         }
         try {
@@ -311,14 +217,7 @@ record SideServer(RestoreDirectory directory, RestorePrograms programs, DataSet 
     }
 
     String logTail() throws IOException {
-        return tail(log());
-    }
-
-    static String tail(Path file) throws IOException {
-        try (InputStream in = Files.newInputStream(file)) {
-            in.skipNBytes(Math.max(0, Files.size(file) - LOG_TAIL_BYTES));
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-        }
+        return FileTree.tail(process().log());
     }
 
     /** Why the server has exited. */
@@ -337,7 +236,7 @@ record SideServer(RestoreDirectory directory, RestorePrograms programs, DataSet 
                     "PostgreSQL rejects the configuration of the %s data: %s; install what is missing, or override the value in postgresql.parameters in this member's file"
                             .formatted(
                                     set.text(),
-                                    RestorePrograms.excerpt(
+                                    ProgramRunner.excerpt(
                                             text.substring(
                                                     0, Math.max(0, text.indexOf("FATAL: "))))));
         }
@@ -346,8 +245,8 @@ record SideServer(RestoreDirectory directory, RestorePrograms programs, DataSet 
                 "PostgreSQL has exited on the "
                         + set.text()
                         + " data: "
-                        + RestorePrograms.excerpt(text.substring(fatal))
+                        + ProgramRunner.excerpt(text.substring(fatal))
                         + "; see "
-                        + log());
+                        + process().log());
     }
 }

@@ -13,7 +13,7 @@ import io.matriarch.postgres.server.ControlFile;
 import io.matriarch.postgres.server.DataDirectory;
 import io.matriarch.postgres.server.DynamicCache;
 import io.matriarch.postgres.server.Instance;
-import io.matriarch.postgres.sql.Sql;
+import io.matriarch.postgres.server.ProgramRunner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,12 +60,11 @@ final class SideSettings {
 
     private SideSettings() {}
 
-    static Map<String, String> of(
-            Instance instance, Path data, Path work, Map<String, String> control)
+    static Map<String, String> of(Instance instance, Path data, Map<String, String> control)
             throws IOException {
         int major = new DataDirectory(data).major();
         Map<String, String> values =
-                ofCluster(instance, data, control.get(RestorePrograms.SYSTEM_ID));
+                ofCluster(instance, data, control.get(ProgramRunner.SYSTEM_ID));
         values.keySet().removeIf(HARMFUL.asMatchPredicate());
         Map<String, String> limits =
                 new TreeMap<>(
@@ -79,13 +78,6 @@ final class SideSettings {
         values.putAll(StandbyMinimums.larger(values, control));
         AS_IN_CONTROL_FILE.forEach(name -> values.put(name, control.get(name + " setting")));
         values.putAll(SlotMinimums.larger(values, data));
-        values.put("listen_addresses", "");
-        values.put("port", SideServer.PORT);
-        values.put("unix_socket_directories", Sql.identifier(work.toString()));
-        values.put(
-                "hba_file",
-                Files.writeString(work.resolve("pg_hba.conf"), "local all all trust\n").toString());
-        values.put("ident_file", Files.writeString(work.resolve("pg_ident.conf"), "").toString());
         values.put("cluster_name", "restore");
         // There is no archive_command. The member's own server archives the new timeline later.
         values.put("archive_mode", "on");

@@ -1,10 +1,10 @@
 package io.matriarch.postgres.restore;
 
 import io.matriarch.engine.model.HistoryLine;
-import io.matriarch.postgres.server.HistoryFile;
 import io.matriarch.postgres.server.Instance;
 import io.matriarch.postgres.server.TimelinePlaceholders;
-import io.matriarch.postgres.server.WalDirectory;
+import io.matriarch.postgres.wal.HistoryFile;
+import io.matriarch.postgres.wal.WalDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +27,8 @@ final class SideTimelines {
             }
         }
         if (source.timeline() > 1) {
-            HistoryFile.install(instance.files(), data, 1, source.timeline(), source.history());
+            TimelinePlaceholders.installHistory(
+                    instance.files(), data, 1, source.timeline(), source.history());
         }
     }
 

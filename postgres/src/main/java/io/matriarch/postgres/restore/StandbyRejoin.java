@@ -7,13 +7,15 @@ import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.ServerDiagnostics.ReplicationFailure;
 import io.matriarch.engine.port.Upstream;
+import io.matriarch.postgres.archive.ArchiveProbe;
 import io.matriarch.postgres.conf.RestoreCommand;
 import io.matriarch.postgres.diagnostics.StandbyProbe;
 import io.matriarch.postgres.os.ProcFs;
 import io.matriarch.postgres.procedure.HeldServer;
+import io.matriarch.postgres.rewind.DiscardedWal;
 import io.matriarch.postgres.server.ControlFile;
 import io.matriarch.postgres.server.Instance;
-import io.matriarch.postgres.wal.DiscardedWal;
+import io.matriarch.postgres.server.ProgramRunner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +30,7 @@ import java.util.regex.Pattern;
  * the settings for diverged members do not apply.
  */
 record StandbyRejoin(
-        RestorePrograms programs,
+        ProgramRunner programs,
         RestoreDirectory directory,
         HeldServer server,
         RestoreCluster cluster,

@@ -4,8 +4,9 @@ import io.matriarch.engine.codec.IsoTime;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.PostgresFeature;
 import io.matriarch.engine.restore.RestoreTarget;
-import io.matriarch.postgres.server.WalDirectory;
+import io.matriarch.postgres.archive.ArchiveProbe;
 import io.matriarch.postgres.sql.SqlErrors;
+import io.matriarch.postgres.wal.WalDirectory;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -43,7 +44,7 @@ record WalReplay(
 
     /** Empty while the server accepts no connections. */
     private Optional<Status> status() throws IOException {
-        if (!server.isOpen()) {
+        if (!server.process().isOpen()) {
             return Optional.empty();
         }
         try (Connection connection = server.connect();
@@ -79,7 +80,8 @@ record WalReplay(
         while (true) {
             disks.check();
             WalRequests requests = server.gate().requests();
-            boolean stopping = server.isOpen() && server.logTail().contains("recovery stopping");
+            boolean stopping =
+                    server.process().isOpen() && server.logTail().contains("recovery stopping");
             Optional<Status> status = status();
             boolean paused = status.map(Status::paused).orElse(stopping);
             boolean held = server.gate().isHolding();

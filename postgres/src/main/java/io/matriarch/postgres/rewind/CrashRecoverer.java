@@ -2,6 +2,7 @@ package io.matriarch.postgres.rewind;
 
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.port.ActionResult;
+import io.matriarch.postgres.archive.ReadyWal;
 import io.matriarch.postgres.conf.LastStart;
 import io.matriarch.postgres.lifecycle.Starter;
 import io.matriarch.postgres.os.Cancellation;

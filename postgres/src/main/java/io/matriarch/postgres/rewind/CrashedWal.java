@@ -4,7 +4,8 @@ import io.matriarch.engine.model.Lsn;
 import io.matriarch.postgres.lifecycle.ShutdownCheckpoint;
 import io.matriarch.postgres.os.Commands;
 import io.matriarch.postgres.server.Instance;
-import io.matriarch.postgres.server.WalDirectory;
+import io.matriarch.postgres.wal.WalDirectory;
+import io.matriarch.postgres.wal.WalReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -94,6 +95,19 @@ final class CrashedWal {
             return false;
         }
         throw new IOException("pg_waldump: " + result.lastLine());
+    }
+
+    /** The start of the missing segment in which the record at this position continues, if any. */
+    Optional<Lsn> continuation(int timeline, Lsn record) throws IOException {
+        if (!hasSegment(timeline, record)) {
+            return Optional.empty();
+        }
+        WalDirectory wal = WalDirectory.read(instance.dataPath());
+        try (WalReader reader = wal.reader(WalDirectory.timeline(instance.dataPath(), timeline))) {
+            return reader.scan(record, 0)
+                    .map(WalReader.End::partial)
+                    .filter(end -> end.after(record) && end.bytes() % wal.segmentSize() == 0);
+        }
     }
 
     /** The end of a crashed primary's WAL, if that is before the position. */

@@ -5,14 +5,15 @@ import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.port.ActionResult;
+import io.matriarch.engine.port.ControlData;
 import io.matriarch.postgres.lifecycle.ShutdownCheckpoint;
 import io.matriarch.postgres.server.BackupLabel;
 import io.matriarch.postgres.server.ControlFile;
 import io.matriarch.postgres.server.HalfRewound;
-import io.matriarch.postgres.server.HistoryFile;
 import io.matriarch.postgres.server.Instance;
 import io.matriarch.postgres.sql.Addresses;
 import io.matriarch.postgres.sql.Sql;
+import io.matriarch.postgres.wal.HistoryFile;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -22,6 +23,7 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -81,7 +83,8 @@ public final class Divergence {
             boolean diverged =
                     leftHistory(local.get(), there)
                             || hasForeignHistoryFile(local.get(), there)
-                            || (running.isEmpty() && hasWalPastFork(local.get(), there));
+                            || (running.isEmpty() && hasWalPastFork(local.get(), there))
+                            || (waitsForTornRecord(local.get(), there) && canBeRepaired());
             if (diverged) {
                 logDivergence(local.get(), there, leader.name());
             }
@@ -105,7 +108,9 @@ public final class Divergence {
     public boolean cannotFollow(int timeline, Lsn replayed, LeaderProbe.Timelines there)
             throws IOException {
         Position local = new Position(timeline, replayed, true);
-        return leftHistory(local, there) || hasForeignHistoryFile(local, there);
+        return leftHistory(local, there)
+                || hasForeignHistoryFile(local, there)
+                || waitsForTornRecord(local, there);
     }
 
     /**
@@ -116,7 +121,9 @@ public final class Divergence {
     boolean needsPrivateTimeline(LeaderProbe.Timelines there) throws IOException {
         Position local = stopped().orElseThrow(() -> new IOException("could not read pg_control"));
         if (!leftHistory(local, there)) {
-            return hasForeignHistoryFile(local, there) || hasWalPastFork(local, there);
+            return hasForeignHistoryFile(local, there)
+                    || hasWalPastFork(local, there)
+                    || waitsForTornRecord(local, there);
         }
         // Before version 16, pg_rewind takes the timeline from the last checkpoint.
         boolean visible =
@@ -180,20 +187,58 @@ public final class Divergence {
      * the old timeline past a switchpoint unless it has that segment of the next timeline.
      */
     private boolean hasWalPastFork(Position local, LeaderProbe.Timelines there) throws IOException {
-        if (!local.recovery()) {
-            return false; // The shutdown checkpoint is the last record.
-        }
-        List<HistoryLine> history = there.history();
-        for (int i = 0; i < history.size(); i++) {
-            HistoryLine fork = history.get(i);
-            int next = i + 1 < history.size() ? history.get(i + 1).timeline() : there.timeline();
-            if (fork.timeline() >= local.timeline()
-                    && !crashedWal.hasSegment(next, fork.switchedAt())
-                    && crashedWal.goesOn(fork.timeline(), fork.switchedAt())) {
+        for (HistoryLine fork : unprotectedForks(local, there)) {
+            if (crashedWal.goesOn(fork.timeline(), fork.switchedAt())) {
                 return true;
             }
         }
         return false;
+    }
+
+    /**
+     * Whether recovery needs the rest of a record from a segment that the leader has not begun. It
+     * requests that segment again and again, and receives nothing meanwhile.
+     */
+    private boolean waitsForTornRecord(Position local, LeaderProbe.Timelines there)
+            throws IOException {
+        for (HistoryLine fork : unprotectedForks(local, there)) {
+            if (crashedWal
+                    .continuation(fork.timeline(), fork.switchedAt())
+                    .filter(start -> start.after(there.flushed()))
+                    .isPresent()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Otherwise a diverged server stays stopped, although this one can follow a busier leader. */
+    private boolean canBeRepaired() {
+        return instance.config().removeOnDivergedTimelines()
+                || instance.config().usePgRewind()
+                        && instance.controlData()
+                                .data()
+                                .filter(ControlData::rewindable)
+                                .isPresent();
+    }
+
+    /** The leader's switchpoints at which recovery would read on in the old timeline. */
+    private List<HistoryLine> unprotectedForks(Position local, LeaderProbe.Timelines there)
+            throws IOException {
+        if (!local.recovery()) {
+            return List.of(); // The shutdown checkpoint is the last record.
+        }
+        List<HistoryLine> history = there.history();
+        List<HistoryLine> forks = new ArrayList<>();
+        for (int i = 0; i < history.size(); i++) {
+            HistoryLine fork = history.get(i);
+            int next = i + 1 < history.size() ? history.get(i + 1).timeline() : there.timeline();
+            if (fork.timeline() >= local.timeline()
+                    && !crashedWal.hasSegment(next, fork.switchedAt())) {
+                forks.add(fork);
+            }
+        }
+        return forks;
     }
 
     private boolean isNamesake(int timeline, List<HistoryLine> theirs) throws IOException {

@@ -3,10 +3,11 @@ package io.matriarch.postgres.rewind;
 import io.matriarch.engine.config.Credentials;
 import io.matriarch.engine.config.PostgresConfig;
 import io.matriarch.engine.model.HistoryLine;
+import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Member;
-import io.matriarch.postgres.server.HistoryFile;
 import io.matriarch.postgres.sql.Addresses;
 import io.matriarch.postgres.sql.Sql;
+import io.matriarch.postgres.wal.HistoryFile;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -90,8 +91,9 @@ public final class LeaderProbe {
     /**
      * @param timeline its current one
      * @param history the timelines behind it; empty on the first
+     * @param flushed the end of its WAL
      */
-    public record Timelines(int timeline, List<HistoryLine> history) {}
+    public record Timelines(int timeline, List<HistoryLine> history, Lsn flushed) {}
 
     /**
      * @param known the local timeline: the history is not fetched if the leader's is older
@@ -101,37 +103,39 @@ public final class LeaderProbe {
                         Sql.replication(Addresses.remote(config, connUrl, config.replication()));
                 Statement statement = connection.createStatement()) {
             int timeline;
+            Lsn flushed;
             try (ResultSet row = statement.executeQuery("IDENTIFY_SYSTEM")) {
                 if (!row.next()) {
                     throw new SQLException("IDENTIFY_SYSTEM returned no rows");
                 }
                 timeline = row.getInt("timeline");
+                flushed = Lsn.parse(row.getString("xlogpos"));
             }
-            return timelines(statement, timeline, known);
+            return new Timelines(timeline, history(statement, timeline, known), flushed);
         }
     }
 
     /**
-     * Like {@link #timelines(int)}, on an open replication connection.
+     * The history for {@link #timelines(int)}, on an open replication connection.
      *
      * @param timeline the result of IDENTIFY_SYSTEM
      */
-    public static Timelines timelines(Statement statement, int timeline, int known)
+    public static List<HistoryLine> history(Statement statement, int timeline, int known)
             throws SQLException {
         if (timeline < known || timeline <= 1) {
-            return new Timelines(timeline, List.of());
+            return List.of();
         }
         try (ResultSet row = statement.executeQuery("TIMELINE_HISTORY " + timeline)) {
             if (!row.next()) {
                 throw new SQLException("TIMELINE_HISTORY returned no rows");
             }
-            return new Timelines(timeline, HistoryFile.parse(row.getString("content")));
+            return HistoryFile.parse(row.getString("content"));
         } catch (SQLException e) {
             if (timeline > known) {
                 throw e;
             }
             // A server after pg_resetwal has no such file. The numbers are all there is then.
-            return new Timelines(timeline, List.of());
+            return List.of();
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.matriarch.postgres.rewind;
 
+import io.matriarch.postgres.archive.WalArchive;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.Commands;
 import io.matriarch.postgres.server.Instance;
@@ -46,7 +47,8 @@ final class MissingWal {
         Path fetched = wal.resolve(FETCHED);
         Files.deleteIfExists(fetched);
         Commands.Result result =
-                WalCommand.run(instance, restoreCommand, fetched, name, cancellation);
+                new WalArchive(instance, "rewind")
+                        .restore(restoreCommand, name, fetched, cancellation);
         if (!result.ok() || !Files.exists(fetched)) {
             Files.deleteIfExists(fetched);
             log.error("could not restore {} from the archive: {}", name, result.lastLine());

@@ -6,6 +6,7 @@ import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.ControlData;
 import io.matriarch.engine.port.StopMode;
 import io.matriarch.engine.port.Upstream;
+import io.matriarch.postgres.archive.ReadyWal;
 import io.matriarch.postgres.conf.ConfigFiles;
 import io.matriarch.postgres.conf.Recovery;
 import io.matriarch.postgres.conf.StoppedSettings;

@@ -1,6 +1,7 @@
 package io.matriarch.postgres.server;
 
 import io.matriarch.postgres.server.ExternalDirectory.Kind;
+import io.matriarch.postgres.wal.WalDirectory;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

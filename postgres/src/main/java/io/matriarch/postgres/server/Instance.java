@@ -9,7 +9,6 @@ import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.model.StandbyNames;
 import io.matriarch.postgres.os.Commands;
-import io.matriarch.postgres.os.ProcFs;
 import io.matriarch.postgres.os.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -51,7 +50,7 @@ public final class Instance {
     private Optional<Reach> reach = Optional.empty();
     private volatile Optional<ClusterView> view = Optional.empty();
     private volatile boolean paused;
-    private volatile boolean replayPaused;
+
     private volatile Optional<Instant> receiverExitedAt = Optional.empty();
     private volatile boolean writesHeld;
     private volatile boolean autovacuumHeld;
@@ -68,7 +67,6 @@ public final class Instance {
     private final TermFile termFile;
     private final BinDirOverride binaries;
 
-    private Optional<Long> lastPid = Optional.empty();
     private Set<ServerProcess> knownChildren = Set.of();
     private MemberState state = MemberState.STOPPED;
     private long stateSince;
@@ -231,15 +229,6 @@ public final class Instance {
         return paused;
     }
 
-    /** As the last answer of the server said. */
-    public boolean replayPaused() {
-        return replayPaused;
-    }
-
-    public void replayPaused(boolean now) {
-        replayPaused = now;
-    }
-
     /** The first exit of a WAL receiver since the standby was last seen streaming. */
     public Optional<Instant> receiverExitedAt() {
         return receiverExitedAt;
@@ -333,7 +322,7 @@ public final class Instance {
             return lastSeen(); // one was launched while the file was read
         }
         if (found.isPresent() && !found.equals(before)) {
-            rememberPid(found.get());
+
             reached(Reach.of(file.get(), configured));
         }
         return found;
@@ -349,18 +338,10 @@ public final class Instance {
         return processes;
     }
 
-    private synchronized void rememberPid(ServerProcess server) {
-        lastPid = Optional.of(server.pid());
-    }
-
-    private synchronized Optional<Long> lastPostmaster() {
-        return lastPid;
-    }
-
     /** The server that was just started, before it has written its file. */
     public synchronized void launched(ServerProcess process) {
         postmaster.set(Optional.of(process));
-        lastPid = Optional.of(process.pid());
+
         knownChildren = Set.of();
     }
 
@@ -378,15 +359,9 @@ public final class Instance {
      * unless this environment tells it. A live server is never denied.
      */
     public Map<String, String> staleOwner() {
-        // The lock of the socket names the last postmaster even when postmaster.pid is gone.
         return PostmasterFile.read(dataPath())
                 .map(PostmasterFile::pid)
-                .or(this::lastPostmaster)
-                .filter(ProcFs::exists)
-                .filter(
-                        pid ->
-                                processes.inDirectory().stream()
-                                        .noneMatch(process -> process.pid() == pid))
+                .filter(processes::isOtherProgram)
                 .map(pid -> Map.of("PG_GRANDPARENT_PID", Long.toString(pid)))
                 .orElse(Map.of());
     }

@@ -106,6 +106,12 @@ public final class ServerProcesses {
                 || name.equals(configured.substring(configured.lastIndexOf('/') + 1));
     }
 
+    /** Whether the PID is in use, also by a zombie, but not by a process of this server. */
+    public boolean isOtherProgram(long pid) {
+        return ProcFs.exists(pid)
+                && inDirectory().stream().noneMatch(process -> process.pid() == pid);
+    }
+
     /** Every process of a PostgreSQL program that works in the data directory. */
     public List<ServerProcess> inDirectory() {
         find();

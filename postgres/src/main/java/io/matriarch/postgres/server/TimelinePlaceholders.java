@@ -1,9 +1,14 @@
 package io.matriarch.postgres.server;
 
+import io.matriarch.engine.model.HistoryLine;
+import io.matriarch.postgres.wal.HistoryFile;
+import io.matriarch.postgres.wal.WalDirectory;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -103,5 +108,36 @@ public final class TimelinePlaceholders {
         } catch (IOException e) {
             log.warn("could not check for unused placeholder history files: {}", ErrorText.of(e));
         }
+    }
+
+    /**
+     * Writes the missing history files from the local timeline to the newest one. Recovery finds a
+     * timeline only if every number before it has a file. The newest file is written last, so an
+     * interrupted call is repeated.
+     */
+    public static void installHistory(
+            ServerFiles files, Path data, int local, int newest, String text) throws IOException {
+        List<Integer> ancestors =
+                HistoryFile.parse(text).stream().map(HistoryLine::timeline).toList();
+        for (int timeline = Math.max(2, local); timeline <= newest; timeline++) {
+            if (timeline != newest && !ancestors.contains(timeline)) {
+                if (timeline > local) {
+                    write(files, data, timeline);
+                }
+            } else if (!Files.exists(HistoryFile.of(data, timeline))) {
+                files.writeDurably(
+                        HistoryFile.of(data, timeline),
+                        timeline == newest ? text : historyOfAncestor(text, timeline));
+            }
+        }
+    }
+
+    /** A history file begins with a copy of its parent's file. */
+    private static String historyOfAncestor(String text, int ancestor) {
+        return text.lines()
+                        .takeWhile(line -> !line.startsWith(ancestor + "\t"))
+                        .collect(Collectors.joining("\n"))
+                        .stripTrailing()
+                + "\n";
     }
 }

@@ -2,6 +2,7 @@ package io.matriarch.postgres.server;
 
 import io.matriarch.engine.model.WalPosition;
 import io.matriarch.postgres.os.ServerProcess;
+import io.matriarch.postgres.wal.WalDirectory;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.file.Files;

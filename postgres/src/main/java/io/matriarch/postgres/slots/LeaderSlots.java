@@ -25,7 +25,7 @@ final class LeaderSlots {
                     + " FROM pg_catalog.pg_get_replication_slots() s"
                     + " JOIN pg_catalog.pg_database d ON d.oid = s.datoid"
                     + " WHERE s.restart_lsn IS NOT NULL AND NOT pg_catalog.pg_is_in_recovery()"
-                    + " AND s.slot_name IN (%s)";
+                    + " AND s.confirmed_flush_lsn IS NOT NULL AND s.slot_name IN (%s)";
     private static final String HORIZONS =
             "SELECT slot_name, catalog_xmin::text FROM pg_catalog.pg_get_replication_slots()"
                     + " WHERE NOT pg_catalog.pg_is_in_recovery() AND slot_name IN (%s)";

@@ -4,6 +4,8 @@ import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.model.Tags;
+import io.matriarch.engine.replication.ReplicationSlot;
+import io.matriarch.engine.replication.WantedSlots;
 import io.matriarch.postgres.server.Instance;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -40,22 +42,22 @@ public final class MissingSlots {
                     view.leaderMember()
                             .orElseThrow(() -> new SQLException("the cluster has no leader"));
             try (Connection remote = new LeaderSlots(instance.config(), leader).connect()) {
-                Map<String, Slot> ofLeader = Slot.list(remote);
+                Map<String, ReplicationSlot> ofLeader = SlotQuery.list(remote);
                 names.retainAll(ofLeader.keySet());
                 ofLeader.forEach(
                         (name, slot) -> {
-                            if (slot.serversOwn() && synchronizes && !slot.lost()) {
+                            if (slot.failover() && synchronizes && !slot.lost()) {
                                 names.add(name);
-                            } else if (slot.serversOwn() || slot.lost()) {
+                            } else if (slot.failover() || slot.lost()) {
                                 names.remove(name);
                             }
                         });
             }
         }
         if (view.isLeader(me)) {
-            names.removeIf(name -> !LogicalSlotPolicy.mayCreate(name, view));
+            names.removeIf(name -> !view.status().logicalSlots().mayCreate(name));
         }
-        Map<String, Slot> present = Slot.list(local);
+        Map<String, ReplicationSlot> present = SlotQuery.list(local);
         names.removeIf(name -> present.containsKey(name) && !present.get(name).lost());
         return names;
     }

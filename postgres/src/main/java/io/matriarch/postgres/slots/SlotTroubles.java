@@ -2,6 +2,7 @@ package io.matriarch.postgres.slots;
 
 import java.sql.SQLException;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -14,6 +15,7 @@ public final class SlotTroubles {
     private static final Logger log = LoggerFactory.getLogger(SlotTroubles.class);
 
     private final Map<Subject, String> causes = new ConcurrentHashMap<>();
+    private final Map<Subject, String> warnings = new ConcurrentHashMap<>();
 
     /**
      * A kind of problem, and how it is logged.
@@ -32,6 +34,7 @@ public final class SlotTroubles {
     }
 
     private void tell(Subject subject, String cause, String why) {
+        warnings.put(subject, subject.failure() + ": " + why);
         if (cause.equals(causes.put(subject, cause))) {
             log.debug("{}: {}", subject.failure(), why);
         } else {
@@ -39,7 +42,13 @@ public final class SlotTroubles {
         }
     }
 
+    /** The last warning about a problem that has not ended. */
+    Optional<String> warning(Subject subject) {
+        return Optional.ofNullable(warnings.get(subject));
+    }
+
     void over(Subject subject) {
+        warnings.remove(subject);
         if (causes.remove(subject) != null) {
             log.info("{}", subject.recovery());
         }
@@ -52,7 +61,7 @@ public final class SlotTroubles {
                             + " members, or drop unused slots";
             case "42501" ->
                     "postgresql.authentication.superuser must be a superuser or a role with"
-                            + " REPLICATION";
+                            + " REPLICATION, and output_plugin_libraries must list the plugin";
             case "28P01", "28000" ->
                     "check postgresql.authentication.superuser and pg_hba.conf for local"
                             + " connections";

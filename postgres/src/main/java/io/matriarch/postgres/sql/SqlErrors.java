@@ -38,6 +38,14 @@ public final class SqlErrors {
                 || isTlsFailure(failure.getCause());
     }
 
+    /** Whether a login has failed because the server is broken, and not because it is busy. */
+    public static boolean loginBroken(SQLException failure) {
+        return fromServer(failure)
+                && !loginRejected(failure)
+                && !Sql.tooManyConnections(failure)
+                && !String.valueOf(failure.getSQLState()).startsWith("57");
+    }
+
     /** A TLS error also wraps a timeout or a lost connection. */
     private static boolean isTlsFailure(Throwable cause) {
         return cause instanceof SSLException && !(cause.getCause() instanceof IOException);

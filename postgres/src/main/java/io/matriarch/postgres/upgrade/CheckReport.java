@@ -12,7 +12,7 @@ final class CheckReport {
     final List<String> notes = new ArrayList<>();
 
     /** A failure is an obstacle, and does not keep the other checks from running. */
-    boolean passes(String subject, PrivateServer.Work check) {
+    boolean passes(String subject, UpgradeServer.Work check) {
         try {
             check.run();
             return true;

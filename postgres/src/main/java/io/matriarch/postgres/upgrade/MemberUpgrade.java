@@ -182,7 +182,11 @@ public final class MemberUpgrade {
                         .writeDurably(
                                 directory.profileFile(),
                                 ServerProfile.of(
-                                                connection, instance, cluster.settings(), plan.to())
+                                                connection,
+                                                instance,
+                                                cluster.settings(),
+                                                plan.to(),
+                                                Path.of(plan.binDir()))
                                         .toJson());
                 conversion(state).initdb();
             }

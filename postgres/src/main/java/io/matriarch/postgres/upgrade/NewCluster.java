@@ -4,8 +4,6 @@ import io.matriarch.engine.model.Lsn;
 import io.matriarch.postgres.procedure.FileTree;
 import io.matriarch.postgres.sql.Sql;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -23,7 +21,7 @@ import java.util.stream.Stream;
  */
 record NewCluster(
         UpgradeTools tools, Path binDir, Path data, ServerProfile profile, int from, int to) {
-    private static final String PORT = PrivateServer.PORT;
+    private static final String PORT = UpgradeServer.PORT;
     private static final int MAX_JOBS = 8;
 
     /** The certificates may be in the data directory, which has been moved. */
@@ -33,12 +31,12 @@ record NewCluster(
         return new NewCluster(tools, binDir, data, profile.withoutConfiguration(), from, to);
     }
 
-    PrivateServer scratchServer() {
+    UpgradeServer scratchServer() {
         return server("fsync=off", "shared_buffers=32MB");
     }
 
-    private PrivateServer server(String... forced) {
-        return new PrivateServer(
+    private UpgradeServer server(String... forced) {
+        return new UpgradeServer(
                 tools,
                 binDir,
                 data,
@@ -85,8 +83,8 @@ record NewCluster(
     private void pgUpgrade(
             Path oldBinDir, Path oldData, List<String> more, Map<String, String> environment)
             throws IOException {
-        PrivateServer old =
-                new PrivateServer(
+        UpgradeServer old =
+                new UpgradeServer(
                         tools,
                         oldBinDir,
                         oldData,
@@ -130,7 +128,7 @@ record NewCluster(
                     text.append(" [")
                             .append(FileTree.name(file))
                             .append(": ")
-                            .append(UpgradeTools.errorSummary(tail(file)))
+                            .append(UpgradeTools.errorSummary(FileTree.tail(file)))
                             .append(']');
                 }
             }
@@ -138,18 +136,11 @@ record NewCluster(
         return text.toString();
     }
 
-    private static String tail(Path file) throws IOException {
-        try (InputStream in = Files.newInputStream(file)) {
-            in.skipNBytes(Math.max(0, Files.size(file) - (64 << 10)));
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-        }
-    }
-
     /** pg_upgrade drops these slots. They keep the WAL that the standbys need after their links. */
     void createPhysicalSlots() throws IOException, SQLException {
-        PrivateServer started = server(NO_TLS);
+        UpgradeServer started = server(NO_TLS);
         started.run(
-                PrivateServer.BINARY_UPGRADE,
+                UpgradeServer.BINARY_UPGRADE,
                 () -> {
                     try (Connection server = started.connect("template1")) {
                         for (String slot : profile.physicalSlots()) {

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Set;
 
 /** Copies the roles and each database's schema into the scratch cluster, as pg_upgrade will. */
-record SchemaCopy(LiveServer live, PrivateServer scratch, CheckReport report) {
+record SchemaCopy(LiveServer live, UpgradeServer scratch, CheckReport report) {
     /** pg_dump locks all tables of a database at once. The clients' locks get room to double. */
     private static final String LOCKS =
             """

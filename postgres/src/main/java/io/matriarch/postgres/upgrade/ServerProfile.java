@@ -55,9 +55,11 @@ record ServerProfile(
 
     /**
      * @param to the new major version
+     * @param binDir its binaries
      */
-    static ServerProfile of(Connection server, Instance instance, Settings settings, int to)
-            throws SQLException {
+    static ServerProfile of(
+            Connection server, Instance instance, Settings settings, int to, Path binDir)
+            throws IOException, SQLException {
         List<String> options = new ArrayList<>(Sql.column(server, TEMPLATE));
         if (setting(server, "data_checksums").equals("on")) {
             options.add("--data-checksums");
@@ -79,8 +81,9 @@ record ServerProfile(
                 Sql.column(server, "SELECT rolname FROM pg_catalog.pg_roles WHERE oid = 10").get(0),
                 options,
                 Sql.column(server, LIMITS),
-                ServerSettings.of(server, instance, instance.directory().major()),
-                ServerSettings.of(server, instance, to),
+                ServerSettings.of(
+                        server, instance, instance.directory().major(), instance.tool("postgres")),
+                ServerSettings.of(server, instance, to, binDir.resolve("postgres").toString()),
                 Sql.column(
                         server,
                         "SELECT slot_name FROM pg_catalog.pg_replication_slots WHERE slot_type = 'physical' AND NOT temporary"),

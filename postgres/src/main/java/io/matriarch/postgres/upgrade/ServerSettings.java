@@ -4,7 +4,9 @@ import io.matriarch.engine.config.guc.PostgresParameters;
 import io.matriarch.engine.model.Role;
 import io.matriarch.postgres.conf.ConfigFiles;
 import io.matriarch.postgres.conf.ConfigLine;
+import io.matriarch.postgres.conf.ParameterTrial;
 import io.matriarch.postgres.server.Instance;
+import java.io.IOException;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -47,8 +49,9 @@ record ServerSettings(List<String> lines) {
     FROM pg_catalog.pg_file_settings WHERE name IS NOT NULL AND setting IS NOT NULL ORDER BY seqno
     """;
 
-    /** What a primary of this version gets when the daemon starts it. */
-    static ServerSettings of(Connection server, Instance instance, int major) throws SQLException {
+    /** What a primary of this version gets when the daemon starts it with this program. */
+    static ServerSettings of(Connection server, Instance instance, int major, String postgres)
+            throws IOException, SQLException {
         Map<String, String> values = new LinkedHashMap<>();
         Map<String, String> alterSystem = new LinkedHashMap<>();
         ConfigFiles files = new ConfigFiles(instance);
@@ -63,11 +66,19 @@ record ServerSettings(List<String> lines) {
             }
         }
         Map<String, String> configured = new TreeMap<>(configured(instance, major));
-        // The daemon leaves out the values that PostgreSQL has already rejected.
+        // The daemon leaves out what the running server rejects, but a newer one may accept it.
         Set<String> rejected =
                 new HashSet<>(configured(instance, instance.directory().major()).keySet());
         rejected.removeAll(files.parameters(Role.PRIMARY).keySet());
-        configured.keySet().removeAll(rejected);
+        rejected.retainAll(configured.keySet());
+        for (String name : rejected) {
+            if (PostgresParameters.isRecovery(name)
+                    || ParameterTrial.refusal(
+                                    instance, postgres, Map.of(name, configured.get(name)))
+                            .isPresent()) {
+                configured.remove(name);
+            }
+        }
         values.putAll(configured);
         alterSystem
                 .keySet()

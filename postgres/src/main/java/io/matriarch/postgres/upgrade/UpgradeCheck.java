@@ -10,12 +10,12 @@ import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.Commands;
 import io.matriarch.postgres.os.MountPoints;
 import io.matriarch.postgres.procedure.FileTree;
+import io.matriarch.postgres.procedure.PrivateServer;
 import io.matriarch.postgres.server.DataDirectory;
 import io.matriarch.postgres.server.Instance;
 import io.matriarch.postgres.sql.Sql;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,9 +49,6 @@ final class UpgradeCheck {
                     "vacuumdb",
                     "pg_basebackup",
                     "pg_rewind");
-
-    /** The size of {@code sun_path} on Linux, without the final zero. */
-    private static final int MAX_SOCKET_PATH = 107;
 
     /** An empty cluster, and the WAL that pg_upgrade writes for a small schema. */
     private static final long BASE_SPACE = 200L << 20;
@@ -156,11 +153,7 @@ final class UpgradeCheck {
                                 + "\", which contains a quote, a backslash, a comma or a dollar sign");
             }
         }
-        if (PrivateServer.socketIn(tools.directory())
-                        .toString()
-                        .getBytes(StandardCharsets.UTF_8)
-                        .length
-                > MAX_SOCKET_PATH) {
+        if (PrivateServer.isTooLong(tools.directory(), UpgradeServer.PORT)) {
             throw new IOException(
                     "the path of the data directory is too long for a Unix socket beside it");
         }
@@ -238,7 +231,7 @@ final class UpgradeCheck {
         ServerProfile profile;
         Path hba;
         try (Connection server = new LiveServer(instance).connect(instance.config().database())) {
-            profile = ServerProfile.of(server, instance, settings, Math.max(from, to));
+            profile = ServerProfile.of(server, instance, settings, Math.max(from, to), binDir);
             hba = Path.of(ServerProfile.setting(server, "hba_file"));
             awaitedSlots.addAll(ServerInventory.awaitedSlots(server));
             report.passes(

@@ -45,7 +45,7 @@ final class UpgradeHook {
     }
 
     /** Lets the operator's script try the backup tool on the stopped scratch cluster. */
-    static void tryOut(Instance instance, Role role, PrivateServer scratch) throws IOException {
+    static void tryOut(Instance instance, Role role, UpgradeServer scratch) throws IOException {
         Optional<String> missing =
                 words(instance, EVENT).stream().findFirst().flatMap(Commands::missing);
         if (missing.isPresent()) {

@@ -55,14 +55,14 @@ final class UpgradeRehearsal {
         boolean serves = report.passes("", () -> tryConfiguration(configured.scratchServer()));
         // A wrong parameter or a missing library must not hide the other obstacles.
         NewCluster cluster = serves ? configured : configured.withoutConfiguration();
-        PrivateServer server = cluster.scratchServer();
+        UpgradeServer server = cluster.scratchServer();
         if (!serves && !report.passes("", () -> tryConfiguration(server))) {
             return;
         }
         if (serves) {
             report.passes(
                     "the new version rejects pg_hba.conf: ",
-                    () -> server.run(PrivateServer.option("hba_file=" + hba), () -> {}));
+                    () -> server.run(List.of("--hba_file=" + hba), () -> {}));
         }
         report.passes(
                 "",
@@ -75,7 +75,7 @@ final class UpgradeRehearsal {
                 "not rehearsed: the contents of tables, tablespaces, the allocation of the configured memory, background workers, event triggers, WAL archiving, and your application");
     }
 
-    private void tryConfiguration(PrivateServer server) throws IOException, SQLException {
+    private void tryConfiguration(UpgradeServer server) throws IOException, SQLException {
         // This also validates the values that the scratch server does not get.
         Path file =
                 Files.write(
@@ -105,7 +105,7 @@ final class UpgradeRehearsal {
                                                             ""))));
         }
         server.run(
-                "",
+                List.of(),
                 () -> {
                     try (Connection connection = server.connect("template1")) {
                         inventory.checkExtensions(connection);
@@ -118,15 +118,15 @@ final class UpgradeRehearsal {
                 });
     }
 
-    private void trySchema(PrivateServer server) throws IOException, SQLException {
+    private void trySchema(UpgradeServer server) throws IOException, SQLException {
         List<String> copied = new ArrayList<>();
         server.run(
-                PrivateServer.BINARY_UPGRADE,
+                UpgradeServer.BINARY_UPGRADE,
                 () ->
                         copied.addAll(
                                 new SchemaCopy(live, server, report).run(inventory.databases())));
         server.run(
-                "",
+                List.of(),
                 () -> {
                     for (String name : copied) {
                         report.passes(
@@ -136,7 +136,7 @@ final class UpgradeRehearsal {
                 });
     }
 
-    private void tryDatabase(PrivateServer server, String name) throws SQLException {
+    private void tryDatabase(UpgradeServer server, String name) throws SQLException {
         List<String> roles;
         try (Connection before = live.connect(name);
                 Connection after = server.connect(name)) {

@@ -6,8 +6,8 @@ import io.matriarch.postgres.os.ProcFs;
 import io.matriarch.postgres.os.ServerProcess;
 import io.matriarch.postgres.os.SignedProcesses;
 import io.matriarch.postgres.procedure.FileTree;
-import io.matriarch.postgres.server.ControlFile;
 import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.ProgramRunner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,12 +23,9 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs PostgreSQL's programs for one step of an upgrade, in a private working directory. */
-final class UpgradeTools {
+/** The environment and the error reports of PostgreSQL's programs in one step of an upgrade. */
+record UpgradeTools(ProgramRunner programs) {
     private static final Logger log = LoggerFactory.getLogger(UpgradeTools.class);
-
-    /** Marks the child processes, which outlive a daemon that is killed. */
-    private static final String VARIABLE = "MATRIARCH_UPGRADE";
 
     /** pg_upgrade and vacuumdb can take hours. A rollback cancels them. */
     private static final Duration LIMIT = Duration.ofDays(1);
@@ -46,18 +43,12 @@ final class UpgradeTools {
             Pattern.compile(
                     "|\\^|--.*|.* ok|Performing .*|Failure, exiting|.*(background workers|max_worker_processes|LOG: (starting|listening)).*|SELECT pg_catalog\\.binary_upgrade_.*");
 
-    private final Instance instance;
-    private final Path directory;
-    private final Cancellation cancellation;
-
     UpgradeTools(Instance instance, Path directory, Cancellation cancellation) {
-        this.instance = instance;
-        this.directory = directory;
-        this.cancellation = cancellation;
+        this(ProgramRunner.ofUpgrade(instance, directory, cancellation));
     }
 
     Path directory() {
-        return directory;
+        return programs.directory();
     }
 
     /** The directory of these binaries. pg_upgrade does not search the PATH. */
@@ -75,14 +66,7 @@ final class UpgradeTools {
 
     Commands.Result attempt(Path program, List<String> arguments, Map<String, String> environment)
             throws IOException {
-        List<String> words =
-                new ArrayList<>(
-                        List.of(
-                                "/bin/sh",
-                                "-c",
-                                "cd \"$0\" && exec \"$@\"",
-                                directory.toString(),
-                                program.toString()));
+        List<String> words = new ArrayList<>(List.of(program.toString()));
         words.addAll(arguments);
         Map<String, String> all = new HashMap<>();
         // The daemon's own libpq variables would send the programs to another server.
@@ -97,9 +81,9 @@ final class UpgradeTools {
                         "PGDATA")
                 .forEach(name -> all.put(name, Commands.UNSET));
         all.put("LC_ALL", "C");
-        all.put(VARIABLE, directory.toString());
+
         all.putAll(environment);
-        return instance.commands().run(words, all, LIMIT, cancellation);
+        return programs.execute(words, all, LIMIT);
     }
 
     /** Returns the program's output, and fails with the end of it. */
@@ -114,7 +98,7 @@ final class UpgradeTools {
                     result.output().strip());
             throw new IOException(
                     FileTree.name(program)
-                            + (cancellation.cancelled()
+                            + (programs.cancellation().cancelled()
                                     ? " was cancelled"
                                     : " failed: " + errorSummary(result.output())));
         }
@@ -146,7 +130,7 @@ final class UpgradeTools {
 
     /** The whole seconds of CPU time that the running programs and their children have used. */
     long cpuSeconds() {
-        return processes().alive().stream()
+        return programs.processes().alive().stream()
                         .flatMap(
                                 process ->
                                         Stream.concat(
@@ -166,12 +150,8 @@ final class UpgradeTools {
                 / 100;
     }
 
-    private SignedProcesses processes() {
-        return new SignedProcesses(VARIABLE + "=" + directory);
-    }
-
     Map<String, String> controlData(Path binDir, Path data) throws IOException {
-        return ControlFile.parse(run(binDir.resolve("pg_controldata"), data.toString()));
+        return programs.controlData(binDir.resolve("pg_controldata").toString(), data);
     }
 
     /**
@@ -179,7 +159,7 @@ final class UpgradeTools {
      * recovery of the old cluster would empty its unlogged tables.
      */
     void endLeftovers() throws IOException {
-        SignedProcesses leftovers = processes();
+        SignedProcesses leftovers = programs.processes();
         long end = System.nanoTime() + LEFTOVER_LIMIT.toNanos();
         Cancellation wait = new Cancellation();
         for (List<ServerProcess> left = leftovers.alive();
@@ -189,7 +169,7 @@ final class UpgradeTools {
                 if (ProcFs.executable(process.pid())
                         .filter(file -> file.endsWith("postgres"))
                         .isPresent()) {
-                    instance.commands().signal("INT", process.pid());
+                    programs.instance().commands().signal("INT", process.pid());
                 } else {
                     process.kill();
                 }

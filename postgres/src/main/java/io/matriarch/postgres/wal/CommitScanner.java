@@ -2,9 +2,6 @@ package io.matriarch.postgres.wal;
 
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.postgres.os.Cancellation;
-import io.matriarch.postgres.server.WalDirectory;
-import io.matriarch.postgres.server.WalReader;
-import io.matriarch.postgres.server.WalRecord;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

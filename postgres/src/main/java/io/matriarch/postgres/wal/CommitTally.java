@@ -1,6 +1,5 @@
 package io.matriarch.postgres.wal;
 
-import io.matriarch.postgres.server.WalRecord;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;

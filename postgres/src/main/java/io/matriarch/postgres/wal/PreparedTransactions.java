@@ -2,10 +2,6 @@ package io.matriarch.postgres.wal;
 
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.PostgresFeature;
-import io.matriarch.postgres.server.DataDirectory;
-import io.matriarch.postgres.server.WalDirectory;
-import io.matriarch.postgres.server.WalReader;
-import io.matriarch.postgres.server.WalRecord;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -45,9 +41,10 @@ public final class PreparedTransactions {
      * @param redo of the last restartpoint, which has written all earlier ones to pg_twophase
      * @param replayed empty if the standby replays all of pg_wal
      */
-    public static List<String> of(Path data, int timeline, Lsn redo, Optional<Lsn> replayed)
+    public static List<String> of(
+            int major, Path data, int timeline, Lsn redo, Optional<Lsn> replayed)
             throws IOException {
-        PreparedTransactions found = new PreparedTransactions(new DataDirectory(data).major());
+        PreparedTransactions found = new PreparedTransactions(major);
         try (DirectoryStream<Path> files = Files.newDirectoryStream(data.resolve("pg_twophase"))) {
             for (Path file : files) {
                 found.prepare(ByteBuffer.wrap(Files.readAllBytes(file)));

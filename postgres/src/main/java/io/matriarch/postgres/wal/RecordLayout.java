@@ -1,7 +1,6 @@
 package io.matriarch.postgres.wal;
 
 import io.matriarch.engine.model.PostgresFeature;
-import io.matriarch.postgres.server.WalRecord;
 import java.nio.ByteBuffer;
 
 /** Finds the parts of a record's data, as in PostgreSQL's xlogrecord.h of versions 12 to 18. */

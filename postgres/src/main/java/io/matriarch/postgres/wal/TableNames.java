@@ -70,7 +70,7 @@ public final class TableNames {
     }
 
     /** Like {@link #of}, for the results of {@link #unnamed}. */
-    static List<String> ofUnnamed(Map<String, String> address, List<String> labels)
+    public static List<String> ofUnnamed(Map<String, String> address, List<String> labels)
             throws SQLException {
         return of(
                 address,
@@ -82,7 +82,7 @@ public final class TableNames {
         return labels.flatMap(label -> RelationFile.parse(label).stream()).toList();
     }
 
-    static String unnamed(RelationFile file, Set<RelationFile> foreign) {
+    public static String unnamed(RelationFile file, Set<RelationFile> foreign) {
         return (foreign.contains(file) ? FOREIGN : "relation ") + file.text();
     }
 

@@ -1,7 +1,6 @@
 package io.matriarch.postgres.wal;
 
 import io.matriarch.engine.model.PostgresFeature;
-import io.matriarch.postgres.server.WalRecord;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

@@ -1,2 +1,2 @@
-/** Reads the commits in WAL files, and keeps a record of those that a member discards. */
+/** Reads WAL segments, their records and the timeline history files. */
 package io.matriarch.postgres.wal;

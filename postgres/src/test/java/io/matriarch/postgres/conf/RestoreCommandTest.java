@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.engine.model.OtherSite;
 import io.matriarch.postgres.Node;
-import io.matriarch.postgres.rewind.WalCommand;
+import io.matriarch.postgres.archive.WalCommand;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;

@@ -9,8 +9,8 @@ import io.matriarch.engine.port.ServerDiagnostics.ReplicationFailure.Cause;
 import io.matriarch.engine.port.ServerDiagnostics.WaitingCommits;
 import io.matriarch.postgres.monitor.Activity;
 import io.matriarch.postgres.rewind.LeaderProbe.Timelines;
-import io.matriarch.postgres.server.HistoryFile;
 import io.matriarch.postgres.sql.SqlErrors;
+import io.matriarch.postgres.wal.HistoryFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -81,7 +81,8 @@ class DiagnosticsRulesTest {
     @ParameterizedTest
     @CsvSource({"0/FF, 1", "0/100, 3", "0/1FF, 3", "0/200, 4"})
     void theTimelineAfterAPosition(String position, int timeline) {
-        Timelines upstream = new Timelines(4, HistoryFile.parse("1\t0/100\n2\t0/100\n3\t0/200\n"));
+        Timelines upstream =
+                new Timelines(4, HistoryFile.parse("1\t0/100\n2\t0/100\n3\t0/200\n"), Lsn.ZERO);
         assertThat(UpstreamProbe.timelineAt(Lsn.parse(position), upstream)).isEqualTo(timeline);
     }
 

@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.matriarch.engine.config.Credentials;
 import io.matriarch.engine.config.WatchdogConfig;
 import io.matriarch.engine.port.ActionResult;
+import io.matriarch.engine.port.Fault;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.ServerDiagnostics;
 import io.matriarch.engine.port.ServerDiagnostics.ArchiverFailure;
@@ -25,6 +26,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.Statement;
@@ -37,6 +39,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -88,6 +91,41 @@ class PrimaryDiagnosticsTest {
         assertThat(diagnose(node).disks())
                 .extracting(Disk::directory)
                 .containsExactly(node.data().toRealPath().toString());
+    }
+
+    /** systemd's RemoveIPC does this. Open connections keep working. */
+    @Test
+    void loginsThatFailWithoutSharedMemoryFiles() throws Exception {
+        Assumptions.assumeTrue(node.major() >= 15, "older versions need no such file for a login");
+        observeAndDiagnose(node);
+        eventually().until(() -> node.serverLog().contains("Patroni diagnostics"));
+        String files =
+                "SELECT string_agg(DISTINCT m[1], ' ') FROM regexp_matches(pg_read_file('/proc/self/maps'), '/dev/shm/PostgreSQL[.0-9]+', 'g') m";
+        for (String file : node.sql(files).split(" ")) {
+            Files.delete(Path.of(file));
+        }
+
+        assertThat(awaitFault().evidence()).contains("could not open shared memory segment");
+        node.reopen();
+        assertThat(awaitFault().evidence()).contains("could not open shared memory segment");
+        node.mustRun(new PostgresAction.Restart(Standbys.LIMIT));
+        awaitEmpty(node, found -> found.faults().stream().findFirst());
+    }
+
+    @Test
+    void aSettingThatNamesAMissingObjectDoesNotPreventAStart() throws Exception {
+        Path file = node.data().resolve("postgresql.auto.conf");
+        Files.writeString(
+                file,
+                "default_tablespace = later\ndefault_table_access_method = later\ndefault_text_search_config = later\n");
+        node.mustRun(new PostgresAction.Restart(Standbys.LIMIT));
+        Files.writeString(file, "work_mem = lots\n", StandardOpenOption.APPEND);
+
+        assertThat(awaitFault().evidence()).contains("line 4: work_mem");
+    }
+
+    private Fault awaitFault() {
+        return awaitPresent(node, found -> found.faults().stream().findFirst());
     }
 
     @Test

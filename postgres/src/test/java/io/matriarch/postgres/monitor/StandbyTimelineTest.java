@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.StopMode;
 import io.matriarch.postgres.Node;
-import io.matriarch.postgres.server.HistoryFile;
+import io.matriarch.postgres.wal.HistoryFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;

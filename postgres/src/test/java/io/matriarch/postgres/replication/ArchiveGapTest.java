@@ -15,6 +15,7 @@ import io.matriarch.engine.port.ServerDiagnostics;
 import io.matriarch.engine.port.StopMode;
 import io.matriarch.postgres.LogLines;
 import io.matriarch.postgres.Node;
+import io.matriarch.postgres.archive.ArchiveBackfill;
 import io.matriarch.postgres.replication.ArchiveLab.Tool;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -15,7 +15,7 @@ import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.StopMode;
 import io.matriarch.postgres.Node;
 import io.matriarch.postgres.replication.ArchiveLab.Tool;
-import io.matriarch.postgres.server.HistoryFile;
+import io.matriarch.postgres.wal.HistoryFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;

@@ -9,7 +9,7 @@ import io.matriarch.engine.port.StopMode;
 import io.matriarch.postgres.Node;
 import io.matriarch.postgres.Standbys;
 import io.matriarch.postgres.conf.RestoreCommand;
-import io.matriarch.postgres.server.WalDirectory;
+import io.matriarch.postgres.wal.WalDirectory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;

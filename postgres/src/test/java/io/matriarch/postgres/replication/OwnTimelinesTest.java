@@ -14,7 +14,7 @@ import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.SyncState;
 import io.matriarch.engine.model.Tags;
 import io.matriarch.engine.model.Term;
-import io.matriarch.postgres.server.HistoryFile;
+import io.matriarch.postgres.wal.HistoryFile;
 import io.matriarch.spi.Snapshot;
 import java.time.Duration;
 import java.util.List;

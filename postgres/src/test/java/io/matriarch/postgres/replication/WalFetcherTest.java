@@ -20,7 +20,7 @@ import io.matriarch.engine.port.StopMode;
 import io.matriarch.postgres.Cluster;
 import io.matriarch.postgres.Node;
 import io.matriarch.postgres.os.ServerProcess;
-import io.matriarch.postgres.server.WalDirectory;
+import io.matriarch.postgres.wal.WalDirectory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

@@ -19,7 +19,7 @@ import io.matriarch.engine.port.ServerDiagnostics;
 import io.matriarch.engine.port.StopMode;
 import io.matriarch.postgres.Node;
 import io.matriarch.postgres.server.DataDirectory;
-import io.matriarch.postgres.server.WalDirectory;
+import io.matriarch.postgres.wal.WalDirectory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.Lsn;
-import io.matriarch.postgres.server.WalDirectory;
+import io.matriarch.postgres.wal.WalDirectory;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.Lsn;
-import io.matriarch.postgres.server.HistoryFile;
+import io.matriarch.postgres.wal.HistoryFile;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -32,6 +32,7 @@ final class FaultChecks {
                             fault,
                             "unless that is intended, reset the parameter; open sessions must then reconnect");
             case NO_FREE_CONNECTION -> noFreeConnection();
+            case BROKEN_LOGIN -> brokenLogin();
             case LOCK_OF_SESSION ->
                     withFix(
                             blocked("an idle"),
@@ -49,6 +50,7 @@ final class FaultChecks {
                             .critical();
             case UNUSABLE_CERTIFICATE -> unusableCertificate();
             case LOST_SLOT -> lostSlot(fault);
+            case MISSING_SLOT -> missingSlot();
             case SERVER_FILE -> serverFile();
             case MEMBER_FILE -> memberFile();
             case SOME_POOLERS -> poolers();
@@ -89,6 +91,16 @@ final class FaultChecks {
                 .criticalIf(s.primary())
                 .withRemedy(
                         "make those clients close connections, or connect as a superuser, who may use the reserved slots, and end their sessions with pg_terminate_backend(); in the long run, use a pooler, or raise max_connections with \"matriarchctl edit-config\" and restart");
+    }
+
+    private Finding brokenLogin() {
+        return Finding.of(
+                        ProblemCode.LOGINS_FAILING,
+                        "new connections to %s fail with an error of the server".formatted(name))
+                .critical()
+                .withRemedy(
+                        "fix the cause of this error; if a shared memory segment is missing, set RemoveIPC=no in logind.conf, and restart PostgreSQL",
+                        Commands.ctl(s, "restart", name));
     }
 
     private Finding blocked(String kind) {
@@ -157,6 +169,14 @@ final class FaultChecks {
                                 .formatted(name)),
                 fault,
                 "the changes that the consumer has not read are lost: stop the consumer, drop the slot with this command, create it again, and resynchronize the consumer; to prevent this, raise max_slot_wal_keep_size");
+    }
+
+    private Finding missingSlot() {
+        return Finding.of(
+                        ProblemCode.SLOT_MISSING,
+                        "%s cannot create a replication slot as it is configured".formatted(name))
+                .withRemedy(
+                        "fix the cause, or correct the slot with \"matriarchctl edit-config\"; an existing slot of that name is kept until then");
     }
 
     private Finding serverFile() {

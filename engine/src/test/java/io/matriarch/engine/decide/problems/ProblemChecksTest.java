@@ -582,6 +582,8 @@ class ProblemChecksTest {
                         Fault.Kind.UNUSABLE_CERTIFICATE,
                         "warning certificate_unusable",
                         "its own key"),
+                fault(Fault.Kind.BROKEN_LOGIN, "critical logins_failing", "RemoveIPC"),
+                fault(Fault.Kind.MISSING_SLOT, "warning slot_missing", "edit-config"),
                 fault(Fault.Kind.LOST_SLOT, "warning slot_invalidated", "resynchronize"),
                 fault(
                         Fault.Kind.SERVER_FILE,

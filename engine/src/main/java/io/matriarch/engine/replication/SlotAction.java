@@ -1,0 +1,42 @@
+package io.matriarch.engine.replication;
+
+import io.matriarch.engine.model.Lsn;
+import io.matriarch.engine.model.SlotSettings.Decoding;
+
+/** What is to be done about one replication slot. One that fails is planned again. */
+public sealed interface SlotAction {
+    String name();
+
+    record Drop(String name) implements SlotAction {}
+
+    record CreatePhysical(String name, boolean reserveWal) implements SlotAction {}
+
+    record CreateLogical(String name, Decoding decoding) implements SlotAction {}
+
+    /** A logical slot on a standby advances no further than the replayed WAL. */
+    record Advance(String name, Lsn position) implements SlotAction {}
+
+    /**
+     * Finds out whether a slot with this definition can take the place of the existing one. A
+     * primary creates a temporary slot. A standby checks that the leader has replaced its slot.
+     */
+    record CheckReplacement(String name, Decoding decoding) implements SlotAction {}
+
+    /**
+     * Informs the operator.
+     *
+     * @param position of the slot that the consumer has used; zero if it is unknown
+     */
+    record Report(String name, Notice notice, Lsn position) implements SlotAction {}
+
+    enum Notice {
+        /** The slot should be dropped, but is in use. */
+        ACTIVE,
+        /** The slot is invalid. A new one would hide the gap from its consumer. */
+        WAL_REMOVED,
+        /** The slot gets another definition, so its consumer misses changes. */
+        REPLACED,
+        /** This primary has begun without the slot, so its consumer misses changes. */
+        NOT_INHERITED
+    }
+}

@@ -1,0 +1,32 @@
+package io.matriarch.engine.replication;
+
+import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.Role;
+import io.matriarch.engine.model.Settings;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The input of the {@link SlotPlanner}.
+ *
+ * @param now monotonic nanoseconds
+ * @param me the name of this member
+ * @param primaryTimeline zero unless the last observation has found a primary
+ * @param listed the slots that the daemon puts into {@code synchronized_standby_slots}
+ * @param broken slots whose {@link SlotAction.Advance} has failed for lack of WAL since the last
+ *     plan
+ * @param replaceable the checks that have succeeded since the last plan
+ */
+public record SlotFacts(
+        long now,
+        String me,
+        Role role,
+        int primaryTimeline,
+        boolean useSlots,
+        Settings settings,
+        ClusterView view,
+        Map<String, ReplicationSlot> slots,
+        List<String> listed,
+        Set<String> broken,
+        Set<SlotAction.CheckReplacement> replaceable) {}

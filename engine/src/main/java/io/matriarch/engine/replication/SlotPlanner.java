@@ -1,0 +1,240 @@
+package io.matriarch.engine.replication;
+
+import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.Member;
+import io.matriarch.engine.model.Role;
+import io.matriarch.engine.model.SlotName;
+import io.matriarch.engine.model.SlotSettings;
+import io.matriarch.engine.model.SlotSettings.Decoding;
+import io.matriarch.engine.replication.SlotAction.Notice;
+import io.matriarch.engine.replication.WantedSlots.Wanted;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** Decides which replication slots are created, advanced, copied and dropped. */
+public final class SlotPlanner {
+    /**
+     * The leader needs a cycle each to create a slot and to publish it, and a standby one to see
+     * it.
+     */
+    private static final int COPY_WAIT_CYCLES = 3;
+
+    private static final Duration CREATION_TIME = Duration.ofSeconds(10);
+
+    private final SlotFacts facts;
+    private final SlotPlan.Memory memory;
+    private final ClusterView view;
+    private final boolean primary;
+    private final Map<String, Wanted> wanted;
+    private final List<SlotAction> actions = new ArrayList<>();
+    private final Set<String> copies = new TreeSet<>();
+    private final Map<String, Decoding> missing = new TreeMap<>();
+    private final Set<String> awaited = new TreeSet<>();
+
+    private SlotPlanner(SlotPlan.Memory memory, SlotFacts facts) {
+        this.facts = facts;
+        this.memory = memory;
+        this.view = facts.view();
+        this.primary = facts.role() == Role.PRIMARY;
+        this.wanted =
+                facts.useSlots()
+                        ? WantedSlots.of(facts.me(), facts.role(), facts.settings(), view)
+                        : Map.of();
+    }
+
+    public static SlotPlan plan(SlotPlan.Memory memory, SlotFacts facts) {
+        return new SlotPlanner(memory, facts).plan();
+    }
+
+    private SlotPlan plan() {
+        Map<String, Wanted> remaining = new TreeMap<>(wanted);
+        facts.slots()
+                .forEach(
+                        (name, slot) -> {
+                            if (isObsolete(name, slot)) {
+                                drop(name);
+                                remaining.remove(name);
+                            }
+                        });
+        remaining.forEach(this::adjust);
+
+        // A slot that gets the name of a dropped one was created by hand.
+        Set<String> permanent = new TreeSet<>(memory.permanent());
+        permanent.retainAll(facts.slots().keySet());
+        wanted.forEach((name, slot) -> slot.decoding().ifPresent(any -> permanent.add(name)));
+
+        // One restart should load all new slots, but a slot that never comes must not prevent it.
+        long since =
+                missing.keySet().equals(memory.missing()) ? memory.missingSince() : facts.now();
+        Duration wait =
+                facts.settings().loopWait().multipliedBy(COPY_WAIT_CYCLES).plus(CREATION_TIME);
+        return new SlotPlan(
+                actions,
+                new SlotPlan.Copies(
+                        copies, missing, facts.now() - since < wait.toNanos() ? awaited : Set.of()),
+                new SlotPlan.Memory(permanent, primaryTimeline(), missing.keySet(), since));
+    }
+
+    private OptionalInt primaryTimeline() {
+        return primary ? OptionalInt.of(facts.primaryTimeline()) : OptionalInt.empty();
+    }
+
+    private boolean isObsolete(String name, ReplicationSlot slot) {
+        boolean needed =
+                slot.decoding().isPresent()
+                        ? mayLeadAgain()
+                        : slot.restart().isZero() && facts.listed().contains(name);
+        if (needed || facts.settings().pause() && !wanted.containsKey(name)) {
+            return false;
+        }
+        return blocksSynchronization(name, slot)
+                || !wanted.containsKey(name) && isUnused(name, slot);
+    }
+
+    /** Until another member has taken over, a former primary may need its logical slots. */
+    private boolean mayLeadAgain() {
+        return !leads(facts.role())
+                && view.leaderMember()
+                        .filter(leader -> !leader.name().equals(facts.me()))
+                        .flatMap(Member::role)
+                        .filter(SlotPlanner::leads)
+                        .isEmpty();
+    }
+
+    private static boolean leads(Role role) {
+        return role == Role.PRIMARY || role == Role.STANDBY_LEADER;
+    }
+
+    /** PostgreSQL synchronizes no slot while a standby has its own slot with one of the names. */
+    private boolean blocksSynchronization(String name, ReplicationSlot slot) {
+        return facts.useSlots()
+                && facts.role() == Role.REPLICA
+                && slot.decoding().isPresent()
+                && !slot.synced()
+                && (slot.failover() || isFailoverSlot(name));
+    }
+
+    private boolean isFailoverSlot(String name) {
+        return view.status().logicalSlots().failover().contains(name);
+    }
+
+    private boolean isUnused(String name, ReplicationSlot slot) {
+        if (SlotSettings.of(facts.settings().document()).ignores(name, slot.decoding())) {
+            return false;
+        }
+        if (slot.decoding().isEmpty()) {
+            return facts.useSlots() || isOfMember(name);
+        }
+        // A slot that was created by hand has a consumer. On a standby it would only retain WAL.
+        boolean byHand = primary && !memory.permanent().contains(name);
+        return facts.useSlots() && !byHand && !slot.synced();
+    }
+
+    private boolean isOfMember(String name) {
+        return view.status().retainSlots().contains(name)
+                || view.members().keySet().stream().map(SlotName::of).anyMatch(name::equals);
+    }
+
+    private void adjust(String name, Wanted goal) {
+        ReplicationSlot slot = facts.slots().get(name);
+        if (slot == null) {
+            create(name, goal);
+        } else if (!slot.decoding().equals(goal.decoding())) {
+            replace(name, goal, slot);
+        } else if (slot.decoding().isPresent()) {
+            adjustLogical(name, goal, slot);
+        } else {
+            adjustPhysical(name, goal, slot);
+        }
+    }
+
+    private void create(String name, Wanted goal) {
+        if (goal.decoding().isEmpty()) {
+            // Consumers get WAL up to a listed slot's position, so only its standby may set that.
+            actions.add(new SlotAction.CreatePhysical(name, !facts.listed().contains(name)));
+        } else if (primary && view.status().logicalSlots().mayCreate(name)) {
+            // A slot that is missing later is new, or the operator has dropped it.
+            boolean beginning = !primaryTimeline().equals(memory.primaryTimeline());
+            if (beginning && (facts.primaryTimeline() != 1 || !goal.position().isZero())) {
+                actions.add(new SlotAction.Report(name, Notice.NOT_INHERITED, goal.position()));
+            }
+            actions.add(new SlotAction.CreateLogical(name, goal.decoding().get()));
+        } else if (!primary && !isFailoverSlot(name)) {
+            awaited.add(name);
+            if (!goal.position().isZero()) {
+                missing.put(name, goal.decoding().get());
+            }
+        }
+    }
+
+    /**
+     * The definition also differs while the slot's database is renamed, or after a typing mistake.
+     * So the slot is dropped only if its replacement can be created. The next plan does that.
+     */
+    private void replace(String name, Wanted goal, ReplicationSlot slot) {
+        if (slot.synced() && !primary) {
+            return; // PostgreSQL replaces it.
+        }
+        Optional<SlotAction.CheckReplacement> check =
+                goal.decoding().map(decoding -> new SlotAction.CheckReplacement(name, decoding));
+        if (check.isPresent() && !facts.replaceable().contains(check.get())) {
+            actions.add(check.get());
+            if (!primary && slot.decoding().isPresent()) {
+                adjustLogical(name, goal, slot);
+            }
+        } else if (drop(name) && primary && slot.decoding().isPresent()) {
+            actions.add(new SlotAction.Report(name, Notice.REPLACED, slot.confirmed()));
+        }
+    }
+
+    private void adjustLogical(String name, Wanted goal, ReplicationSlot slot) {
+        if (slot.lost() || facts.broken().contains(name)) {
+            if (primary) {
+                actions.add(new SlotAction.Report(name, Notice.WAL_REMOVED, slot.confirmed()));
+            } else if (!slot.synced()) {
+                drop(name); // It is copied again.
+            }
+        } else if (!primary && !slot.failover() && !goal.position().isZero()) {
+            copies.add(name);
+            if (goal.position().after(slot.confirmed()) && !slot.active()) {
+                actions.add(new SlotAction.Advance(name, goal.position()));
+            }
+        }
+    }
+
+    private void adjustPhysical(String name, Wanted goal, ReplicationSlot slot) {
+        if (slot.lost()) {
+            if (drop(name)) {
+                create(name, goal);
+            }
+            return;
+        }
+        if (goal.inUse()
+                || slot.active()
+                || facts.listed().contains(name) && (primary || slot.restart().isZero())) {
+            return;
+        }
+        if (slot.holdsRows() && view.leader().isPresent() || slot.restart().isZero()) {
+            drop(name); // The next plan creates it with WAL, and without an xmin.
+        } else if (!slot.holdsRows() && goal.position().after(slot.restart())) {
+            actions.add(new SlotAction.Advance(name, goal.position()));
+        }
+    }
+
+    /** Returns false if the slot is in use. */
+    private boolean drop(String name) {
+        ReplicationSlot slot = facts.slots().get(name);
+        actions.add(
+                slot.active()
+                        ? new SlotAction.Report(name, Notice.ACTIVE, slot.confirmed())
+                        : new SlotAction.Drop(name));
+        return !slot.active();
+    }
+}

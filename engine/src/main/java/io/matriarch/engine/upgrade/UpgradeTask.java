@@ -1,0 +1,67 @@
+package io.matriarch.engine.upgrade;
+
+import io.matriarch.engine.codec.UpgradeCodec;
+import io.matriarch.engine.model.Lsn;
+import io.matriarch.engine.model.UpgradePlan;
+import io.matriarch.engine.model.UpgradeStep;
+import io.matriarch.engine.procedure.Directive;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A step of a major upgrade with its arguments.
+ *
+ * @param id of the upgrade
+ * @param plan for {@code PREPARE}
+ * @param checkpoint for {@code STOP_STANDBY}: the leader's shutdown checkpoint
+ * @param leaderIsGone for {@code LINK}: the standby takes a base backup later
+ * @param discardWrites for {@code REVERT}: the operator has accepted the loss of new commits
+ */
+public record UpgradeTask(
+        UpgradeStep kind,
+        String id,
+        Optional<UpgradePlan> plan,
+        Optional<Lsn> checkpoint,
+        boolean leaderIsGone,
+        boolean discardWrites)
+        implements Directive.Run {
+    static UpgradeTask of(UpgradeStep kind, UpgradePlan plan) {
+        return new UpgradeTask(kind, plan.id(), Optional.of(plan), Optional.empty(), false, false);
+    }
+
+    /**
+     * Reads the request of an earlier release's matriarchctl.
+     *
+     * @throws IllegalArgumentException if an argument is missing
+     */
+    public static UpgradeTask read(UpgradeStep kind, Map<String, Object> request) {
+        return new UpgradeTask(
+                kind,
+                UpgradeCodec.text(request, "id"),
+                kind == UpgradeStep.PREPARE
+                        ? Optional.of(UpgradeCodec.plan(request))
+                        : Optional.empty(),
+                kind == UpgradeStep.STOP_STANDBY
+                        ? Optional.of(Lsn.parse(UpgradeCodec.text(request, "checkpoint")))
+                        : Optional.empty(),
+                Boolean.TRUE.equals(request.get("leader_is_gone")),
+                Boolean.TRUE.equals(request.get("discard_writes")));
+    }
+
+    UpgradeTask withCheckpoint(Lsn position) {
+        return new UpgradeTask(kind, id, plan, Optional.of(position), leaderIsGone, discardWrites);
+    }
+
+    UpgradeTask withLeaderGone(boolean gone) {
+        return new UpgradeTask(kind, id, plan, checkpoint, gone, discardWrites);
+    }
+
+    UpgradeTask discardingWrites(boolean discard) {
+        return new UpgradeTask(kind, id, plan, checkpoint, leaderIsGone, discard);
+    }
+
+    @Override
+    public String step() {
+        return kind.text();
+    }
+}

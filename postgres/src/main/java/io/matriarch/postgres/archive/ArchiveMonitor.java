@@ -1,0 +1,134 @@
+package io.matriarch.postgres.archive;
+
+import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.Member;
+import io.matriarch.engine.model.Role;
+import io.matriarch.engine.port.ArchiveGap;
+import io.matriarch.postgres.conf.RestoreCommand;
+import io.matriarch.postgres.os.Cancellation;
+import io.matriarch.postgres.os.ServerProcess;
+import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.wal.HistoryFile;
+import io.matriarch.spi.ErrorText;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Checks the WAL archive for new timelines on behalf of a running standby. It restores the
+ * cluster's own timelines, and logs each other timeline once. On a primary it completes the
+ * archive: see {@link ArchiveBackfill}.
+ */
+public final class ArchiveMonitor {
+    private static final Logger log = LoggerFactory.getLogger(ArchiveMonitor.class);
+
+    private final Instance instance;
+    private final Executor background;
+    private final WalArchive archive;
+    private final HistoryRestorer restorer;
+    private final BackfillRunner backfill;
+    private final Cancellation closed = new Cancellation();
+
+    /** Only the thread that has set this flag uses the fields below. */
+    private final AtomicBoolean running = new AtomicBoolean();
+
+    private final Set<Integer> reported = new HashSet<>();
+    private Optional<ServerProcess> probedFor = Optional.empty();
+    private boolean failing;
+
+    public ArchiveMonitor(Instance instance, Executor background) {
+        this.instance = instance;
+        this.background = background;
+        this.archive = new WalArchive(instance, "monitor");
+        this.restorer = new HistoryRestorer(instance, archive);
+        this.backfill = new BackfillRunner(instance, background);
+    }
+
+    /** Starts a check unless one is running. Returns immediately, and reads no disk. */
+    public void check() {
+        backfill.update();
+        Optional<String> command = RestoreCommand.restricted(instance.config());
+        if (command.isPresent() && running.compareAndSet(false, true)) {
+            background.execute(() -> run(command.get()));
+        }
+    }
+
+    /** What the primary could not add to the archive. Reads no disk. */
+    public Optional<ArchiveGap> gap() {
+        return backfill.gap();
+    }
+
+    /** Ends the commands that are still running. */
+    public void close() {
+        closed.cancel();
+        backfill.cancel();
+    }
+
+    private void run(String command) {
+        try {
+            if (instance.role() == Role.REPLICA && instance.lastSeen().isPresent()) {
+                restorer.restore(closed).forEach(this::report);
+                probeNextTimeline(command);
+                failing = false;
+            }
+        } catch (IOException e) {
+            if (!failing) {
+                log.warn(
+                        "could not check the WAL archive for new timelines: {}; retrying",
+                        ErrorText.of(e));
+            }
+            failing = true;
+        } finally {
+            running.set(false);
+        }
+    }
+
+    /**
+     * Runs once after each start of PostgreSQL, and only for the log. It waits for a primary on the
+     * recorded timeline, because the next timeline could otherwise be a promotion in progress.
+     */
+    private void probeNextTimeline(String command) throws IOException {
+        Optional<ServerProcess> server = instance.lastSeen();
+        if (server.equals(probedFor)) {
+            return;
+        }
+        Optional<Integer> current =
+                restorer.ownTimelines()
+                        .map(own -> own.recorded().timeline())
+                        .filter(this::hasPrimaryOn);
+        if (current.isPresent()) {
+            int next = current.get() + 1;
+            if (archive.history(command, next, closed).isPresent()
+                    && hasPrimaryOn(current.get())
+                    && !Files.exists(HistoryFile.of(instance.dataPath(), next))) {
+                report(next);
+            }
+            probedFor = server;
+        }
+    }
+
+    private boolean hasPrimaryOn(int timeline) {
+        return instance.view()
+                .flatMap(ClusterView::leaderMember)
+                .filter(Member::isRunning)
+                .filter(leader -> leader.role().equals(Optional.of(Role.PRIMARY)))
+                .filter(leader -> leader.timeline() == timeline)
+                .isPresent();
+    }
+
+    private void report(int timeline) {
+        if (reported.add(timeline)) {
+            log.warn(
+                    "ignoring timeline {} in the WAL archive: it is not in this cluster's history;"
+                            + " check whether a restored copy of the cluster writes to the same"
+                            + " archive",
+                    timeline);
+        }
+    }
+}

@@ -1,0 +1,128 @@
+package io.matriarch.postgres.archive;
+
+import io.matriarch.postgres.server.DataDirectory;
+import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.wal.WalDirectory;
+import io.matriarch.spi.ErrorText;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The files in {@code pg_wal} with which a primary completes the WAL archive.
+ *
+ * <p>The first checkpoint after a promotion removes or recycles the segments of the former primary.
+ * Hard links keep them without delaying the promotion. PostgreSQL overwrites a recycled segment
+ * only when its WAL gets there, and begins with the header, so a stale link is recognized.
+ */
+public final class BackfillFiles {
+    private static final Logger log = LoggerFactory.getLogger(BackfillFiles.class);
+
+    /** pg_rewind does not copy a directory with this prefix. */
+    private static final String DIRECTORY = "pgsql_tmp_matriarch_backfill";
+
+    private static final String CHECKED = "matriarch_archive_checked_";
+    private static final int MIN_FREE_PERCENT = 5;
+
+    private final Instance instance;
+
+    public BackfillFiles(Instance instance) {
+        this.instance = instance;
+    }
+
+    Path wal() {
+        return WalDirectory.path(instance.dataPath());
+    }
+
+    /** Holds the one file that is being archived. */
+    Path outgoing() {
+        return wal().resolve(DIRECTORY).resolve("outgoing");
+    }
+
+    private Path links() {
+        return wal().resolve(DIRECTORY).resolve("links");
+    }
+
+    /** Names the newest segment that neither the archive nor this member has. */
+    Path lostSegment() {
+        return wal().resolve(DIRECTORY).resolve("lost");
+    }
+
+    /** Exists when the archive is complete up to this timeline, or the operator accepts its gap. */
+    Path checked(int timeline) {
+        return wal().resolve(CHECKED + timeline);
+    }
+
+    void create() throws IOException {
+        for (Path directory :
+                List.of(
+                        wal().resolve(DIRECTORY),
+                        links(),
+                        outgoing(),
+                        outgoing().resolve("archive_status"))) {
+            instance.files().createDirectory(directory);
+        }
+    }
+
+    /** Call this before a promotion. A failure is logged, and does not prevent the promotion. */
+    public void linkSegments() {
+        try {
+            create();
+            for (String name : WalDirectory.fileNames(instance.dataPath())) {
+                if (WalDirectory.isSegment(name)
+                        && Files.exists(WalDirectory.status(wal().resolve(name), "done"))) {
+                    link(name);
+                }
+            }
+        } catch (IOException e) {
+            log.warn(
+                    "could not keep the former primary's WAL segments: {}; a checkpoint may remove segments that the archive lacks",
+                    ErrorText.of(e));
+        }
+    }
+
+    private void link(String name) throws IOException {
+        try {
+            Files.deleteIfExists(links().resolve(name));
+            Files.createLink(links().resolve(name), wal().resolve(name));
+        } catch (NoSuchFileException e) {
+            log.debug("a restartpoint has just removed {}", name);
+        }
+    }
+
+    /** The path of a segment, which may be missing or overwritten. */
+    Path segment(String name) {
+        return Files.exists(links().resolve(name)) ? links().resolve(name) : wal().resolve(name);
+    }
+
+    void unlinkSegments() throws IOException {
+        DataDirectory.deleteTree(links());
+    }
+
+    /** A full disk would stop the primary, which is worse than a gap in the archive. */
+    void unlinkSegmentsIfDiskIsFull() throws IOException {
+        FileStore disk = Files.getFileStore(wal());
+        if (disk.getUsableSpace() < disk.getTotalSpace() / 100 * MIN_FREE_PERCENT) {
+            unlinkSegments();
+        }
+    }
+
+    void markChecked(int timeline) throws IOException {
+        try (DirectoryStream<Path> earlier = Files.newDirectoryStream(wal(), CHECKED + "*")) {
+            for (Path file : earlier) {
+                Files.delete(file);
+            }
+        }
+        instance.files().write(checked(timeline), "");
+    }
+
+    void remove() throws IOException {
+        DataDirectory.deleteTree(wal().resolve(DIRECTORY));
+    }
+}

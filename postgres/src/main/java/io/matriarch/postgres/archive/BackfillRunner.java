@@ -1,0 +1,75 @@
+package io.matriarch.postgres.archive;
+
+import io.matriarch.engine.model.Role;
+import io.matriarch.engine.port.ArchiveGap;
+import io.matriarch.postgres.conf.RestoreCommand;
+import io.matriarch.postgres.os.ServerProcess;
+import io.matriarch.postgres.server.Instance;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Keeps one {@link ArchiveBackfill} for each run of PostgreSQL. On a standby it only cleans up. */
+final class BackfillRunner {
+    private static final Logger log = LoggerFactory.getLogger(BackfillRunner.class);
+
+    private final Instance instance;
+    private final Executor background;
+    private Optional<Run> run = Optional.empty();
+    private Optional<ArchiveBackfill> backfill = Optional.empty();
+    private CompletableFuture<?> finished = CompletableFuture.completedFuture(null);
+
+    private record Run(ServerProcess postmaster, Role role, Optional<String> restoreCommand) {}
+
+    BackfillRunner(Instance instance, Executor background) {
+        this.instance = instance;
+        this.background = background;
+    }
+
+    /** Returns immediately, and reads no disk. */
+    synchronized void update() {
+        Role role = instance.role();
+        Optional<Run> now =
+                instance.lastSeen()
+                        .filter(
+                                any ->
+                                        role == Role.PRIMARY
+                                                || role == Role.REPLICA
+                                                || role == Role.STANDBY_LEADER)
+                        .map(
+                                postmaster ->
+                                        new Run(
+                                                postmaster,
+                                                role,
+                                                RestoreCommand.of(instance.config())));
+        if (!now.equals(run)) {
+            cancel();
+            run = now;
+            backfill = now.map(any -> new ArchiveBackfill(instance));
+            backfill.ifPresent(this::start);
+        }
+    }
+
+    /** After the previous one has ended, because they use the same files. */
+    private void start(ArchiveBackfill next) {
+        finished =
+                finished.thenRunAsync(next::run, background)
+                        .exceptionally(
+                                failure -> {
+                                    log.error(
+                                            "the check of the WAL archive failed unexpectedly",
+                                            failure);
+                                    return null;
+                                });
+    }
+
+    synchronized Optional<ArchiveGap> gap() {
+        return backfill.flatMap(ArchiveBackfill::gap);
+    }
+
+    synchronized void cancel() {
+        backfill.ifPresent(ArchiveBackfill::cancel);
+    }
+}

@@ -1,0 +1,85 @@
+package io.matriarch.postgres.archive;
+
+import io.matriarch.postgres.conf.StoppedSettings;
+import io.matriarch.postgres.os.Cancellation;
+import io.matriarch.postgres.os.Commands;
+import io.matriarch.postgres.server.Instance;
+import io.matriarch.spi.ErrorText;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Archives what a stopped server has finished but not archived: a rewind would lose it for
+ * everyone.
+ */
+public final class ReadyWal {
+    private static final Logger log = LoggerFactory.getLogger(ReadyWal.class);
+    private static final Pattern READY = Pattern.compile("([0-9A-F]{24}(?:\\.partial)?)\\.ready");
+
+    private final Instance instance;
+    private final StoppedSettings settings;
+
+    public ReadyWal(Instance instance, StoppedSettings settings) {
+        this.instance = instance;
+        this.settings = settings;
+    }
+
+    public void archive(Cancellation cancellation) {
+        Path status = instance.dataPath().resolve("pg_wal/archive_status");
+        try {
+            List<String> segments = ready(status);
+            if (segments.isEmpty()
+                    || !List.of("on", "always").contains(settings.get("archive_mode").orElse(""))) {
+                return;
+            }
+            String command = settings.get("archive_command").orElse("");
+            for (String segment : command.isEmpty() ? List.<String>of() : segments) {
+                // An archive that hangs or refuses one would do so with each.
+                if (cancellation.cancelled() || !archive(command, segment, cancellation)) {
+                    return;
+                }
+            }
+        } catch (IOException e) {
+            log.error("could not archive the remaining WAL files: {}", ErrorText.of(e));
+        }
+    }
+
+    static List<String> ready(Path status) throws IOException {
+        if (!Files.isDirectory(status)) {
+            return List.of();
+        }
+        try (Stream<Path> entries = Files.list(status)) {
+            return entries.map(entry -> READY.matcher(entry.getFileName().toString()))
+                    .filter(Matcher::matches)
+                    .map(matcher -> matcher.group(1))
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    /**
+     * @return whether the next one is worth a try
+     */
+    private boolean archive(String command, String segment, Cancellation cancellation)
+            throws IOException {
+        Path file = instance.dataPath().resolve("pg_wal").resolve(segment);
+        if (!Files.exists(file)) {
+            return true;
+        }
+        WalArchive archive = new WalArchive(instance, "ready");
+        Commands.Result result = archive.push(command, file, WalArchive.LONG_LIMIT, cancellation);
+        if (result.ok()) {
+            archive.markArchived(file);
+        } else {
+            log.error("could not archive {}: {}", segment, result.lastLine());
+        }
+        return result.ok();
+    }
+}

@@ -1,0 +1,145 @@
+package io.matriarch.postgres.archive;
+
+import io.matriarch.postgres.conf.RestoreCommand;
+import io.matriarch.postgres.os.Cancellation;
+import io.matriarch.postgres.os.Commands;
+import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.wal.HistoryFile;
+import io.matriarch.postgres.wal.WalDirectory;
+import io.matriarch.spi.ErrorText;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Writes and reads the WAL archive with the commands of the operator, without PostgreSQL. */
+public final class WalArchive {
+    private static final Logger log = LoggerFactory.getLogger(WalArchive.class);
+
+    /** As in PostgreSQL, a higher exit code means a signal or a command that could not be run. */
+    private static final int LAST_NOT_FOUND_CODE = 125;
+
+    /** For a command that a rewind or a crash recovery waits for. */
+    static final Duration LONG_LIMIT = Duration.ofHours(1);
+
+    /**
+     * A switchpoint, or the comment of a placeholder. Some commands succeed for a missing file, and
+     * leave an empty file or an error page. A promotion would then skip numbers without end.
+     */
+    private static final Pattern HISTORY_START = Pattern.compile("\\s*([0-9]+\\s+[0-9A-F]+/|#)");
+
+    private final Instance instance;
+    private final String temporaryName;
+
+    /** Examines the temporary copy of an archived file. */
+    interface Parser<T> {
+        T parse(Path copy) throws IOException;
+    }
+
+    /** Users that can run at the same time need different names. */
+    public WalArchive(Instance instance, String user) {
+        this.instance = instance;
+        // pg_rewind does not copy files with this prefix.
+        this.temporaryName = "pgsql_tmp_matriarch_" + user + ".tmp";
+    }
+
+    /**
+     * Archives a file. This also succeeds if the command refuses a file that is archived already.
+     */
+    Commands.Result push(
+            String archiveCommand, Path file, Duration limit, Cancellation cancellation)
+            throws IOException {
+        Commands.Result result =
+                WalCommand.run(
+                        instance,
+                        archiveCommand,
+                        file,
+                        file.getFileName().toString(),
+                        limit,
+                        cancellation);
+        try {
+            return result.code() > 0 && hasCopyOf(file, cancellation)
+                    ? new Commands.Result(0, "")
+                    : result;
+        } catch (IOException e) {
+            log.debug("could not compare {} with the archive: {}", file, ErrorText.of(e));
+            return result;
+        }
+    }
+
+    /** Keeps PostgreSQL from archiving this file of pg_wal again. */
+    void markArchived(Path file) throws IOException {
+        instance.files().write(WalDirectory.status(file, "done"), "");
+        Files.deleteIfExists(WalDirectory.status(file, "ready"));
+    }
+
+    /** Copies an archived file to a path in the data directory. */
+    public Commands.Result restore(
+            String restoreCommand, String name, Path target, Cancellation cancellation)
+            throws IOException {
+        return WalCommand.run(instance, restoreCommand, target, name, LONG_LIMIT, cancellation);
+    }
+
+    /** The text of a history file. Empty as for {@link #read}. */
+    public Optional<String> history(String restoreCommand, int timeline, Cancellation cancellation)
+            throws IOException {
+        return read(restoreCommand, HistoryFile.name(timeline), HistoryFile::text, cancellation)
+                .filter(text -> HISTORY_START.matcher(text).lookingAt());
+    }
+
+    /** Empty if the archive does not have the file, or after a cancellation. */
+    <T> Optional<T> read(
+            String restoreCommand, String name, Parser<T> parser, Cancellation cancellation)
+            throws IOException {
+        Path temporary = WalDirectory.path(instance.dataPath()).resolve(temporaryName);
+        Files.deleteIfExists(temporary);
+        try {
+            Commands.Result result =
+                    WalCommand.run(
+                            instance,
+                            restoreCommand,
+                            temporary,
+                            name,
+                            instance.config().pgCtlTimeout(),
+                            cancellation);
+            if (cancellation.cancelled()) {
+                return Optional.empty();
+            }
+            if (result.code() < 0) {
+                throw new IOException("restore_command timed out for " + name);
+            }
+            if (result.code() > LAST_NOT_FOUND_CODE) {
+                throw new IOException(
+                        "restore_command failed for %s with exit code %d: %s"
+                                .formatted(name, result.code(), result.lastLine()));
+            }
+            if (!result.ok() || !Files.exists(temporary)) {
+                log.debug("restore_command did not find {}: {}", name, result.lastLine());
+                return Optional.empty();
+            }
+            return Optional.of(parser.parse(temporary));
+        } finally {
+            Files.deleteIfExists(temporary);
+        }
+    }
+
+    /**
+     * Whether the archive has this file with the same content, because another member has archived
+     * it. An {@code archive_command} may fail in that case. False without a {@code
+     * restore_command}.
+     */
+    boolean hasCopyOf(Path file, Cancellation cancellation) throws IOException {
+        Optional<String> command = RestoreCommand.of(instance.config());
+        return command.isPresent()
+                && read(
+                                command.get(),
+                                file.getFileName().toString(),
+                                copy -> Files.mismatch(copy, file) < 0,
+                                cancellation)
+                        .orElse(false);
+    }
+}

@@ -1,0 +1,94 @@
+package io.matriarch.postgres.replication;
+
+import io.matriarch.engine.model.Settings;
+import io.matriarch.engine.replication.StalledStandby;
+import io.matriarch.postgres.conf.StandbyMinimums;
+import io.matriarch.postgres.os.ProcFs;
+import io.matriarch.postgres.os.ServerProcess;
+import io.matriarch.postgres.os.Sockets;
+import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.sql.Addresses;
+import io.matriarch.postgres.sql.Sql;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Collects the facts for {@link StalledStandby}, and carries out its repairs. For one thread. */
+public final class StandbyRepair {
+    private static final Logger LOG = LoggerFactory.getLogger(StandbyRepair.class);
+
+    private final Instance instance;
+    private StalledStandby decision = StalledStandby.INITIAL;
+
+    public StandbyRepair(Instance instance) {
+        this.instance = instance;
+    }
+
+    /**
+     * @param loggedIn whether the last observation has found a row in {@code pg_stat_wal_receiver}
+     */
+    public void run(
+            Settings settings,
+            Optional<ServerProcess> receiver,
+            boolean loggedIn,
+            boolean replayPaused) {
+        try {
+            Map<String, String> needed = replayPaused ? neededParameters() : Map.of();
+            Set<String> connections =
+                    receiver.filter(any -> !loggedIn).stream()
+                            .flatMap(process -> Sockets.established(process.pid()).stream())
+                            .map(Path::toString)
+                            .collect(Collectors.toSet());
+            Duration timeout = decision.loginTimeout(settings);
+            decision =
+                    decision.next(
+                            new StalledStandby.Facts(
+                                    System.nanoTime(),
+                                    settings,
+                                    loggedIn,
+                                    connections,
+                                    !needed.isEmpty()));
+            if (decision.repairs().contains(StalledStandby.Repair.TERMINATE_RECEIVER)) {
+                LOG.warn(
+                        "the WAL receiver has received no response to its login for {} s; restarting it",
+                        timeout.toSeconds());
+                instance.commands().signal("TERM", receiver.orElseThrow().pid());
+            }
+            if (decision.repairs().contains(StalledStandby.Repair.RESUME_REPLAY)) {
+                LOG.warn(
+                        "WAL replay is paused because these parameters are lower than on the primary; restarting with {}",
+                        needed.entrySet().stream()
+                                .map(each -> each.getKey() + " = " + each.getValue())
+                                .collect(Collectors.joining(", ")));
+                query("SELECT pg_catalog.pg_wal_replay_resume()");
+            }
+        } catch (SQLException | ProcFs.Unreadable e) {
+            LOG.warn("could not check or repair a stalled standby: {}", e.getMessage());
+        }
+    }
+
+    private Map<String, String> neededParameters() throws SQLException {
+        Map<String, String> current =
+                query(
+                                "SELECT name || '=' || setting FROM pg_catalog.pg_settings WHERE name LIKE 'max%'")
+                        .stream()
+                        .map(row -> row.split("=", 2))
+                        .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1]));
+        return StandbyMinimums.larger(current, instance.control());
+    }
+
+    private List<String> query(String sql) throws SQLException {
+        try (Connection connection =
+                Sql.monitor(Addresses.local(instance.config(), instance.config().superuser()))) {
+            return Sql.column(connection, sql);
+        }
+    }
+}

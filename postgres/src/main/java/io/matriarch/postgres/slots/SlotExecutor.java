@@ -1,0 +1,245 @@
+package io.matriarch.postgres.slots;
+
+import io.matriarch.engine.model.Member;
+import io.matriarch.engine.model.Role;
+import io.matriarch.engine.model.SlotSettings;
+import io.matriarch.engine.port.Fault;
+import io.matriarch.engine.replication.SlotAction;
+import io.matriarch.engine.replication.SlotFacts;
+import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.sql.Sql;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Carries out each {@link SlotAction}. No other class drops a replication slot of the member. */
+public final class SlotExecutor {
+    private static final Logger LOG = LoggerFactory.getLogger(SlotExecutor.class);
+
+    /** A WAL file is missing, or the server has invalidated the slot. */
+    private static final Set<String> WAL_GONE = Set.of("58P01", "55000");
+
+    private static final String DROP =
+            "SELECT pg_catalog.pg_drop_replication_slot(slot_name) FROM pg_catalog.pg_replication_slots WHERE slot_name = %s AND NOT active";
+    private static final String UNLESS_PRESENT =
+            " WHERE NOT EXISTS (SELECT FROM pg_catalog.pg_replication_slots WHERE slot_name = %1$s)";
+    private static final String CREATE_PHYSICAL =
+            "SELECT pg_catalog.pg_create_physical_replication_slot(%s, %s)" + UNLESS_PRESENT;
+    private static final String CREATE_LOGICAL =
+            "SELECT pg_catalog.pg_create_logical_replication_slot(%s, %s)" + UNLESS_PRESENT;
+    private static final String CREATE_FAILOVER =
+            "SELECT pg_catalog.pg_create_logical_replication_slot(%s, %s, failover => true)"
+                    + UNLESS_PRESENT;
+    private static final String CREATE_TEMPORARY =
+            "SELECT pg_catalog.pg_create_logical_replication_slot(('matriarch_trial_' || pg_catalog.pg_backend_pid())::name, %s, true)";
+    private static final String ADVANCE = "SELECT pg_catalog.pg_replication_slot_advance(%s, %s)";
+    private static final String ADVANCE_COPY =
+            """
+            SELECT pg_catalog.pg_replication_slot_advance(s.slot_name, t.lsn)
+            FROM pg_catalog.pg_replication_slots s,
+                 LATERAL (SELECT LEAST(%2$s::pg_lsn, pg_catalog.pg_last_wal_replay_lsn()) AS lsn) t
+            WHERE s.slot_name = %1$s AND NOT s.active AND s.confirmed_flush_lsn < t.lsn
+              AND pg_catalog.pg_is_in_recovery()
+            """;
+
+    /** A renamed database keeps its OID. */
+    private static final String IDENTITY =
+            "SELECT datoid || ' ' || plugin FROM pg_catalog.pg_replication_slots WHERE slot_name = %s";
+
+    private final Instance instance;
+    private final SlotTroubles troubles;
+    private final SlotJobs jobs;
+    private final Set<String> broken = ConcurrentHashMap.newKeySet();
+    private final Set<SlotAction.CheckReplacement> replaceable = ConcurrentHashMap.newKeySet();
+    private volatile List<String> missing = List.of();
+
+    public SlotExecutor(Instance instance, Executor background, SlotTroubles troubles) {
+        this.instance = instance;
+        this.troubles = troubles;
+        this.jobs = new SlotJobs(instance, background, troubles);
+    }
+
+    Set<String> takeBroken() {
+        return take(broken);
+    }
+
+    Set<SlotAction.CheckReplacement> takeReplaceable() {
+        return take(replaceable);
+    }
+
+    private static <T> Set<T> take(Set<T> results) {
+        Set<T> taken = Set.copyOf(results);
+        results.removeAll(taken);
+        return taken;
+    }
+
+    /** Why the slots of the last plan could not be created. Any thread may call this. */
+    public Optional<Fault> fault() {
+        return missing.stream()
+                .flatMap(name -> troubles.warning(SlotJobs.subject(name)).stream())
+                .reduce((first, second) -> first + "; " + second)
+                .map(evidence -> Fault.of(Fault.Kind.MISSING_SLOT, evidence));
+    }
+
+    /**
+     * Fails only if the connection is lost: one slot must not keep the others from being created.
+     */
+    void run(List<SlotAction> actions, SlotFacts facts, Connection sql) throws SQLException {
+        List<String> before = missing;
+        missing =
+                actions.stream()
+                        .filter(
+                                action ->
+                                        action instanceof SlotAction.CreatePhysical
+                                                || action instanceof SlotAction.CreateLogical
+                                                || action instanceof SlotAction.CheckReplacement)
+                        .map(SlotAction::name)
+                        .toList();
+        before.stream()
+                .filter(name -> !missing.contains(name))
+                .forEach(name -> troubles.over(SlotJobs.subject(name)));
+        for (SlotAction action : actions) {
+            try {
+                run(action, facts, sql);
+            } catch (SQLException e) {
+                if (Sql.connectionLost(e)) {
+                    throw e;
+                }
+                troubles.failed(SlotJobs.subject(action.name()), e);
+            }
+        }
+    }
+
+    private void run(SlotAction action, SlotFacts facts, Connection sql) throws SQLException {
+        String name = action.name();
+        if (action instanceof SlotAction.Drop) {
+            query(sql, DROP, name);
+            troubles.over(active(name));
+            LOG.info("Dropped replication slot '{}'", name);
+        } else if (action instanceof SlotAction.CreatePhysical it) {
+            query(sql, CREATE_PHYSICAL, name, it.reserveWal());
+            LOG.info("Created replication slot '{}'", name);
+        } else if (action instanceof SlotAction.CreateLogical it) {
+            String create = instance.failoverSlots().isOn() ? CREATE_FAILOVER : CREATE_LOGICAL;
+            if (jobs.start(
+                    it,
+                    it.decoding().database(),
+                    job -> query(job, create, name, it.decoding().plugin()))) {
+                LOG.info("Creating logical replication slot '{}'", name);
+            }
+        } else if (action instanceof SlotAction.Advance it) {
+            Optional<SlotSettings.Decoding> decoding = facts.slots().get(name).decoding();
+            if (decoding.isPresent()) {
+                jobs.start(it, decoding.get().database(), job -> advanceCopy(job, it));
+            } else {
+                query(sql, ADVANCE, name, it.position());
+            }
+        } else if (action instanceof SlotAction.CheckReplacement it) {
+            if (facts.role() == Role.PRIMARY) {
+                jobs.start(it, it.decoding().database(), job -> tryCreation(job, it));
+            } else {
+                facts.view()
+                        .leaderMember()
+                        .ifPresent(
+                                leader ->
+                                        jobs.start(
+                                                it,
+                                                instance.config().database(),
+                                                job -> compare(job, it, leader)));
+            }
+        } else if (action instanceof SlotAction.Report it) {
+            report(it);
+        }
+    }
+
+    private void advanceCopy(Connection sql, SlotAction.Advance action) throws SQLException {
+        try {
+            query(sql, ADVANCE_COPY, action.name(), action.position());
+        } catch (SQLException e) {
+            if (WAL_GONE.contains(String.valueOf(e.getSQLState()))) {
+                broken.add(action.name());
+            }
+            throw e;
+        }
+    }
+
+    /** The slot's own database may have got its name back since the plan was made. */
+    private void tryCreation(Connection sql, SlotAction.CheckReplacement check)
+            throws SQLException {
+        query(sql, CREATE_TEMPORARY, check.decoding().plugin());
+        if (matching(sql, check).isEmpty()) {
+            replaceable.add(check);
+        }
+    }
+
+    private void compare(Connection sql, SlotAction.CheckReplacement check, Member leader)
+            throws SQLException {
+        try (Connection remote = new LeaderSlots(instance.config(), leader).connect()) {
+            List<String> theirs = matching(remote, check);
+            if (!theirs.isEmpty() && !theirs.equals(query(sql, IDENTITY, check.name()))) {
+                replaceable.add(check);
+            }
+        }
+    }
+
+    /** The identity of this server's slot, if it has the wanted definition. */
+    private static List<String> matching(Connection sql, SlotAction.CheckReplacement check)
+            throws SQLException {
+        return query(
+                sql,
+                IDENTITY + " AND database = %s AND plugin = %s",
+                check.name(),
+                check.decoding().database(),
+                check.decoding().plugin());
+    }
+
+    private void report(SlotAction.Report report) {
+        String name = report.name();
+        switch (report.notice()) {
+            case ACTIVE -> troubles.tell(active(name), "slot is active");
+            case WAL_REMOVED ->
+                    troubles.tell(
+                            SlotJobs.subject(name),
+                            "the WAL that its consumer needs has been removed; resynchronize the consumer and drop the slot, which is then created again");
+            case REPLACED ->
+                    LOG.warn(
+                            "logical replication slot '{}' is replaced, because it differs from its configuration; its consumer misses the changes after {} and must be resynchronized",
+                            name,
+                            report.position());
+            case NOT_INHERITED -> {
+                if (report.position().isZero()) {
+                    LOG.warn(
+                            "logical replication slot '{}' does not exist on this primary; a consumer that has used it on an earlier leader has missed changes and must be resynchronized",
+                            name);
+                } else {
+                    LOG.error(
+                            "logical replication slot '{}' was at {} on the previous leader and had not been copied to this member; its consumer has missed the changes after that position and must be resynchronized",
+                            name,
+                            report.position());
+                }
+            }
+        }
+    }
+
+    private static SlotTroubles.Subject active(String name) {
+        return new SlotTroubles.Subject(
+                "Unable to drop replication slot '" + name + "'",
+                "replication slot '" + name + "' is no longer active");
+    }
+
+    /** The arguments become string constants. */
+    private static List<String> query(Connection sql, String template, Object... arguments)
+            throws SQLException {
+        return Sql.column(
+                sql,
+                template.formatted(
+                        Stream.of(arguments).map(it -> Sql.literal(it.toString())).toArray()));
+    }
+}

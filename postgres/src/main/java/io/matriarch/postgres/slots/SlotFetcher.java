@@ -1,0 +1,99 @@
+package io.matriarch.postgres.slots;
+
+import io.matriarch.engine.model.Cascade;
+import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.Member;
+import io.matriarch.engine.model.Role;
+import io.matriarch.engine.model.SlotName;
+import io.matriarch.engine.replication.SlotFacts;
+import io.matriarch.engine.replication.SlotPlan;
+import io.matriarch.postgres.os.ServerProcess;
+import io.matriarch.postgres.server.Instance;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Fetches the leader's logical slots in the background, and checks the copies that a standby has.
+ */
+public final class SlotFetcher {
+    private final Executor background;
+    private final SlotCopies copies;
+    private final SlotReadiness readiness;
+    private final RestartTurn turn;
+    private final Runnable mayRestart;
+    private final AtomicBoolean running = new AtomicBoolean();
+    private Optional<ServerProcess> lastServer = Optional.empty();
+    private Optional<String> lastLeader = Optional.empty();
+
+    /**
+     * @param mayRestart runs, on any thread, when the standby should restart to load the slots
+     */
+    public SlotFetcher(
+            Instance instance,
+            Executor background,
+            SlotCopies copies,
+            SlotTroubles troubles,
+            Runnable mayRestart) {
+        this.background = background;
+        this.copies = copies;
+        this.readiness = new SlotReadiness(instance, troubles);
+        this.turn = new RestartTurn(instance);
+        this.mayRestart = mayRestart;
+    }
+
+    void run(SlotPlan.Copies plan, SlotFacts facts, Optional<ServerProcess> server) {
+        if (facts.role() == Role.PRIMARY) {
+            readiness.promoted();
+            return;
+        }
+        if (!server.equals(lastServer) || !facts.view().leader().equals(lastLeader)) {
+            readiness.beginAnew();
+            lastServer = server;
+            lastLeader = facts.view().leader();
+        }
+        Optional<Member> leader =
+                facts.view().leaderMember().filter(member -> !member.name().equals(facts.me()));
+        if (leader.isPresent() && running.compareAndSet(false, true)) {
+            background.execute(() -> fetch(leader.get(), plan, facts));
+        }
+    }
+
+    private void fetch(Member leader, SlotPlan.Copies plan, SlotFacts facts) {
+        try {
+            copies.fetch(leader, plan.missing());
+            Map<String, OptionalLong> horizons = new TreeMap<>();
+            plan.present()
+                    .forEach(name -> horizons.put(name, facts.slots().get(name).catalogXmin()));
+            readiness.look(leader, SlotName.of(topOfChain(facts.me(), facts.view())), horizons);
+            Set<String> fetched = copies.awaitingTurn();
+            if (plan.justifyRestart(fetched)) {
+                turn.await(facts.view(), fetched);
+                copies.beginTurn();
+                mayRestart.run();
+            }
+        } finally {
+            running.set(false);
+        }
+    }
+
+    /** The member of this cascade that streams directly from the leader. */
+    private static String topOfChain(String me, ClusterView view) {
+        String top = me;
+        for (int hops = 0; hops < view.members().size(); hops++) {
+            Optional<String> next =
+                    Optional.ofNullable(view.members().get(top))
+                            .flatMap(member -> Cascade.upstream(view, member))
+                            .map(Member::name);
+            if (next.isEmpty()) {
+                return top;
+            }
+            top = next.get();
+        }
+        return top;
+    }
+}

@@ -1,0 +1,133 @@
+package io.matriarch.postgres.slots;
+
+import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.Settings;
+import io.matriarch.engine.model.SlotName;
+import io.matriarch.engine.replication.SlotFacts;
+import io.matriarch.engine.replication.SlotPlan;
+import io.matriarch.engine.replication.SlotPlanner;
+import io.matriarch.postgres.conf.StandbySlotList;
+import io.matriarch.postgres.os.ServerProcess;
+import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.sql.Addresses;
+import io.matriarch.postgres.sql.Sql;
+import io.matriarch.spi.ErrorText;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Collects the facts for the {@link SlotPlanner}, and passes its plan on. For one thread. */
+public final class SlotMaintenance {
+    private static final Logger log = LoggerFactory.getLogger(SlotMaintenance.class);
+    private static final SlotTroubles.Subject ALL =
+            new SlotTroubles.Subject(
+                    "could not maintain replication slots",
+                    "replication slot maintenance has recovered");
+    private static final SlotTroubles.Subject NAMES =
+            new SlotTroubles.Subject(
+                    "cannot give each member its own replication slot",
+                    "each member now has its own replication slot");
+
+    private final Instance instance;
+    private final SlotTroubles troubles;
+    private final SlotExecutor executor;
+    private final SlotFetcher fetcher;
+    private SlotPlan.Memory memory = SlotPlan.Memory.INITIAL;
+    private Optional<Connection> connection = Optional.empty();
+    private Optional<ServerProcess> server = Optional.empty();
+
+    public SlotMaintenance(
+            Instance instance, SlotExecutor executor, SlotFetcher fetcher, SlotTroubles troubles) {
+        this.instance = instance;
+        this.troubles = troubles;
+        this.executor = executor;
+        this.fetcher = fetcher;
+    }
+
+    /**
+     * Failures are logged, and the next call tries again. See {@link SlotFacts} for the timeline.
+     */
+    public void run(Settings settings, ClusterView view, int primaryTimeline) {
+        warnOfSharedNames(view);
+        Optional<ServerProcess> running = instance.postmaster();
+        if (!running.equals(server)) {
+            close();
+            server = running;
+        }
+        try {
+            if (connection.isEmpty()) {
+                connection =
+                        Optional.of(
+                                Sql.monitor(
+                                        Addresses.local(
+                                                instance.config(), instance.config().superuser())));
+            }
+            Connection sql = connection.get();
+            SlotFacts facts =
+                    new SlotFacts(
+                            System.nanoTime(),
+                            instance.setup().memberName(),
+                            instance.role(),
+                            primaryTimeline,
+                            instance.config().useSlots(),
+                            settings,
+                            view,
+                            SlotQuery.list(sql),
+                            instance.failoverSlots().list().orElse(List.of()),
+                            executor.takeBroken(),
+                            executor.takeReplaceable());
+            SlotPlan plan = SlotPlanner.plan(memory, facts);
+            executor.run(plan.actions(), facts, sql);
+            memory = plan.memory();
+            fetcher.run(plan.copies(), facts, server);
+            new StandbySlotList(instance).createMissing(sql);
+            troubles.over(ALL);
+            if (Sql.usesWalSender(sql)) {
+                close();
+            }
+        } catch (SQLException e) {
+            troubles.failed(ALL, e);
+            close();
+        }
+    }
+
+    /**
+     * Slot names are truncated and have fewer characters than member names, so they can collide.
+     */
+    private void warnOfSharedNames(ClusterView view) {
+        Map<String, List<String>> members =
+                view.members().keySet().stream()
+                        .collect(
+                                Collectors.groupingBy(
+                                        SlotName::of, TreeMap::new, Collectors.toList()));
+        members.values().removeIf(names -> names.size() == 1);
+        if (members.isEmpty() || !instance.config().useSlots()) {
+            troubles.over(NAMES);
+            return;
+        }
+        Map.Entry<String, List<String>> first = members.entrySet().iterator().next();
+        troubles.tell(
+                NAMES,
+                "members %s share slot \"%s\", which only one standby can use; rename a member"
+                        .formatted(String.join(" and ", first.getValue()), first.getKey()));
+    }
+
+    public void close() {
+        Optional<Connection> old = connection;
+        connection = Optional.empty();
+        old.ifPresent(
+                each -> {
+                    try {
+                        each.abort(Runnable::run);
+                    } catch (SQLException e) {
+                        log.debug("could not close a connection: {}", ErrorText.of(e));
+                    }
+                });
+    }
+}

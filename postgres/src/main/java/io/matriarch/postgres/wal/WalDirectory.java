@@ -1,0 +1,239 @@
+package io.matriarch.postgres.wal;
+
+import io.matriarch.engine.model.HistoryLine;
+import io.matriarch.engine.model.Lsn;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** One listing of {@code pg_wal}: the segment and page sizes, and the timelines that it knows. */
+public final class WalDirectory {
+    private static final Pattern SEGMENT = Pattern.compile("[0-9A-F]{24}");
+    private static final Pattern HISTORY = Pattern.compile("[0-7][0-9A-F]{7}\\.history");
+    private static final int TIMELINE_DIGITS = 8;
+
+    /** The subdirectory with segments that a former primary has yet to archive. */
+    public static final String UNARCHIVED = "matriarch_unarchived";
+
+    /** In a backup history file, this label tells the clone of a replica from a backup. */
+    public static final String CLONE_LABEL = "Matriarch replica";
+
+    /** Offsets in XLogLongPageHeaderData. */
+    private static final int SEGMENT_SIZE = 32;
+
+    private static final int PAGE_SIZE = 36;
+
+    private final Path dataDirectory;
+    private final List<Integer> timelines;
+    private final int segmentSize;
+    private final int pageSize;
+
+    private WalDirectory(Path dataDirectory, List<Integer> timelines, ByteBuffer header) {
+        this.dataDirectory = dataDirectory;
+        this.timelines = timelines;
+        this.segmentSize = header.getInt(SEGMENT_SIZE);
+        this.pageSize = header.getInt(PAGE_SIZE);
+    }
+
+    /**
+     * A timeline with its ancestors.
+     *
+     * @param history the lines of its history file
+     */
+    public record Timeline(int number, List<HistoryLine> history) {
+        /** The position of its first record. */
+        public Lsn begin() {
+            return history.isEmpty() ? Lsn.ZERO : history.get(history.size() - 1).switchedAt();
+        }
+    }
+
+    /** Lists the directory, and takes the sizes from the header of a segment. */
+    public static WalDirectory read(Path dataDirectory) throws IOException {
+        List<String> names = fileNames(dataDirectory);
+        for (String name : names) {
+            if (isSegment(name)) {
+                Optional<ByteBuffer> header = header(path(dataDirectory).resolve(name));
+                if (header.isPresent()) {
+                    return new WalDirectory(dataDirectory, timelines(names), header.get());
+                }
+            }
+        }
+        throw new IOException(path(dataDirectory) + " contains no valid WAL segment");
+    }
+
+    /** Empty for a segment that is only preallocated, or that was just recycled. */
+    private static Optional<ByteBuffer> header(Path segment) throws IOException {
+        try (InputStream in = Files.newInputStream(segment)) {
+            ByteBuffer header =
+                    ByteBuffer.wrap(in.readNBytes(WalReader.LONG_PAGE_HEADER))
+                            .order(ByteOrder.nativeOrder());
+            boolean valid =
+                    header.limit() == WalReader.LONG_PAGE_HEADER
+                            && header.getInt(SEGMENT_SIZE) == Files.size(segment)
+                            && Integer.bitCount(header.getInt(PAGE_SIZE)) == 1;
+            return valid ? Optional.of(header) : Optional.empty();
+        } catch (NoSuchFileException e) {
+            return Optional.empty();
+        }
+    }
+
+    public static boolean isSegment(String name) {
+        return SEGMENT.matcher(name).matches();
+    }
+
+    /** False if the segment is missing, or has other WAL because it was recycled. */
+    public static boolean beginsAt(Path segment, long position) throws IOException {
+        return header(segment)
+                .filter(page -> page.getLong(WalReader.PAGE_ADDRESS) == position)
+                .isPresent();
+    }
+
+    /** The archive status file of a WAL file; the suffix is {@code ready} or {@code done}. */
+    public static Path status(Path file, String suffix) {
+        return file.resolveSibling("archive_status").resolve(file.getFileName() + "." + suffix);
+    }
+
+    /** The path of {@code pg_wal}. */
+    public static Path path(Path dataDirectory) {
+        return dataDirectory.resolve("pg_wal");
+    }
+
+    /** Empty if there is no such directory. */
+    public static List<String> fileNames(Path dataDirectory) throws IOException {
+        try (Stream<Path> files = Files.list(path(dataDirectory))) {
+            return files.map(file -> file.getFileName().toString()).toList();
+        } catch (NoSuchFileException e) {
+            return List.of();
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+    }
+
+    /** The timelines that have a history file, newest first. */
+    public static List<Integer> timelines(List<String> fileNames) {
+        return fileNames.stream()
+                .filter(name -> HISTORY.matcher(name).matches())
+                .map(name -> Integer.parseInt(name.substring(0, TIMELINE_DIGITS), 16))
+                .sorted(Comparator.reverseOrder())
+                .toList();
+    }
+
+    public int segmentSize() {
+        return segmentSize;
+    }
+
+    int pageSize() {
+        return pageSize;
+    }
+
+    /** The timelines whose history file names this one as an ancestor, newest first. */
+    public List<Timeline> descendants(int ancestor) throws IOException {
+        List<Timeline> found = new ArrayList<>();
+        for (int number : timelines) {
+            if (number > ancestor) {
+                List<HistoryLine> history =
+                        HistoryFile.parse(HistoryFile.text(HistoryFile.of(dataDirectory, number)));
+                if (history.stream().anyMatch(line -> line.timeline() == ancestor)) {
+                    found.add(new Timeline(number, history));
+                }
+            }
+        }
+        return found;
+    }
+
+    /**
+     * The name of the segment that holds a position. The segment with a switchpoint belongs to the
+     * child timeline, whose file begins with a copy of the parent's WAL.
+     */
+    public String segmentName(Timeline timeline, long position) {
+        long segment = position / segmentSize;
+        int owner =
+                timeline.history().stream()
+                        .filter(line -> segment < line.switchedAt().bytes() / segmentSize)
+                        .map(HistoryLine::timeline)
+                        .findFirst()
+                        .orElse(timeline.number());
+        return segmentName(owner, position, segmentSize);
+    }
+
+    public static String segmentName(int timeline, long position, long segmentSize) {
+        long segment = position / segmentSize;
+        long perId = (1L << 32) / segmentSize;
+        return String.format(
+                Locale.ROOT, "%08X%08X%08X", timeline, segment / perId, segment % perId);
+    }
+
+    /** The position at which the segment with this name begins. */
+    public long startOf(String name) {
+        return (Long.parseLong(name.substring(8, 16), 16) << 32)
+                + Long.parseLong(name.substring(16), 16) * segmentSize;
+    }
+
+    /**
+     * The start of each segment of this timeline that is present and has been written, in order.
+     *
+     * @param from segments that end before this position are left out
+     */
+    public List<Lsn> segments(Timeline timeline, Lsn from) throws IOException {
+        List<Lsn> starts = new ArrayList<>();
+        try (WalReader reader = reader(timeline)) {
+            for (String name : fileNames(dataDirectory)) {
+                if (SEGMENT.matcher(name).matches()) {
+                    long start = startOf(name);
+                    if (start + segmentSize > from.bytes()
+                            && name.equals(segmentName(timeline, start))
+                            && reader.hasPageBefore(new Lsn(start + 1))) {
+                        starts.add(new Lsn(start));
+                    }
+                }
+            }
+        }
+        starts.sort(Comparator.naturalOrder());
+        return starts;
+    }
+
+    /** A timeline without a history file, as after pg_resetwal, has no ancestors. */
+    public static Timeline timeline(Path dataDirectory, int number) throws IOException {
+        Path file = HistoryFile.of(dataDirectory, number);
+        return new Timeline(
+                number, Files.exists(file) ? HistoryFile.parse(HistoryFile.text(file)) : List.of());
+    }
+
+    /**
+     * The end of the valid WAL, if that is before the position. Later timelines count too.
+     *
+     * @param checkpoint where the scan begins, on the given timeline or on an ancestor
+     */
+    public Optional<Lsn> endBefore(Lsn position, int timeline, Lsn checkpoint) throws IOException {
+        List<Timeline> candidates = descendants(timeline);
+        candidates.add(timeline(dataDirectory, timeline));
+        Lsn furthest = checkpoint;
+        for (Timeline candidate : candidates) {
+            if (position.after(furthest)) {
+                try (WalReader reader = reader(candidate)) {
+                    Optional<WalReader.End> end =
+                            reader.scan(checkpoint, position.minus(checkpoint));
+                    furthest = furthest.max(end.map(WalReader.End::valid).orElse(position));
+                }
+            }
+        }
+        return Optional.of(furthest).filter(position::after);
+    }
+
+    /** A reader of the segments in this directory. */
+    public WalReader reader(Timeline timeline) {
+        return new WalReader(this, timeline, path(dataDirectory)::resolve);
+    }
+}
