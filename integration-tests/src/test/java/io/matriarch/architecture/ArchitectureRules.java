@@ -41,6 +41,7 @@ final class ArchitectureRules {
         made.addPurity();
         made.addShape();
         made.rules.putAll(HaLoopRules.forRoot(root));
+        made.rules.putAll(PostgresRules.forRoot(root));
         return made.rules;
     }
 

@@ -99,6 +99,13 @@ class ArchitectureTest {
                     Map.entry(
                             "the shell's adapters do not know the loop",
                             Set.of("engine.shell.HoldsPolicy")),
+                    Map.entry(
+                            "one class has the server's state and role",
+                            Set.of("postgres.monitor.Observer")),
+                    Map.entry("observing changes nothing", Set.of("postgres.monitor.Observer")),
+                    Map.entry(
+                            "one package runs the archive's commands",
+                            Set.of("postgres.monitor.Observer")),
                     Map.entry("one caller of ServiceLoader", Set.of("daemon.LoadsPlugins")),
                     Map.entry(
                             "jqwik can be replaced: one package uses it",

@@ -10,90 +10,46 @@ import io.matriarch.engine.model.Settings.SynchronousMode;
 import io.matriarch.engine.model.StandbyNames;
 import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.PostgresStatus;
-import io.matriarch.postgres.conf.Reloader;
-import io.matriarch.postgres.monitor.Heartbeat;
-import io.matriarch.postgres.monitor.Observations;
-import io.matriarch.postgres.os.Exits;
 import io.matriarch.postgres.os.ServerProcess;
-import io.matriarch.postgres.replication.Reconnector;
-import io.matriarch.postgres.replication.StandbyRepair;
 import io.matriarch.postgres.server.Callbacks;
 import io.matriarch.postgres.server.DynamicCache;
-import io.matriarch.postgres.server.Instance;
-import io.matriarch.postgres.server.OwnDatabase;
-import io.matriarch.postgres.slots.SlotMaintenance;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Brings the instance to what the dynamic configuration and the cluster ask for. */
+/**
+ * Applies the configuration after a cycle of the HA loop, unless an action runs. Then it runs the
+ * maintenance of the slots and the repair of a stalled standby, which the engine decides on.
+ */
 final class Applier {
     private static final Logger log = LoggerFactory.getLogger(Applier.class);
 
-    private final Instance instance;
-    private final Executor lane;
-    private final Reloader reloader;
-    private final Callbacks callbacks;
-    private final SlotMaintenance slots;
-    private final Observations observations;
-    private final Heartbeat heartbeat;
-    private final Reconnector reconnector;
-    private final OwnDatabase database;
-    private final StandbyRepair repair;
-    private final BooleanSupplier busy;
+    private final PostgresWiring parts;
 
-    private final AtomicBoolean asked = new AtomicBoolean();
-    private final AtomicReference<Optional<Wish>> wish = new AtomicReference<>(Optional.empty());
+    private final AtomicBoolean reloadDue = new AtomicBoolean();
+    private final AtomicReference<Optional<Request>> request =
+            new AtomicReference<>(Optional.empty());
 
-    /** One that an earlier daemon left says only after a reload what waits for its restart. */
-    private Optional<ServerProcess> unheard;
+    /** A server whose pending restarts are unknown until its next reload. */
+    private Optional<ServerProcess> unreloaded;
 
     private Optional<FileInputs> loaded = Optional.empty();
     private Map<String, Object> cached = Map.of();
     private volatile Map<String, Object> configuredBy = Map.of();
     private volatile Optional<Map<String, Object>> applied = Optional.empty();
 
-    /**
-     * @param exits tells that a standby has lost its upstream
-     * @param busy whether an action runs, which nothing here may disturb
-     * @param streams wakes the HA loop when the standby has found its upstream, or may restart for
-     *     its slots
-     */
-    Applier(
-            Instance instance,
-            Exits exits,
-            Executor lane,
-            Reloader reloader,
-            Callbacks callbacks,
-            SlotMaintenance slots,
-            Observations observations,
-            Heartbeat heartbeat,
-            BooleanSupplier busy,
-            Runnable streams) {
-        this.instance = instance;
-        this.lane = lane;
-        this.reloader = reloader;
-        this.callbacks = callbacks;
-        this.slots = slots;
-        this.reconnector = new Reconnector(instance, exits, lane, reloader::upstream, streams);
-        this.database = new OwnDatabase(instance);
-        this.repair = new StandbyRepair(instance);
-        this.observations = observations;
-        this.heartbeat = heartbeat;
-        this.busy = busy;
-
-        this.unheard = instance.postmaster();
+    Applier(PostgresWiring parts) {
+        this.parts = parts;
+        this.unreloaded = parts.tracker.postmaster();
     }
 
-    private record Wish(Settings settings, Optional<ClusterView> view) {}
+    private record Request(Settings settings, Optional<ClusterView> view) {}
 
     /** What the configuration files of a running server depend on. */
     private record FileInputs(
@@ -106,84 +62,82 @@ final class Applier {
             boolean capturesArchiver) {}
 
     /**
-     * Only the newest wish counts. The configuration itself is taken at once, so that an action
+     * Only the newest request counts. The configuration itself is taken at once, so that an action
      * that is started next already has it.
      */
     void apply(Settings settings, Optional<ClusterView> view) {
         boolean guarded = view.filter(seen -> !seen.sync().isEmpty()).isPresent();
-        boolean standby = instance.role() == Role.REPLICA || instance.role() == Role.STANDBY_LEADER;
-        instance.failoverSlots().configure(settings);
-        instance.synchronousMode(settings.synchronousMode() != SynchronousMode.OFF);
+        boolean standby =
+                parts.lifecycle.role() == Role.REPLICA
+                        || parts.lifecycle.role() == Role.STANDBY_LEADER;
+        parts.overrides.failoverSlots().configure(settings);
+        parts.overrides.synchronousMode(settings.synchronousMode() != SynchronousMode.OFF);
         if (settings.synchronousMode() == SynchronousMode.OFF && view.isPresent() && !guarded) {
-            instance.awaitAsConfigured();
-        } else if (standby && !busy.getAsBoolean()) {
-            instance.awaitAsStandby(settings.synchronous());
+            parts.overrides.awaitAsConfigured();
+        } else if (standby && !parts.isBusy()) {
+            parts.overrides.awaitAsStandby(settings.synchronous());
         }
         // After a reload the member's own file may differ.
-        boolean known = !asked.get() && settings.document().equals(configuredBy);
-        if (!busy.getAsBoolean() && !known) {
+        boolean known = !reloadDue.get() && settings.document().equals(configuredBy);
+        if (!parts.isBusy() && !known) {
             configure(settings.document());
         }
-        wish.set(Optional.of(new Wish(settings, view)));
+        request.set(Optional.of(new Request(settings, view)));
         again();
     }
 
-    /** With the next wish the server reads its files, changed or not. */
+    /** The next request reloads the server, even if no file has changed. */
     void reload() {
-        asked.set(true);
+        reloadDue.set(true);
     }
 
     /** The dynamic configuration that the server has loaded; empty while a reload is due. */
     Optional<Map<String, Object>> applied() {
-        return asked.get() ? Optional.empty() : applied;
+        return reloadDue.get() ? Optional.empty() : applied;
     }
 
-    /** A wish that meets a running action is carried out when the action has ended. */
+    /** A request that meets a running action is carried out when the action has ended. */
     void again() {
-        lane.execute(this::applyNow);
-    }
-
-    void close() {
-        lane.execute(slots::close);
+        parts.lanes.applying().execute(this::applyNow);
     }
 
     private void applyNow() {
-        if (busy.getAsBoolean()) {
+        if (parts.isBusy()) {
             return;
         }
         try {
-            Optional<Wish> next = wish.getAndSet(Optional.empty());
+            Optional<Request> next = request.getAndSet(Optional.empty());
             if (next.isPresent()) {
                 apply(next.get());
             }
         } catch (IOException e) {
             log.error("could not apply the configuration: {}", ErrorText.of(e));
         } catch (RuntimeException e) {
-            log.error("could not apply the configuration", e); // top of the lane
+            log.error("could not apply the configuration", e);
         }
     }
 
-    private void apply(Wish next) throws IOException {
+    private void apply(Request next) throws IOException {
         Map<String, Object> document = next.settings().document();
         configure(document);
-        if (instance.postmaster().isEmpty() || !reloader.mayWrite(next.view())) {
+        if (parts.tracker.postmaster().isEmpty() || !parts.reloader.mayWrite(next.view())) {
             return;
         }
-        if (instance.state() != MemberState.RUNNING) {
+        if (parts.lifecycle.state() != MemberState.RUNNING) {
             reloadWithoutSql();
             return;
         }
-        if (asked.get()) {
+        if (reloadDue.get()) {
             applied = Optional.empty();
-            database.tryAgain();
+            parts.database.tryAgain();
         }
-        database.follow();
-        instance.unfinished().external().claim();
-        if (!document.equals(cached) && DynamicCache.write(instance, document)) {
+        parts.database.follow();
+        parts.memberFiles.unfinished().external().claim();
+        if (!document.equals(cached) && DynamicCache.write(parts.installation.get(), document)) {
             cached = document;
         }
-        next.view().ifPresent(reconnector::see);
-        if (hasOtherLeader(next.view()) && instance.walFetch().end()) {
+        next.view().ifPresent(parts.reconnector::see);
+        if (hasOtherLeader(next.view()) && parts.memberFiles.walFetch().end()) {
             // If the source of the WAL has become the leader, no action restores the slot.
             loaded = Optional.empty();
         }
@@ -191,20 +145,20 @@ final class Applier {
         if (document.equals(configuredBy)) {
             applied = Optional.of(document);
         }
-        Optional<PostgresStatus> status = observations.last().flatMap(LocalState::status);
+        Optional<PostgresStatus> status = parts.observations.last().flatMap(LocalState::status);
         status.ifPresent(
                 it ->
-                        repair.run(
+                        parts.repair.run(
                                 next.settings(),
-                                reconnector.receiver().filter(ServerProcess::alive),
-                                heartbeat
+                                parts.reconnector.receiver().filter(ServerProcess::alive),
+                                parts.heartbeat
                                         .activity()
                                         .filter(activity -> activity.walReceiver() != 0)
                                         .isPresent(),
                                 it.replayPaused()));
         int timeline =
                 status.filter(it -> !it.inRecovery()).map(PostgresStatus::timeline).orElse(0);
-        next.view().ifPresent(view -> slots.run(next.settings(), view, timeline));
+        next.view().ifPresent(view -> parts.slots.run(next.settings(), view, timeline));
     }
 
     /**
@@ -212,29 +166,30 @@ final class Applier {
      * may be what locks the daemon out.
      */
     private void reloadWithoutSql() throws IOException {
-        if (!reloader.isOwnServerReady()) {
+        if (!parts.reloader.isOwnServerReady()) {
             return;
         }
-        boolean requested = asked.getAndSet(false);
-        if (reloader.write() || requested) {
+        boolean requested = reloadDue.getAndSet(false);
+        if (parts.reloader.write() || requested) {
             log.info("Reloading PostgreSQL configuration.");
-            unheard = instance.postmaster();
+            unreloaded = parts.tracker.postmaster();
             loaded = Optional.empty();
-            if (reloader.signal()) {
-                callbacks.call(Callbacks.Event.ON_RELOAD, instance.role());
+            if (parts.reloader.signal()) {
+                parts.callbacks.call(Callbacks.Event.ON_RELOAD, parts.lifecycle.role());
             }
         }
     }
 
     private boolean hasOtherLeader(Optional<ClusterView> view) {
         return view.flatMap(ClusterView::leader)
-                .filter(leader -> !leader.equals(instance.setup().memberName()))
+                .filter(leader -> !leader.equals(parts.installation.get().memberName()))
                 .isPresent();
     }
 
     private void configure(Map<String, Object> document) {
         try {
-            instance.configure(instance.setup().effective().apply(document));
+            parts.installation.configure(
+                    parts.installation.get().setup().effective().apply(document));
             configuredBy = document;
         } catch (ConfigException e) {
             log.error(
@@ -243,28 +198,29 @@ final class Applier {
         }
     }
 
-    /** Files are looked at once per configuration, server and role, not at every call. */
+    /** The files are written once per configuration, server and role, not at every call. */
     private void reloadIfChanged() throws IOException {
-        Optional<ServerProcess> server = instance.postmaster();
+        Optional<ServerProcess> server = parts.tracker.postmaster();
         Optional<FileInputs> inputs =
                 Optional.of(
                         new FileInputs(
-                                instance.configured(),
+                                parts.installation.get().configured(),
                                 server,
-                                instance.role(),
-                                instance.awaited(),
-                                instance.failoverSlots().isOn(),
-                                instance.failoverSlots().list(),
-                                instance.archiverOutput().isCapturing()));
-        boolean anyway = asked.getAndSet(false) | instance.failoverSlots().takeMismatch();
+                                parts.lifecycle.role(),
+                                parts.overrides.awaited(),
+                                parts.overrides.failoverSlots().isOn(),
+                                parts.overrides.failoverSlots().list(),
+                                parts.overrides.archiverOutput().isCapturing()));
+        boolean anyway =
+                reloadDue.getAndSet(false) | parts.overrides.failoverSlots().takeMismatch();
         if (!anyway && inputs.equals(loaded)) {
             return;
         }
-        boolean changed = reloader.write() || anyway;
-        boolean told = (changed || server.equals(unheard)) && reloader.reload();
-        unheard = Optional.empty();
-        if (told && changed) {
-            callbacks.call(Callbacks.Event.ON_RELOAD, instance.role());
+        boolean changed = parts.reloader.write() || anyway;
+        boolean reloaded = (changed || server.equals(unreloaded)) && parts.reloader.reload();
+        unreloaded = Optional.empty();
+        if (reloaded && changed) {
+            parts.callbacks.call(Callbacks.Event.ON_RELOAD, parts.lifecycle.role());
         }
         loaded = inputs;
     }

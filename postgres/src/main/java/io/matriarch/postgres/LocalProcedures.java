@@ -4,40 +4,28 @@ import io.matriarch.engine.config.RestoreConfig;
 import io.matriarch.engine.model.MaintenanceRun;
 import io.matriarch.engine.port.ActionResult;
 import io.matriarch.postgres.os.Cancellation;
-import io.matriarch.postgres.procedure.HeldServer;
-import io.matriarch.postgres.procedure.ProcedureCluster;
 import io.matriarch.postgres.restore.BackupGuard;
 import io.matriarch.postgres.restore.MemberRestore;
 import io.matriarch.postgres.restore.RestoreCluster;
 import io.matriarch.postgres.restore.RestoreDirectory;
-import io.matriarch.postgres.server.Instance;
 import io.matriarch.postgres.upgrade.MemberUpgrade;
 import io.matriarch.postgres.upgrade.UpgradeCluster;
 import io.matriarch.postgres.upgrade.UpgradeDirectory;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.Executor;
-import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /** This member's part in the procedures that can keep the HA loop from acting on PostgreSQL. */
 public final class LocalProcedures {
-    private final Instance instance;
-    private final BiFunction<String, ProcedureCluster, HeldServer> servers;
-    private final Executor threads;
+    private final PostgresWiring parts;
     private final UpgradeDirectory upgrade;
     private final RestoreDirectory restore;
     private volatile Optional<BackupGuard> backups = Optional.empty();
 
-    LocalProcedures(
-            Instance instance,
-            BiFunction<String, ProcedureCluster, HeldServer> servers,
-            Executor threads) {
-        this.instance = instance;
-        this.servers = servers;
-        this.threads = threads;
-        this.upgrade = new UpgradeDirectory(instance);
-        this.restore = new RestoreDirectory(instance);
+    LocalProcedures(PostgresWiring parts) {
+        this.parts = parts;
+        this.upgrade = new UpgradeDirectory(parts.installation);
+        this.restore = new RestoreDirectory(parts.installation, parts.memberFiles);
     }
 
     /** Reads no disk. */
@@ -69,14 +57,29 @@ public final class LocalProcedures {
     public MemberUpgrade upgrade(UpgradeCluster cluster) {
         upgrade.completeRemoval();
         return new MemberUpgrade(
-                instance, upgrade, servers.apply(MaintenanceRun.MAJOR_UPGRADE, cluster), cluster);
+                parts.installation,
+                parts.dcs,
+                upgrade,
+                parts.heldServer(MaintenanceRun.MAJOR_UPGRADE, cluster),
+                cluster);
     }
 
     /** Call once, before the HA loop starts. */
     public MemberRestore restore(RestoreCluster cluster, Supplier<Optional<RestoreConfig>> config) {
-        backups = Optional.of(new BackupGuard(instance, config, threads));
+        backups =
+                Optional.of(
+                        new BackupGuard(
+                                parts.installation,
+                                parts.lifecycle,
+                                parts.dcs,
+                                config,
+                                parts.lanes.readers()));
         return new MemberRestore(
-                instance, restore, servers.apply(MaintenanceRun.RESTORE, cluster), cluster, config);
+                parts.installation,
+                restore,
+                parts.heldServer(MaintenanceRun.RESTORE, cluster),
+                cluster,
+                config);
     }
 
     Optional<String> objectionToBootstrap() {

@@ -1,9 +1,6 @@
 /**
- * Manages the local PostgreSQL server: its processes, files and SQL sessions. The engine decides
- * what to do; this module does it and reports the server's state.
- *
- * <p>{@link io.matriarch.postgres.LocalPostgres} is the entry point. The subpackages, from the
- * bottom, are os, sql, server, conf, slots, lifecycle, rewind, replication, clone, bootstrap and
- * monitor. Each uses only those before it. Their public classes are not an API.
+ * Everything that touches the local PostgreSQL. {@link LocalPostgres} is the entry point. This
+ * package has the four ports and the wiring; ARCHITECTURE.md has a picture of the subpackages and
+ * the threads.
  */
 package io.matriarch.postgres;

@@ -75,8 +75,11 @@ public final class Cluster {
     }
 
     public void apply(Node node, Map<String, Object> document) {
-        node.postgres.apply(
-                DynamicConfig.settings(new TreeMap<>(document)).settings(), Optional.of(view()));
+        node.ports()
+                .actions()
+                .apply(
+                        DynamicConfig.settings(new TreeMap<>(document)).settings(),
+                        Optional.of(view()));
     }
 
     private ClusterView view() {

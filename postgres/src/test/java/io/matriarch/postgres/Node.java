@@ -14,11 +14,12 @@ import io.matriarch.engine.model.Placement;
 import io.matriarch.engine.model.PostgresFeature;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.Tags;
+import io.matriarch.engine.port.ActionPort;
 import io.matriarch.engine.port.ActionProgress;
 import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.PostgresAction;
-import io.matriarch.engine.port.PostgresPort;
+import io.matriarch.engine.port.PostgresPorts;
 import io.matriarch.engine.port.Scheduler;
 import io.matriarch.engine.port.Upstream;
 import io.matriarch.postgres.lifecycle.GuardianProcess;
@@ -172,6 +173,10 @@ public final class Node implements AutoCloseable {
         open();
     }
 
+    public PostgresPorts ports() {
+        return postgres.ports();
+    }
+
     public LocalPostgresSetup setup() {
         return new LocalPostgresSetup(
                 name,
@@ -292,21 +297,21 @@ public final class Node implements AutoCloseable {
         return result;
     }
 
-    public PostgresPort.Running begin(
-            PostgresAction action, CompletableFuture<ActionResult> result) {
-        return postgres.start(
-                action,
-                new PostgresPort.ActionListener() {
-                    @Override
-                    public void progress(ActionProgress step) {
-                        progress.add(step);
-                    }
+    public ActionPort.Running begin(PostgresAction action, CompletableFuture<ActionResult> result) {
+        return ports().actions()
+                .start(
+                        action,
+                        new ActionPort.ActionListener() {
+                            @Override
+                            public void progress(ActionProgress step) {
+                                progress.add(step);
+                            }
 
-                    @Override
-                    public void finished(ActionResult last) {
-                        result.complete(last);
-                    }
-                });
+                            @Override
+                            public void finished(ActionResult last) {
+                                result.complete(last);
+                            }
+                        });
     }
 
     public void mustRun(PostgresAction action) {
@@ -339,7 +344,7 @@ public final class Node implements AutoCloseable {
     /** For a server that is not expected to respond. */
     public LocalState observeOnce() {
         CompletableFuture<LocalState> state = new CompletableFuture<>();
-        postgres.observe(state::complete);
+        ports().observation().observe(state::complete);
         return state.orTimeout(60, TimeUnit.SECONDS).join();
     }
 
@@ -413,10 +418,11 @@ public final class Node implements AutoCloseable {
     @Override
     public void close() {
         CompletableFuture<Void> done = new CompletableFuture<>();
-        postgres.fence(
-                io.matriarch.engine.port.StopMode.KILL,
-                Duration.ofSeconds(5),
-                () -> done.complete(null));
+        ports().fencing()
+                .fence(
+                        io.matriarch.engine.port.StopMode.KILL,
+                        Duration.ofSeconds(5),
+                        () -> done.complete(null));
         done.orTimeout(60, TimeUnit.SECONDS).join();
         postgres.close();
         lane.executor.shutdownNow();

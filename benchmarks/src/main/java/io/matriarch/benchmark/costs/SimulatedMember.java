@@ -12,6 +12,7 @@ import io.matriarch.engine.port.Journal;
 import io.matriarch.engine.port.MemberOptions;
 import io.matriarch.engine.port.MemberReport;
 import io.matriarch.engine.port.PeerPort;
+import io.matriarch.engine.port.PostgresPorts;
 import io.matriarch.engine.port.Scheduler;
 import io.matriarch.engine.shell.HaMember;
 import io.matriarch.spi.Dcs;
@@ -60,7 +61,13 @@ final class SimulatedMember implements AutoCloseable, ObservedDcs.Observer {
         this.dcs = new ObservedDcs(providers.open(config, hint -> listener.changed(hint)), this);
         this.lanes = new StoreLanes(dcs, cluster.scope(), lane);
         this.member =
-                new HaMember(options(), lane, lanes, postgres, new Peers(), new Journal.InMemory());
+                new HaMember(
+                        options(),
+                        lane,
+                        lanes,
+                        new PostgresPorts(postgres, postgres, postgres, postgres),
+                        new Peers(),
+                        new Journal.InMemory());
     }
 
     static SimulatedMember start(

@@ -14,15 +14,18 @@ import io.matriarch.engine.model.StandbyNames;
 import io.matriarch.engine.model.Tags;
 import io.matriarch.engine.model.Term;
 import io.matriarch.engine.model.WalPosition;
+import io.matriarch.engine.port.ActionPort;
 import io.matriarch.engine.port.ActionProgress;
 import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.ControlData;
+import io.matriarch.engine.port.FencingPort;
 import io.matriarch.engine.port.FormerMembers;
 import io.matriarch.engine.port.LocalState;
+import io.matriarch.engine.port.ObservationPort;
 import io.matriarch.engine.port.PostgresAction;
-import io.matriarch.engine.port.PostgresPort;
 import io.matriarch.engine.port.PostgresStatus;
 import io.matriarch.engine.port.Scheduler;
+import io.matriarch.engine.port.StateFilePort;
 import io.matriarch.engine.port.StopMode;
 import io.matriarch.engine.port.SynchronousStandbys;
 import io.matriarch.engine.port.Upstream;
@@ -37,7 +40,7 @@ import java.util.function.Consumer;
  * Takes the place of a PostgreSQL that does at once what it is told to, so that only the daemon and
  * the store take time. Thread-safe.
  */
-final class StandInPostgres implements PostgresPort {
+final class StandInPostgres implements ObservationPort, ActionPort, FencingPort, StateFilePort {
     static final String SYSTEM_ID = "7300000000000000001";
     private static final int SERVER_VERSION = 150000;
 
@@ -257,10 +260,5 @@ final class StandInPostgres implements PostgresPort {
     @Override
     public void probeServer(String connUrl, Duration budget, Consumer<ServerState> to) {
         to.accept(ServerState.UNKNOWN);
-    }
-
-    @Override
-    public void close() {
-        // There are no connections.
     }
 }

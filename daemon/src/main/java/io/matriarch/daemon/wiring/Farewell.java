@@ -1,7 +1,7 @@
 package io.matriarch.daemon.wiring;
 
 import io.matriarch.engine.port.LocalState;
-import io.matriarch.engine.port.PostgresPort;
+import io.matriarch.engine.port.ObservationPort;
 import io.matriarch.spi.ErrorText;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -19,9 +19,9 @@ final class Farewell {
     private static final Logger LOG = LoggerFactory.getLogger(Farewell.class);
     private static final Duration LOOK = Duration.ofSeconds(15);
 
-    private final PostgresPort postgres;
+    private final ObservationPort postgres;
 
-    Farewell(PostgresPort postgres) {
+    Farewell(ObservationPort postgres) {
         this.postgres = postgres;
     }
 

@@ -226,7 +226,7 @@ public final class MemberProcess {
                         local.pausedWhile(postgres.procedures()::isHeld),
                         decision,
                         metrics.store(),
-                        postgres,
+                        postgres.ports(),
                         peers,
                         journal);
         metrics.problems(member::problems);
@@ -300,7 +300,7 @@ public final class MemberProcess {
     private int awaitEnd(HaMember member, LocalPostgres postgres, NameCheckedDcs dcs)
             throws StartFailure {
         dcs.rejection().thenRunAsync(this::stop);
-        int code = await(member, new Farewell(postgres));
+        int code = await(member, new Farewell(postgres.ports().observation()));
         if (dcs.rejection().isDone()) {
             throw new StartFailure(dcs.rejection().join().getMessage());
         }

@@ -1,6 +1,6 @@
 package io.matriarch.daemon.wiring;
 
-import io.matriarch.engine.port.PostgresPort;
+import io.matriarch.engine.port.ObservationPort;
 import io.matriarch.engine.shell.HaMember;
 import io.matriarch.spi.DcsListener;
 import io.matriarch.spi.EntryKind;
@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicReference;
  * Passes events on to a member that is made later than their sources. What comes before is dropped:
  * a member looks at everything when it starts.
  */
-final class Relay implements DcsListener, PostgresPort.EventListener {
+final class Relay implements DcsListener, ObservationPort.EventListener {
     private final AtomicReference<Optional<HaMember>> member =
             new AtomicReference<>(Optional.empty());
     private volatile DcsListener bystander = hint -> {};

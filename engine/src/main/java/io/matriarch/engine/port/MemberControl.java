@@ -22,7 +22,7 @@ public interface MemberControl {
     /** Re-reads the local configuration and starts a cycle. */
     void reload();
 
-    /** See {@link PostgresPort#appliedConfig}. */
+    /** See {@link ObservationPort#appliedConfig}. */
     default Optional<Map<String, Object>> appliedConfig() {
         return Optional.empty();
     }

@@ -1,10 +1,10 @@
 package io.matriarch.engine.shell;
 
 import io.matriarch.engine.decide.state.RunningAction;
+import io.matriarch.engine.port.ActionPort;
 import io.matriarch.engine.port.ActionProgress;
 import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.PostgresAction;
-import io.matriarch.engine.port.PostgresPort;
 import io.matriarch.engine.port.Scheduler;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -17,16 +17,16 @@ final class ActionSlot {
     private static final Logger LOG = LoggerFactory.getLogger(HaMember.class);
 
     private final Scheduler scheduler;
-    private final PostgresPort postgres;
+    private final ActionPort postgres;
     private final Runnable onProgress;
     private final BiConsumer<PostgresAction, ActionResult> onEnd;
 
     private Optional<RunningAction> running = Optional.empty();
-    private PostgresPort.Running handle = () -> {};
+    private ActionPort.Running handle = () -> {};
 
     ActionSlot(
             Scheduler scheduler,
-            PostgresPort postgres,
+            ActionPort postgres,
             Runnable onProgress,
             BiConsumer<PostgresAction, ActionResult> onEnd) {
         this.scheduler = scheduler;
@@ -65,7 +65,7 @@ final class ActionSlot {
         return new RunningAction(it.action(), it.startedAt(), it.epoch(), progress, cancelled);
     }
 
-    private final class Listener implements PostgresPort.ActionListener {
+    private final class Listener implements ActionPort.ActionListener {
         private final PostgresAction action;
         private final Runnable onSuccess;
 

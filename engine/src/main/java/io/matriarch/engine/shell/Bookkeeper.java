@@ -14,7 +14,7 @@ import io.matriarch.engine.model.Member;
 import io.matriarch.engine.port.FailsafeQuestion;
 import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.MemberOptions;
-import io.matriarch.engine.port.PostgresPort;
+import io.matriarch.engine.port.PostgresPorts;
 import io.matriarch.engine.port.PostgresStatus;
 import io.matriarch.engine.port.Scheduler;
 import io.matriarch.engine.port.StorePort;
@@ -32,7 +32,7 @@ import java.util.function.Consumer;
  */
 final class Bookkeeper {
     private final Scheduler scheduler;
-    private final PostgresPort postgres;
+    private final PostgresPorts postgres;
     private final Configuration configuration;
     private final Publisher publisher;
     private final TermAnnouncer announcer;
@@ -50,7 +50,7 @@ final class Bookkeeper {
     Bookkeeper(
             Scheduler scheduler,
             StorePort store,
-            PostgresPort postgres,
+            PostgresPorts postgres,
             Configuration configuration,
             FailsafeKey failsafe,
             Consumer<Member> published,
@@ -59,9 +59,9 @@ final class Bookkeeper {
         this.scheduler = scheduler;
         this.postgres = postgres;
         this.configuration = configuration;
-        this.checkpoint = new TimelineCheckpoint(scheduler, postgres, changed);
+        this.checkpoint = new TimelineCheckpoint(scheduler, postgres.actions(), changed);
         this.failsafe = failsafe;
-        this.history = new TimelineHistory(scheduler, store, postgres, configuration);
+        this.history = new TimelineHistory(scheduler, store, postgres.observation(), configuration);
         this.publisher =
                 new Publisher(
                         scheduler,
@@ -104,7 +104,7 @@ final class Bookkeeper {
             checkpoint.ensure(timeline, Upkeep.delaysCheckpoint(s), s.now());
         }
         if (tasks.publish()) {
-            String connUrl = postgres.connUrl().orElse(s.me().connUrl());
+            String connUrl = postgres.observation().connUrl().orElse(s.me().connUrl());
             Member key = Upkeep.memberKey(s, action, connUrl, checkpoint.isDone());
             if (last) {
                 publisher.publishLast(key, s.me().proxyUrl());
@@ -122,7 +122,7 @@ final class Bookkeeper {
         Optional<ClusterView> view = failsafeSlots.isEmpty() ? s.view() : s.view().or(s::lastView);
         if (view.isPresent()) {
             ClusterView shown = withFailsafeSlots(retained.shownTo(s.me().name(), view.get()));
-            postgres.apply(configuration.settings(), Optional.of(shown));
+            postgres.actions().apply(configuration.settings(), Optional.of(shown));
         }
     }
 
@@ -165,7 +165,7 @@ final class Bookkeeper {
         MemberOptions me = configuration.options();
         return new FailsafeQuestion(
                 me.name(),
-                postgres.connUrl().orElse(me.connUrl()),
+                postgres.observation().connUrl().orElse(me.connUrl()),
                 me.apiUrl(),
                 local.flatMap(LocalState::status)
                         .map(status -> LeaderStatus.slots(me.name(), status))

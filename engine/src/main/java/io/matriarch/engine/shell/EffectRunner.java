@@ -4,7 +4,7 @@ import io.matriarch.engine.decide.loop.Event;
 import io.matriarch.engine.decide.rules.Effect;
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.port.MemberControl.Reply;
-import io.matriarch.engine.port.PostgresPort;
+import io.matriarch.engine.port.PostgresPorts;
 import io.matriarch.spi.Lease;
 import java.util.HashMap;
 import java.util.Map;
@@ -21,7 +21,7 @@ final class EffectRunner {
 
     final PoolerSlot poolers = new PoolerSlot(this::poolersPaused);
 
-    private final PostgresPort postgres;
+    private final PostgresPorts postgres;
     private final Inputs inputs;
     private final LeaseGuard lease;
     private final Bookkeeper books;
@@ -99,11 +99,11 @@ final class EffectRunner {
         } else if (effect instanceof Effect.CancelAction) {
             inputs.actions.cancel();
         } else if (effect instanceof Effect.Configure) {
-            postgres.apply(inputs.settings(), inputs.views.current());
+            postgres.actions().apply(inputs.settings(), inputs.views.current());
         } else if (effect instanceof Effect.AwaitStandbys await) {
-            postgres.awaitStandbys(await.names());
+            postgres.actions().awaitStandbys(await.names());
         } else if (effect instanceof Effect.DisarmGuardian) {
-            postgres.disarm();
+            postgres.fencing().disarm();
         } else {
             throw new IllegalArgumentException(
                     "unknown effect " + effect.getClass().getSimpleName());
@@ -119,9 +119,10 @@ final class EffectRunner {
     private void acknowledge(Effect.Acknowledge effect) {
         books.receivedSlots(effect.slots());
         Reply failed = new Reply(500, "Could not save the acknowledgement");
-        postgres.noteAgreement(
-                effect.agreement(),
-                saved -> respond(effect.id(), saved ? new Reply(200, "Accepted") : failed));
+        postgres.files()
+                .noteAgreement(
+                        effect.agreement(),
+                        saved -> respond(effect.id(), saved ? new Reply(200, "Accepted") : failed));
     }
 
     private void respond(long id, Reply reply) {

@@ -12,8 +12,8 @@ import io.matriarch.engine.model.Rehearsal;
 import io.matriarch.engine.model.RoleChange;
 import io.matriarch.engine.port.Insight;
 import io.matriarch.engine.port.Journal;
+import io.matriarch.engine.port.ObservationPort;
 import io.matriarch.engine.port.PeerPort;
-import io.matriarch.engine.port.PostgresPort;
 import io.matriarch.engine.port.Scheduler;
 import java.util.List;
 import java.util.Optional;
@@ -29,7 +29,7 @@ final class Explainer implements Insight {
 
     private final Scheduler scheduler;
     private final PeerPort peers;
-    private final PostgresPort postgres;
+    private final ObservationPort postgres;
     private final Supplier<Optional<Situation>> situation;
     private final Journal journal;
     private final ProblemMonitor problems;
@@ -41,7 +41,7 @@ final class Explainer implements Insight {
     Explainer(
             Scheduler scheduler,
             PeerPort peers,
-            PostgresPort postgres,
+            ObservationPort postgres,
             Supplier<Optional<Situation>> situation,
             Journal journal,
             ProblemMonitor problems) {

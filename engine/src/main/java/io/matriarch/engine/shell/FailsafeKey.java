@@ -3,8 +3,8 @@ package io.matriarch.engine.shell;
 import io.matriarch.engine.codec.ClusterCodec;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Member;
-import io.matriarch.engine.port.PostgresPort;
 import io.matriarch.engine.port.Scheduler;
+import io.matriarch.engine.port.StateFilePort;
 import io.matriarch.spi.Value;
 import java.time.Duration;
 import java.util.HashMap;
@@ -24,7 +24,7 @@ final class FailsafeKey {
     private static final Duration LATE = Duration.ofSeconds(1);
 
     private final Scheduler scheduler;
-    private final PostgresPort postgres;
+    private final StateFilePort postgres;
     private final Configuration configuration;
     private final Runnable due;
 
@@ -43,7 +43,10 @@ final class FailsafeKey {
      * @param due runs when the key has to be written with the next renewal
      */
     FailsafeKey(
-            Scheduler scheduler, PostgresPort postgres, Configuration configuration, Runnable due) {
+            Scheduler scheduler,
+            StateFilePort postgres,
+            Configuration configuration,
+            Runnable due) {
         this.scheduler = scheduler;
         this.postgres = postgres;
         this.configuration = configuration;

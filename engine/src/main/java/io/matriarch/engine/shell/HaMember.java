@@ -14,10 +14,11 @@ import io.matriarch.engine.port.MemberControl.Reply;
 import io.matriarch.engine.port.MemberControl.RestartOrder;
 import io.matriarch.engine.port.MemberOptions;
 import io.matriarch.engine.port.MemberReport;
+import io.matriarch.engine.port.ObservationPort;
 import io.matriarch.engine.port.PeerPort;
 import io.matriarch.engine.port.PoolerControl;
 import io.matriarch.engine.port.PoolerPort;
-import io.matriarch.engine.port.PostgresPort;
+import io.matriarch.engine.port.PostgresPorts;
 import io.matriarch.engine.port.Scheduler;
 import io.matriarch.engine.port.StorePort;
 import io.matriarch.spi.DcsListener;
@@ -41,7 +42,7 @@ import org.slf4j.LoggerFactory;
  * <p>Facts are refreshed by events (watch hints, the postmaster's exit, REST requests, timers);
  * each answer leads to a decision.
  */
-public final class HaMember implements MemberControl, DcsListener, PostgresPort.EventListener {
+public final class HaMember implements MemberControl, DcsListener, ObservationPort.EventListener {
     /**
      * Name of the logger that repeats what was said before; whoever wants no repetition turns it
      * off.
@@ -58,7 +59,7 @@ public final class HaMember implements MemberControl, DcsListener, PostgresPort.
     private static final Duration CHATTER_NAP = Duration.ofMillis(200);
 
     private final Scheduler scheduler;
-    private final PostgresPort postgres;
+    private final PostgresPorts postgres;
     private final LoopDriver loop;
 
     private boolean chatter;
@@ -76,7 +77,7 @@ public final class HaMember implements MemberControl, DcsListener, PostgresPort.
             MemberOptions.Source options,
             Scheduler scheduler,
             StorePort port,
-            PostgresPort postgres,
+            PostgresPorts postgres,
             PeerPort peers,
             Journal journal) {
         this.scheduler = scheduler;
@@ -168,7 +169,7 @@ public final class HaMember implements MemberControl, DcsListener, PostgresPort.
 
     @Override
     public Optional<Map<String, Object>> appliedConfig() {
-        return postgres.appliedConfig();
+        return postgres.observation().appliedConfig();
     }
 
     @Override
@@ -176,7 +177,7 @@ public final class HaMember implements MemberControl, DcsListener, PostgresPort.
         scheduler.execute(
                 () -> {
                     loop.inputs.configuration.reload();
-                    postgres.reload();
+                    postgres.actions().reload();
                     loop.poll();
                 });
     }

@@ -57,7 +57,7 @@ final class HealthMonitor {
     private Health health = Health.GOOD;
 
     /**
-     * @param port see {@link io.matriarch.engine.port.PostgresPort#probe}
+     * @param port see {@link io.matriarch.engine.port.ObservationPort#probe}
      * @param changed runs when {@link #health} has changed
      */
     HealthMonitor(

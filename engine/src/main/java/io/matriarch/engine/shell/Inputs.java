@@ -8,7 +8,7 @@ import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.PeerPort;
 import io.matriarch.engine.port.PostgresAction;
-import io.matriarch.engine.port.PostgresPort;
+import io.matriarch.engine.port.PostgresPorts;
 import io.matriarch.engine.port.Scheduler;
 import java.time.Duration;
 import java.util.Map;
@@ -48,7 +48,7 @@ final class Inputs {
         this.ports = ports;
         this.loop = loop;
         Scheduler scheduler = ports.scheduler();
-        PostgresPort postgres = ports.postgres();
+        PostgresPorts postgres = ports.postgres();
         dcs = new Silence(scheduler, ports.dcs());
         configuration = new Configuration(ports.options(), dcs, onTtl, saved);
         members =
@@ -57,10 +57,15 @@ final class Inputs {
                         dcs.scope(),
                         name -> configuration.options().configuredMembers().containsKey(name));
         views = new Views(scheduler, dcs, () -> settings().retryTimeout(), onRead);
-        health = new HealthMonitor(scheduler, postgres::probe, this::settings, this::healthChanged);
-        locals = new Locals(scheduler, postgres, this::observed);
-        peers = new Peers(scheduler, members, postgres::probeServer, loop::cycleSoon);
-        actions = new ActionSlot(scheduler, postgres, locals::invalidate, this::finished);
+        health =
+                new HealthMonitor(
+                        scheduler,
+                        postgres.observation()::probe,
+                        this::settings,
+                        this::healthChanged);
+        locals = new Locals(scheduler, postgres.observation(), this::observed);
+        peers = new Peers(scheduler, members, postgres.observation()::probeServer, loop::cycleSoon);
+        actions = new ActionSlot(scheduler, postgres.actions(), locals::invalidate, this::finished);
     }
 
     Settings settings() {
@@ -110,7 +115,7 @@ final class Inputs {
                         fencing,
                         peers.answers(),
                         peers.servers(),
-                        ports.postgres().formerMembers(),
+                        ports.postgres().files().formerMembers(),
                         hasPoolers,
                         memory));
     }

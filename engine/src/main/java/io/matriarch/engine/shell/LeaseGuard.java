@@ -17,7 +17,7 @@ import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.SlotName;
 import io.matriarch.engine.port.FailsafeQuestion;
-import io.matriarch.engine.port.PostgresPort;
+import io.matriarch.engine.port.FencingPort;
 import io.matriarch.engine.port.Scheduler;
 import io.matriarch.engine.port.StoreAnswer;
 import io.matriarch.engine.port.StorePort;
@@ -47,7 +47,7 @@ final class LeaseGuard implements FailsafeQuestions.Leader {
     final FailsafeQuestions failsafe;
 
     private final Scheduler scheduler;
-    private final PostgresPort postgres;
+    private final FencingPort postgres;
     private final Inputs inputs;
     private final Bookkeeper books;
     private final TransitionLog transitions;
@@ -71,7 +71,7 @@ final class LeaseGuard implements FailsafeQuestions.Leader {
             TransitionLog transitions,
             Loop loop) {
         this.scheduler = ports.scheduler();
-        this.postgres = ports.postgres();
+        this.postgres = ports.postgres().fencing();
         this.inputs = inputs;
         this.books = books;
         this.transitions = transitions;

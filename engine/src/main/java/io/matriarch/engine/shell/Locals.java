@@ -1,13 +1,13 @@
 package io.matriarch.engine.shell;
 
 import io.matriarch.engine.port.LocalState;
-import io.matriarch.engine.port.PostgresPort;
+import io.matriarch.engine.port.ObservationPort;
 import io.matriarch.engine.port.Scheduler;
 import java.util.Optional;
 
 /** Looks at the local PostgreSQL and remembers what it saw. Lives on the decision lane. */
 final class Locals {
-    private final PostgresPort postgres;
+    private final ObservationPort postgres;
     private final Runnable changed;
 
     private final Scheduler scheduler;
@@ -19,7 +19,7 @@ final class Locals {
     private boolean outdated = true;
     private boolean outdatedInLooking;
 
-    Locals(Scheduler scheduler, PostgresPort postgres, Runnable changed) {
+    Locals(Scheduler scheduler, ObservationPort postgres, Runnable changed) {
         this.scheduler = scheduler;
         this.postgres = postgres;
         this.changed = changed;

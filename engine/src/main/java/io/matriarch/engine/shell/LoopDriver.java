@@ -16,7 +16,7 @@ import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.model.Term;
 import io.matriarch.engine.port.LocalState;
-import io.matriarch.engine.port.PostgresPort;
+import io.matriarch.engine.port.PostgresPorts;
 import io.matriarch.engine.port.Scheduler;
 import java.time.Duration;
 import java.util.Map;
@@ -48,7 +48,7 @@ final class LoopDriver implements Loop {
     final CompletableFuture<Ended> ended = new CompletableFuture<>();
 
     private final Scheduler scheduler;
-    private final PostgresPort postgres;
+    private final PostgresPorts postgres;
     private final Optional<Settings> savedSettings;
     private final Naps timers;
     private final StoreTerms leaseLog;
@@ -66,7 +66,7 @@ final class LoopDriver implements Loop {
     LoopDriver(Ports ports) {
         scheduler = ports.scheduler();
         postgres = ports.postgres();
-        Map<String, Object> saved = postgres.rememberedConfiguration();
+        Map<String, Object> saved = postgres.files().rememberedConfiguration();
         inputs = new Inputs(ports, saved, this, this::dcsRead, this::ttlChanged);
         savedSettings = Optional.of(inputs.settings()).filter(any -> !saved.isEmpty());
         timers = new Naps(scheduler, inputs::settings, this::poll, inputs.locals::refresh);
@@ -77,7 +77,8 @@ final class LoopDriver implements Loop {
                         () -> inputs.settings().ttl(),
                         () -> inputs.settings().loopWait());
         failsafeKey =
-                new FailsafeKey(scheduler, postgres, inputs.configuration, this::writeFailsafeKey);
+                new FailsafeKey(
+                        scheduler, postgres.files(), inputs.configuration, this::writeFailsafeKey);
         books =
                 new Bookkeeper(
                         scheduler,
@@ -86,7 +87,7 @@ final class LoopDriver implements Loop {
                         inputs.configuration,
                         failsafeKey,
                         inputs.views::published,
-                        new TermAnnouncer(postgres, this::announced),
+                        new TermAnnouncer(postgres.files(), this::announced),
                         this::cycleSoon);
         lease = new LeaseGuard(ports, inputs, books, failsafeKey, transitions, this);
         effects = new EffectRunner(ports, inputs, lease, books, this);
@@ -96,7 +97,7 @@ final class LoopDriver implements Loop {
                         scheduler,
                         ForkJoinPool.commonPool(),
                         inputs.members,
-                        postgres,
+                        postgres.observation(),
                         this::situation,
                         new ProblemMonitor.DcsErrors(
                                 inputs.views::failure, books::publishingFailure));
@@ -104,7 +105,7 @@ final class LoopDriver implements Loop {
                 new Explainer(
                         scheduler,
                         inputs.members,
-                        postgres,
+                        postgres.observation(),
                         this::situation,
                         ports.journal(),
                         problems);
@@ -115,12 +116,13 @@ final class LoopDriver implements Loop {
         started = true;
         send(
                 new Event.Started(
-                        postgres.memberId(),
+                        postgres.files().memberId(),
                         inputs.dcs.scope().path(),
-                        postgres.inheritedTerm(),
-                        postgres.inheritedAgreement(),
+                        postgres.files().inheritedTerm(),
+                        postgres.files().inheritedAgreement(),
                         savedSettings));
-        postgres.inheritedLease()
+        postgres.fencing()
+                .inheritedLease()
                 .ifPresent(end -> lease.send(new LeaseEvent.Inherited(inputs.memberName(), end)));
         inputs.health.start();
         poll();
@@ -179,8 +181,8 @@ final class LoopDriver implements Loop {
     private void cycle(boolean urgent) {
         lease.beforeCycle();
         Situation s = situation().orElseThrow();
-        postgres.expectWal(ElectionReports.confirmedWal(s));
-        send(new Event.Cycle(s, postgres.slotsAwaitingRestart()));
+        postgres.files().expectWal(ElectionReports.confirmedWal(s));
+        send(new Event.Cycle(s, postgres.observation().slotsAwaitingRestart()));
         adoptMemberId();
         if (urgent && inputs.locals.settled() && isUrgent()) {
             // The safety rules have acted on the lost lease.
@@ -207,8 +209,8 @@ final class LoopDriver implements Loop {
 
     /** No report may combine the old ID with WAL that the new data has received. */
     void adoptMemberId() {
-        if (started && !postgres.memberId().equals(memory.terms().memberId())) {
-            send(new Event.DataReplaced(postgres.memberId()));
+        if (started && !postgres.files().memberId().equals(memory.terms().memberId())) {
+            send(new Event.DataReplaced(postgres.files().memberId()));
             updateReport();
         }
     }

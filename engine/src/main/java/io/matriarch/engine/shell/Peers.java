@@ -39,7 +39,7 @@ final class Peers {
     /** The last request for a switchover or failover that was seen. */
     private Optional<Version> requested = Optional.empty();
 
-    /** See {@link io.matriarch.engine.port.PostgresPort#probeServer}. */
+    /** See {@link io.matriarch.engine.port.ObservationPort#probeServer}. */
     interface ServerProbe {
         void probe(String connUrl, Duration budget, Consumer<ServerState> to);
     }

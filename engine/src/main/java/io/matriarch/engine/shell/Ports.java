@@ -3,7 +3,7 @@ package io.matriarch.engine.shell;
 import io.matriarch.engine.port.Journal;
 import io.matriarch.engine.port.MemberOptions;
 import io.matriarch.engine.port.PeerPort;
-import io.matriarch.engine.port.PostgresPort;
+import io.matriarch.engine.port.PostgresPorts;
 import io.matriarch.engine.port.Scheduler;
 import io.matriarch.engine.port.StorePort;
 
@@ -12,6 +12,6 @@ record Ports(
         MemberOptions.Source options,
         Scheduler scheduler,
         StorePort dcs,
-        PostgresPort postgres,
+        PostgresPorts postgres,
         PeerPort peers,
         Journal journal) {}

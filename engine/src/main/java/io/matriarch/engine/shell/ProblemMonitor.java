@@ -8,8 +8,8 @@ import io.matriarch.engine.model.DiscardedCommits;
 import io.matriarch.engine.model.Problem;
 import io.matriarch.engine.port.DcsDiagnosis;
 import io.matriarch.engine.port.DiagnosticsPort;
+import io.matriarch.engine.port.ObservationPort;
 import io.matriarch.engine.port.PeerPort;
-import io.matriarch.engine.port.PostgresPort;
 import io.matriarch.engine.port.Scheduler;
 import io.matriarch.engine.port.ServerDiagnostics;
 import java.time.Duration;
@@ -55,7 +55,7 @@ final class ProblemMonitor {
     private final Scheduler scheduler;
     private final Executor background;
     private final PeerPort peers;
-    private final PostgresPort postgres;
+    private final ObservationPort postgres;
     private final Supplier<Optional<Situation>> situation;
     private final DcsErrors dcsErrors;
     private final List<CompletableFuture<Result>> requests = new ArrayList<>();
@@ -79,7 +79,7 @@ final class ProblemMonitor {
             Scheduler scheduler,
             Executor background,
             PeerPort peers,
-            PostgresPort postgres,
+            ObservationPort postgres,
             Supplier<Optional<Situation>> situation,
             DcsErrors dcsErrors) {
         this.scheduler = scheduler;

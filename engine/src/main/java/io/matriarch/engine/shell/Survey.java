@@ -9,8 +9,8 @@ import io.matriarch.engine.model.PeerStatus;
 import io.matriarch.engine.model.ServerState;
 import io.matriarch.engine.model.Term;
 import io.matriarch.engine.port.LocalState;
+import io.matriarch.engine.port.ObservationPort;
 import io.matriarch.engine.port.PeerPort;
-import io.matriarch.engine.port.PostgresPort;
 import io.matriarch.engine.port.Scheduler;
 import java.time.Duration;
 import java.util.HashMap;
@@ -49,7 +49,7 @@ final class Survey {
     }
 
     /** Observes the local PostgreSQL, and asks all other members for their status. */
-    void askMembers(Situation known, PostgresPort postgres, PeerPort peers) {
+    void askMembers(Situation known, ObservationPort postgres, PeerPort peers) {
         // A query to a server that does not respond would delay the HA loop's own observations.
         if (known.running() || !known.local().postmasterAlive()) {
             postgres.observe(await(state -> local = Optional.of(state)));
@@ -89,7 +89,7 @@ final class Survey {
 
     /** A member without a member key may run a primary on another DCS, or without a daemon. */
     private void askUnregistered(
-            Situation known, Set<String> registered, PostgresPort postgres, PeerPort peers) {
+            Situation known, Set<String> registered, ObservationPort postgres, PeerPort peers) {
         for (Member member : known.term().map(Term::addresses).orElseGet(TreeMap::new).values()) {
             String name = member.name();
             if (registered.contains(name) || name.equals(known.me().name())) {
@@ -110,7 +110,7 @@ final class Survey {
     }
 
     /** Connects to the leader's PostgreSQL after a delay, unless the returned task runs first. */
-    private Runnable askServerSoon(PostgresPort postgres, String connUrl) {
+    private Runnable askServerSoon(ObservationPort postgres, String connUrl) {
         Consumer<ServerState> server = await(state -> leaderServer = state);
         Scheduler.Cancellable attempt =
                 scheduler.after(

@@ -2,7 +2,7 @@ package io.matriarch.engine.shell;
 
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.Term;
-import io.matriarch.engine.port.PostgresPort;
+import io.matriarch.engine.port.StateFilePort;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -12,13 +12,13 @@ import java.util.function.Consumer;
  * failed attempt counts too: it has been logged, and waiting longer would block commits.
  */
 final class TermAnnouncer {
-    private final PostgresPort postgres;
+    private final StateFilePort postgres;
     private final Consumer<Term> announced;
     private Optional<Term> saving = Optional.empty();
     private Optional<Term> saved = Optional.empty();
     private Optional<Term> published = Optional.empty();
 
-    TermAnnouncer(PostgresPort postgres, Consumer<Term> announced) {
+    TermAnnouncer(StateFilePort postgres, Consumer<Term> announced) {
         this.postgres = postgres;
         this.announced = announced;
     }

@@ -1,6 +1,6 @@
 package io.matriarch.engine.shell;
 
-import io.matriarch.engine.port.PostgresPort;
+import io.matriarch.engine.port.ActionPort;
 import io.matriarch.engine.port.Scheduler;
 import java.time.Duration;
 
@@ -13,7 +13,7 @@ final class TimelineCheckpoint {
     private static final Duration RETRY = Duration.ofSeconds(1);
 
     private final Scheduler scheduler;
-    private final PostgresPort postgres;
+    private final ActionPort postgres;
     private final Runnable changed;
 
     private boolean done = true;
@@ -21,7 +21,7 @@ final class TimelineCheckpoint {
     private int newestTimeline;
     private long newestSeenAt;
 
-    TimelineCheckpoint(Scheduler scheduler, PostgresPort postgres, Runnable changed) {
+    TimelineCheckpoint(Scheduler scheduler, ActionPort postgres, Runnable changed) {
         this.scheduler = scheduler;
         this.postgres = postgres;
         this.changed = changed;

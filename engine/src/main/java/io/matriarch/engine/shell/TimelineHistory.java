@@ -5,7 +5,7 @@ import io.matriarch.engine.codec.IsoTime;
 import io.matriarch.engine.decide.rules.StandbyCluster;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.HistoryLine;
-import io.matriarch.engine.port.PostgresPort;
+import io.matriarch.engine.port.ObservationPort;
 import io.matriarch.engine.port.Scheduler;
 import io.matriarch.engine.port.StoreAnswer;
 import io.matriarch.engine.port.StorePort;
@@ -41,7 +41,7 @@ final class TimelineHistory {
 
     private final Scheduler scheduler;
     private final StorePort store;
-    private final PostgresPort postgres;
+    private final ObservationPort postgres;
     private final Configuration configuration;
 
     /** The last history that was seen: the files know neither who led nor, of old lines, when. */
@@ -62,7 +62,7 @@ final class TimelineHistory {
     TimelineHistory(
             Scheduler scheduler,
             StorePort store,
-            PostgresPort postgres,
+            ObservationPort postgres,
             Configuration configuration) {
         this.scheduler = scheduler;
         this.store = store;

@@ -11,7 +11,7 @@ import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.PeerStatus;
 import io.matriarch.engine.port.FailsafeQuestion;
 import io.matriarch.engine.port.PeerPort;
-import io.matriarch.engine.port.PostgresPort;
+import io.matriarch.engine.port.StateFilePort;
 import io.matriarch.spi.Entry;
 import io.matriarch.spi.EntryKind;
 import io.matriarch.spi.Snapshot;
@@ -126,11 +126,11 @@ class FailsafeQuestionsTest {
     }
 
     /** The key uses only the port's default methods. Any other call fails the test. */
-    private static PostgresPort portWithDefaults() {
-        Class<?>[] types = {PostgresPort.class};
-        return (PostgresPort)
+    private static StateFilePort portWithDefaults() {
+        Class<?>[] types = {StateFilePort.class};
+        return (StateFilePort)
                 Proxy.newProxyInstance(
-                        PostgresPort.class.getClassLoader(),
+                        StateFilePort.class.getClassLoader(),
                         types,
                         InvocationHandler::invokeDefault);
     }

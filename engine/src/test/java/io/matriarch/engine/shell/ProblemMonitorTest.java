@@ -10,8 +10,8 @@ import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.Problem;
 import io.matriarch.engine.port.DcsDiagnosis;
 import io.matriarch.engine.port.DiagnosticsPort;
+import io.matriarch.engine.port.ObservationPort;
 import io.matriarch.engine.port.PeerPort;
-import io.matriarch.engine.port.PostgresPort;
 import io.matriarch.engine.port.ServerDiagnostics;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -37,7 +37,7 @@ class ProblemMonitorTest implements DiagnosticsPort {
                     lane,
                     Runnable::run,
                     hanging(PeerPort.class),
-                    hanging(PostgresPort.class),
+                    hanging(ObservationPort.class),
                     () -> Optional.of(with(replica, "now", lane.nanos())),
                     new ProblemMonitor.DcsErrors(() -> readError, Optional::empty));
 

@@ -5,7 +5,7 @@ import static io.matriarch.engine.model.SampleTerms.term;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.engine.model.Term;
-import io.matriarch.engine.port.PostgresPort;
+import io.matriarch.engine.port.StateFilePort;
 import java.lang.reflect.Proxy;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -23,11 +23,11 @@ class TermAnnouncerTest {
     private final TermAnnouncer announcer = new TermAnnouncer(slowDisk(), announced::add);
 
     /** Keeps the callback of each saveTerm, so that the test decides when the write ends. */
-    private PostgresPort slowDisk() {
-        return (PostgresPort)
+    private StateFilePort slowDisk() {
+        return (StateFilePort)
                 Proxy.newProxyInstance(
                         getClass().getClassLoader(),
-                        new Class<?>[] {PostgresPort.class},
+                        new Class<?>[] {StateFilePort.class},
                         (proxy, method, args) -> saves.add((Runnable) args[1]));
     }
 

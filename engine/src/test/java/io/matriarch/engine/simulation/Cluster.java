@@ -4,7 +4,6 @@ import io.matriarch.engine.model.Tags;
 import io.matriarch.engine.port.PeerPort;
 import io.matriarch.engine.port.PoolerPort;
 import io.matriarch.engine.port.PostgresAction;
-import io.matriarch.engine.port.PostgresPort;
 import io.matriarch.engine.port.StorePort;
 import io.matriarch.spi.Scope;
 import java.util.ArrayList;

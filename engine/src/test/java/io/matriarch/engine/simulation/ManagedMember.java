@@ -5,7 +5,6 @@ import io.matriarch.engine.port.MemberControl;
 import io.matriarch.engine.port.MemberOptions;
 import io.matriarch.engine.port.PeerPort;
 import io.matriarch.engine.port.PoolerPort;
-import io.matriarch.engine.port.PostgresPort;
 import io.matriarch.engine.port.Scheduler;
 import io.matriarch.engine.port.StorePort;
 import io.matriarch.engine.shell.Ended;

@@ -16,7 +16,6 @@ import io.matriarch.engine.port.FormerMembers;
 import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.PeerPort;
 import io.matriarch.engine.port.PostgresAction;
-import io.matriarch.engine.port.PostgresPort;
 import io.matriarch.engine.port.StopMode;
 import java.time.Duration;
 import java.util.List;
@@ -219,10 +218,5 @@ class Meddling implements PostgresPort {
     @Override
     public void probeServer(String connUrl, Duration budget, Consumer<ServerState> to) {
         port.probeServer(connUrl, budget, to);
-    }
-
-    @Override
-    public void close() {
-        port.close();
     }
 }

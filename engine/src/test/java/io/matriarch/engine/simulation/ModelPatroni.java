@@ -8,6 +8,7 @@ import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.PeerStatus;
 import io.matriarch.engine.model.Settings;
+import io.matriarch.engine.port.ActionPort;
 import io.matriarch.engine.port.ActionProgress;
 import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.FailsafeQuestion;
@@ -16,7 +17,6 @@ import io.matriarch.engine.port.MemberControl;
 import io.matriarch.engine.port.MemberOptions;
 import io.matriarch.engine.port.PeerPort;
 import io.matriarch.engine.port.PostgresAction;
-import io.matriarch.engine.port.PostgresPort;
 import io.matriarch.engine.port.PostgresStatus;
 import io.matriarch.engine.port.Scheduler;
 import io.matriarch.engine.port.StopMode;
@@ -69,7 +69,7 @@ final class ModelPatroni implements ManagedMember {
     private ClusterView view = ClusterCodec.view(Snapshot.empty(0));
     private LocalState local;
     private Map<String, String> written = Map.of();
-    private Optional<PostgresPort.Running> action = Optional.empty();
+    private Optional<ActionPort.Running> action = Optional.empty();
     private Scheduler.Cancellable nap = () -> {};
     private boolean cycling;
     private boolean woken;
@@ -424,8 +424,8 @@ final class ModelPatroni implements ManagedMember {
     }
 
     private void act(PostgresAction what, Consumer<ActionResult> then) {
-        PostgresPort.ActionListener listener =
-                new PostgresPort.ActionListener() {
+        ActionPort.ActionListener listener =
+                new ActionPort.ActionListener() {
                     @Override
                     public void progress(ActionProgress progress) {
                         // Only the end counts.

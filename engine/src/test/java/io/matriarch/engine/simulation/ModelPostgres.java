@@ -15,7 +15,6 @@ import io.matriarch.engine.port.ControlData;
 import io.matriarch.engine.port.FormerMembers;
 import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.PostgresAction;
-import io.matriarch.engine.port.PostgresPort;
 import io.matriarch.engine.port.PostgresStatus;
 import io.matriarch.engine.port.StopMode;
 import io.matriarch.engine.port.SynchronousStandbys;
@@ -588,10 +587,5 @@ final class ModelPostgres implements PostgresPort {
             case DOWN -> other.machine().isOff() ? ServerState.UNKNOWN : ServerState.DOWN;
             default -> ServerState.UNKNOWN;
         };
-    }
-
-    @Override
-    public void close() {
-        world.trace(node.name(), "connections to PostgreSQL closed");
     }
 }

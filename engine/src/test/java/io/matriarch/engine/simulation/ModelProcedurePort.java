@@ -3,7 +3,6 @@ package io.matriarch.engine.simulation;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Member;
-import io.matriarch.engine.port.PostgresPort;
 import io.matriarch.engine.port.Scheduler;
 import io.matriarch.engine.procedure.DaemonProcedure;
 import io.matriarch.engine.procedure.Directive;

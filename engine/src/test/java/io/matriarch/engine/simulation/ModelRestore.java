@@ -4,7 +4,6 @@ import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.StandbyNames;
 import io.matriarch.engine.port.PostgresAction;
-import io.matriarch.engine.port.PostgresPort;
 import io.matriarch.engine.port.Upstream;
 import io.matriarch.engine.restore.DataSet;
 import io.matriarch.engine.restore.RestoreOrder;

@@ -3,11 +3,11 @@ package io.matriarch.engine.simulation;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.model.StandbyNames;
+import io.matriarch.engine.port.ActionPort;
 import io.matriarch.engine.port.ActionProgress;
 import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.MemberReport;
 import io.matriarch.engine.port.PostgresAction;
-import io.matriarch.engine.port.PostgresPort;
 import io.matriarch.engine.port.StopMode;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -109,7 +109,7 @@ abstract class ModelSteps {
                 () ->
                         postgres.start(
                                 action,
-                                new PostgresPort.ActionListener() {
+                                new ActionPort.ActionListener() {
                                     @Override
                                     public void progress(ActionProgress progress) {}
 

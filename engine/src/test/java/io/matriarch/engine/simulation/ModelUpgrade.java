@@ -7,7 +7,6 @@ import io.matriarch.engine.model.UpgradePlan;
 import io.matriarch.engine.model.UpgradeState;
 import io.matriarch.engine.model.UpgradeState.Phase;
 import io.matriarch.engine.model.UpgradeStep;
-import io.matriarch.engine.port.PostgresPort;
 import io.matriarch.engine.upgrade.UpgradeTask;
 import java.util.List;
 import java.util.Optional;

@@ -7,7 +7,6 @@ import io.matriarch.engine.port.FailsafeQuestion;
 import io.matriarch.engine.port.MemberControl;
 import io.matriarch.engine.port.MemberOptions;
 import io.matriarch.engine.port.MemberReport;
-import io.matriarch.engine.port.PostgresPort;
 import io.matriarch.engine.port.StorePort;
 import java.time.Duration;
 import java.util.HashMap;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.Tags;
+import io.matriarch.engine.port.ActionPort;
 import io.matriarch.engine.port.PostgresAction;
-import io.matriarch.engine.port.PostgresPort;
 import io.matriarch.engine.port.StopMode;
 import io.matriarch.engine.port.Upstream;
 import io.matriarch.spi.EntryKind;
@@ -347,7 +347,7 @@ class PlantedBugsTest {
     @Test
     void i20TwoActionsAtATime() {
         script.makePrimary("a");
-        PostgresPort.Running first =
+        ActionPort.Running first =
                 script.begin("a", new PostgresAction.Restart(Duration.ofSeconds(20)));
         script.begin("a", stop());
         assertCaught("I20");

@@ -7,7 +7,6 @@ import io.matriarch.engine.model.MaintenanceRun;
 import io.matriarch.engine.model.Tags;
 import io.matriarch.engine.port.MemberOptions;
 import io.matriarch.engine.port.PeerPort;
-import io.matriarch.engine.port.PostgresPort;
 import io.matriarch.engine.port.Scheduler;
 import io.matriarch.engine.port.StorePort;
 import io.matriarch.engine.procedure.DaemonProcedure;

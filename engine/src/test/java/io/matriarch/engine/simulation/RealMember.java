@@ -21,7 +21,7 @@ final class RealMember implements ManagedMember {
                                     options,
                                     scheduler,
                                     store,
-                                    postgres,
+                                    postgres.ports(),
                                     peers,
                                     new Journal.InMemory()));
 

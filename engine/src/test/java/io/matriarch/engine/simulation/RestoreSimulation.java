@@ -2,7 +2,6 @@ package io.matriarch.engine.simulation;
 
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.MaintenanceRun;
-import io.matriarch.engine.port.PostgresPort;
 import io.matriarch.engine.procedure.DaemonProcedure;
 import io.matriarch.engine.procedure.Directive;
 import io.matriarch.engine.restore.DataSet;

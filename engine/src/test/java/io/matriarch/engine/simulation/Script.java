@@ -1,11 +1,11 @@
 package io.matriarch.engine.simulation;
 
+import io.matriarch.engine.port.ActionPort;
 import io.matriarch.engine.port.ActionProgress;
 import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.MemberControl;
 import io.matriarch.engine.port.PeerPort;
 import io.matriarch.engine.port.PostgresAction;
-import io.matriarch.engine.port.PostgresPort;
 import io.matriarch.engine.port.StoreAnswer;
 import io.matriarch.engine.port.StorePort;
 import io.matriarch.engine.shell.Ended;
@@ -52,7 +52,7 @@ final class Script {
     }
 
     /** What became of the actions of a puppet, in order. */
-    private final class Puppet implements ManagedMember, PostgresPort.ActionListener {
+    private final class Puppet implements ManagedMember, ActionPort.ActionListener {
         private final StorePort store;
         private final PostgresPort postgres;
         private final PeerPort peers;
@@ -141,7 +141,7 @@ final class Script {
         world.runFor(Duration.ofMillis((long) (seconds * 1000)));
     }
 
-    PostgresPort.Running begin(String name, PostgresAction action) {
+    ActionPort.Running begin(String name, PostgresAction action) {
         Puppet puppet = puppets.get(name);
         return puppet.postgres.start(action, puppet);
     }

@@ -2,7 +2,6 @@ package io.matriarch.engine.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.engine.port.PostgresPort;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeAll;

@@ -6,9 +6,10 @@ import io.matriarch.engine.port.ArchiveGap;
 import io.matriarch.postgres.conf.ArchiveCommand;
 import io.matriarch.postgres.conf.RestoreCommand;
 import io.matriarch.postgres.os.Cancellation;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
+import io.matriarch.postgres.server.LifecycleView;
+import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.postgres.server.TimelinePlaceholders;
-import io.matriarch.postgres.sql.Addresses;
 import io.matriarch.postgres.sql.Sql;
 import io.matriarch.postgres.sql.SqlErrors;
 import io.matriarch.postgres.wal.HistoryFile;
@@ -22,6 +23,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,7 +46,9 @@ public final class ArchiveBackfill {
                    pg_catalog.left(pg_catalog.pg_walfile_name(pg_catalog.pg_current_wal_lsn()), 8)
             """;
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
+    private final PostmasterTracker tracker;
+    private final LifecycleView lifecycle;
     private final BackfillFiles files;
     private final Cancellation cancellation = new Cancellation();
     private volatile Optional<ArchiveGap> gap = Optional.empty();
@@ -53,9 +57,14 @@ public final class ArchiveBackfill {
     private long workedAt = System.nanoTime();
     private String lastError = "";
 
-    ArchiveBackfill(Instance instance) {
-        this.instance = instance;
-        this.files = new BackfillFiles(instance);
+    ArchiveBackfill(
+            Supplier<Installation> installation,
+            PostmasterTracker tracker,
+            LifecycleView lifecycle) {
+        this.installation = installation;
+        this.tracker = tracker;
+        this.lifecycle = lifecycle;
+        this.files = new BackfillFiles(installation);
     }
 
     /** Whether this member, as a primary, can find and archive the files that the archive lacks. */
@@ -82,13 +91,19 @@ public final class ArchiveBackfill {
     /** Returns true if nothing is left to do. */
     private boolean attempt() {
         try {
-            if (instance.role() == Role.PROMOTED) {
+            if (lifecycle.role() == Role.PROMOTED) {
                 // The links of a promotion that has just begun must stay.
                 return true;
             }
             Optional<String> command = queryArchiveCommand();
             if (command.isEmpty()
-                    || complete(new BackfillArchive(instance, command.get(), cancellation))) {
+                    || complete(
+                            new BackfillArchive(
+                                    installation,
+                                    tracker,
+                                    lifecycle,
+                                    command.get(),
+                                    cancellation))) {
                 files.remove();
                 return true;
             }
@@ -109,13 +124,12 @@ public final class ArchiveBackfill {
 
     /** Empty unless the server archives, and has earlier timelines. */
     private Optional<String> queryArchiveCommand() throws IOException, SQLException {
-        if (instance.role() != Role.PRIMARY
-                || WalDirectory.timelines(WalDirectory.fileNames(instance.dataPath())).isEmpty()) {
+        if (lifecycle.role() != Role.PRIMARY
+                || WalDirectory.timelines(WalDirectory.fileNames(installation.get().dataPath()))
+                        .isEmpty()) {
             return Optional.empty();
         }
-        try (Connection connection =
-                        Sql.monitor(
-                                Addresses.local(instance.config(), instance.config().superuser()));
+        try (Connection connection = Sql.monitor(installation.get().login());
                 Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery(SERVER)) {
             row.next();
@@ -131,21 +145,21 @@ public final class ArchiveBackfill {
             return true;
         }
         files.unlinkSegmentsIfDiskIsFull();
-        String text = HistoryFile.text(HistoryFile.of(instance.dataPath(), timeline));
+        String text = HistoryFile.text(HistoryFile.of(installation.get().dataPath(), timeline));
         WalDirectory.Timeline current =
                 new WalDirectory.Timeline(timeline, HistoryFile.parse(text));
-        WalDirectory directory = WalDirectory.read(instance.dataPath());
+        WalDirectory directory = WalDirectory.read(installation.get().dataPath());
         // A restored backup lacks the older history files, which standbys request too.
         TimelinePlaceholders.installHistory(
-                instance.files(), instance.dataPath(), 1, timeline, text);
-        ShortTimelines.restoreSegments(instance, directory, current);
+                installation.get().files(), installation.get().dataPath(), 1, timeline, text);
+        ShortTimelines.restoreSegments(installation.get(), directory, current);
         dequeueInheritedFiles(archive);
         if (archive.isQueued(HistoryFile.name(timeline))) {
             // If this lasts, the failing archiver is reported.
             return false;
         }
         files.create();
-        HistoryBackfill history = new HistoryBackfill(instance, archive, current);
+        HistoryBackfill history = new HistoryBackfill(installation, archive, current);
         if (!archive.isReadable()) {
             history.offerAncestors();
             log.warn(
@@ -153,13 +167,13 @@ public final class ArchiveBackfill {
                     timeline);
             return true;
         }
-        return fillGaps(history, new SegmentBackfill(instance, archive, directory, current));
+        return fillGaps(history, new SegmentBackfill(installation, archive, directory, current));
     }
 
     /** A member that leads again can still have the queue from its last time as the primary. */
     private void dequeueInheritedFiles(BackfillArchive archive) throws IOException {
         String own = "%08X".formatted(timeline);
-        for (String name : WalDirectory.fileNames(instance.dataPath())) {
+        for (String name : WalDirectory.fileNames(installation.get().dataPath())) {
             if (!name.startsWith(own) && !cancellation.cancelled()) {
                 archive.dequeueIfArchived(name);
             }

@@ -7,7 +7,11 @@ import io.matriarch.engine.port.ArchiveGap;
 import io.matriarch.postgres.conf.RestoreCommand;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.ServerProcess;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.DcsCache;
+import io.matriarch.postgres.server.Installation;
+import io.matriarch.postgres.server.LifecycleView;
+import io.matriarch.postgres.server.MemberFiles;
+import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.postgres.wal.HistoryFile;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
@@ -17,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,7 +33,10 @@ import org.slf4j.LoggerFactory;
 public final class ArchiveMonitor {
     private static final Logger log = LoggerFactory.getLogger(ArchiveMonitor.class);
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
+    private final PostmasterTracker tracker;
+    private final LifecycleView lifecycle;
+    private final DcsCache dcs;
     private final Executor background;
     private final WalArchive archive;
     private final HistoryRestorer restorer;
@@ -42,18 +50,28 @@ public final class ArchiveMonitor {
     private Optional<ServerProcess> probedFor = Optional.empty();
     private boolean failing;
 
-    public ArchiveMonitor(Instance instance, Executor background) {
-        this.instance = instance;
+    public ArchiveMonitor(
+            Supplier<Installation> installation,
+            PostmasterTracker tracker,
+            LifecycleView lifecycle,
+            DcsCache dcs,
+            MemberFiles memberFiles,
+            Executor background) {
+        this.installation = installation;
+        this.tracker = tracker;
+        this.lifecycle = lifecycle;
+        this.dcs = dcs;
         this.background = background;
-        this.archive = new WalArchive(instance, "monitor");
-        this.restorer = new HistoryRestorer(instance, archive);
-        this.backfill = new BackfillRunner(instance, background);
+        this.archive = new WalArchive(installation, "monitor");
+        this.restorer =
+                new HistoryRestorer(installation, tracker, lifecycle, dcs, memberFiles, archive);
+        this.backfill = new BackfillRunner(installation, tracker, lifecycle, background);
     }
 
     /** Starts a check unless one is running. Returns immediately, and reads no disk. */
     public void check() {
         backfill.update();
-        Optional<String> command = RestoreCommand.restricted(instance.config());
+        Optional<String> command = RestoreCommand.restricted(installation.get().config());
         if (command.isPresent() && running.compareAndSet(false, true)) {
             background.execute(() -> run(command.get()));
         }
@@ -72,7 +90,7 @@ public final class ArchiveMonitor {
 
     private void run(String command) {
         try {
-            if (instance.role() == Role.REPLICA && instance.lastSeen().isPresent()) {
+            if (lifecycle.role() == Role.REPLICA && tracker.lastSeen().isPresent()) {
                 restorer.restore(closed).forEach(this::report);
                 probeNextTimeline(command);
                 failing = false;
@@ -94,7 +112,7 @@ public final class ArchiveMonitor {
      * recorded timeline, because the next timeline could otherwise be a promotion in progress.
      */
     private void probeNextTimeline(String command) throws IOException {
-        Optional<ServerProcess> server = instance.lastSeen();
+        Optional<ServerProcess> server = tracker.lastSeen();
         if (server.equals(probedFor)) {
             return;
         }
@@ -106,7 +124,7 @@ public final class ArchiveMonitor {
             int next = current.get() + 1;
             if (archive.history(command, next, closed).isPresent()
                     && hasPrimaryOn(current.get())
-                    && !Files.exists(HistoryFile.of(instance.dataPath(), next))) {
+                    && !Files.exists(HistoryFile.of(installation.get().dataPath(), next))) {
                 report(next);
             }
             probedFor = server;
@@ -114,7 +132,7 @@ public final class ArchiveMonitor {
     }
 
     private boolean hasPrimaryOn(int timeline) {
-        return instance.view()
+        return dcs.view()
                 .flatMap(ClusterView::leaderMember)
                 .filter(Member::isRunning)
                 .filter(leader -> leader.role().equals(Optional.of(Role.PRIMARY)))

@@ -4,7 +4,9 @@ import io.matriarch.engine.model.Role;
 import io.matriarch.postgres.conf.RestoreCommand;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.Commands;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
+import io.matriarch.postgres.server.LifecycleView;
+import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.postgres.wal.WalDirectory;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -12,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * The WAL archive, as the primary sees it during one attempt to complete it.
@@ -22,7 +25,9 @@ import java.util.Optional;
 final class BackfillArchive {
     private static final Duration COMMAND_LIMIT = Duration.ofMinutes(5);
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
+    private final PostmasterTracker tracker;
+    private final LifecycleView lifecycle;
     private final BackfillFiles files;
     private final String archiveCommand;
     private final Optional<String> restoreCommand;
@@ -38,13 +43,20 @@ final class BackfillArchive {
         }
     }
 
-    BackfillArchive(Instance instance, String archiveCommand, Cancellation cancellation) {
-        this.instance = instance;
-        this.files = new BackfillFiles(instance);
+    BackfillArchive(
+            Supplier<Installation> installation,
+            PostmasterTracker tracker,
+            LifecycleView lifecycle,
+            String archiveCommand,
+            Cancellation cancellation) {
+        this.installation = installation;
+        this.tracker = tracker;
+        this.lifecycle = lifecycle;
+        this.files = new BackfillFiles(installation);
         this.archiveCommand = archiveCommand;
-        this.restoreCommand = RestoreCommand.of(instance.config());
+        this.restoreCommand = RestoreCommand.of(installation.get().config());
         this.cancellation = cancellation;
-        this.archive = new WalArchive(instance, "primary");
+        this.archive = new WalArchive(installation, "primary");
     }
 
     boolean isReadable() {
@@ -91,7 +103,7 @@ final class BackfillArchive {
                         name,
                         "archive_command is not set, and the daemon cannot use an archive_library");
             }
-            instance.files().write(ready, "");
+            installation.get().files().write(ready, "");
             Commands.Result result =
                     archive.push(archiveCommand, copy, COMMAND_LIMIT, cancellation);
             if (!result.ok()) {
@@ -115,8 +127,8 @@ final class BackfillArchive {
     /** A cancelled read must not count as a missing file. */
     private void requirePrimary() throws IOException {
         if (cancellation.cancelled()
-                || instance.role() != Role.PRIMARY
-                || instance.lastSeen().isEmpty()) {
+                || lifecycle.role() != Role.PRIMARY
+                || tracker.lastSeen().isEmpty()) {
             cancellation.cancel();
             throw new InterruptedIOException("PostgreSQL no longer runs as a primary");
         }

@@ -1,7 +1,7 @@
 package io.matriarch.postgres.archive;
 
 import io.matriarch.postgres.server.DataDirectory;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.wal.WalDirectory;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,14 +31,14 @@ public final class BackfillFiles {
     private static final String CHECKED = "matriarch_archive_checked_";
     private static final int MIN_FREE_PERCENT = 5;
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
 
-    public BackfillFiles(Instance instance) {
-        this.instance = instance;
+    public BackfillFiles(Supplier<Installation> installation) {
+        this.installation = installation;
     }
 
     Path wal() {
-        return WalDirectory.path(instance.dataPath());
+        return WalDirectory.path(installation.get().dataPath());
     }
 
     /** Holds the one file that is being archived. */
@@ -66,7 +67,7 @@ public final class BackfillFiles {
                         links(),
                         outgoing(),
                         outgoing().resolve("archive_status"))) {
-            instance.files().createDirectory(directory);
+            installation.get().files().createDirectory(directory);
         }
     }
 
@@ -74,7 +75,7 @@ public final class BackfillFiles {
     public void linkSegments() {
         try {
             create();
-            for (String name : WalDirectory.fileNames(instance.dataPath())) {
+            for (String name : WalDirectory.fileNames(installation.get().dataPath())) {
                 if (WalDirectory.isSegment(name)
                         && Files.exists(WalDirectory.status(wal().resolve(name), "done"))) {
                     link(name);
@@ -119,7 +120,7 @@ public final class BackfillFiles {
                 Files.delete(file);
             }
         }
-        instance.files().write(checked(timeline), "");
+        installation.get().files().write(checked(timeline), "");
     }
 
     void remove() throws IOException {

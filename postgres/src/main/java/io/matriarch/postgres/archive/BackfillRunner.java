@@ -4,10 +4,13 @@ import io.matriarch.engine.model.Role;
 import io.matriarch.engine.port.ArchiveGap;
 import io.matriarch.postgres.conf.RestoreCommand;
 import io.matriarch.postgres.os.ServerProcess;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
+import io.matriarch.postgres.server.LifecycleView;
+import io.matriarch.postgres.server.PostmasterTracker;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -15,7 +18,9 @@ import org.slf4j.LoggerFactory;
 final class BackfillRunner {
     private static final Logger log = LoggerFactory.getLogger(BackfillRunner.class);
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
+    private final PostmasterTracker tracker;
+    private final LifecycleView lifecycle;
     private final Executor background;
     private Optional<Run> run = Optional.empty();
     private Optional<ArchiveBackfill> backfill = Optional.empty();
@@ -23,16 +28,22 @@ final class BackfillRunner {
 
     private record Run(ServerProcess postmaster, Role role, Optional<String> restoreCommand) {}
 
-    BackfillRunner(Instance instance, Executor background) {
-        this.instance = instance;
+    BackfillRunner(
+            Supplier<Installation> installation,
+            PostmasterTracker tracker,
+            LifecycleView lifecycle,
+            Executor background) {
+        this.installation = installation;
+        this.tracker = tracker;
+        this.lifecycle = lifecycle;
         this.background = background;
     }
 
     /** Returns immediately, and reads no disk. */
     synchronized void update() {
-        Role role = instance.role();
+        Role role = lifecycle.role();
         Optional<Run> now =
-                instance.lastSeen()
+                tracker.lastSeen()
                         .filter(
                                 any ->
                                         role == Role.PRIMARY
@@ -43,11 +54,11 @@ final class BackfillRunner {
                                         new Run(
                                                 postmaster,
                                                 role,
-                                                RestoreCommand.of(instance.config())));
+                                                RestoreCommand.of(installation.get().config())));
         if (!now.equals(run)) {
             cancel();
             run = now;
-            backfill = now.map(any -> new ArchiveBackfill(instance));
+            backfill = now.map(any -> new ArchiveBackfill(installation, tracker, lifecycle));
             backfill.ifPresent(this::start);
         }
     }

@@ -1,7 +1,7 @@
 package io.matriarch.postgres.archive;
 
 import io.matriarch.engine.model.HistoryLine;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.wal.HistoryFile;
 import io.matriarch.postgres.wal.WalDirectory;
 import java.io.IOException;
@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,12 +23,15 @@ final class HistoryBackfill {
     /** How many ancestors are archived again if the archive cannot be read. */
     private static final int UNCHECKED_ANCESTORS = 10;
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
     private final BackfillArchive archive;
     private final WalDirectory.Timeline current;
 
-    HistoryBackfill(Instance instance, BackfillArchive archive, WalDirectory.Timeline current) {
-        this.instance = instance;
+    HistoryBackfill(
+            Supplier<Installation> installation,
+            BackfillArchive archive,
+            WalDirectory.Timeline current) {
+        this.installation = installation;
         this.archive = archive;
         this.current = current;
     }
@@ -97,12 +101,12 @@ final class HistoryBackfill {
     }
 
     private void push(int timeline) throws IOException {
-        Path copy = new BackfillFiles(instance).outgoing().resolve(HistoryFile.name(timeline));
+        Path copy = new BackfillFiles(installation).outgoing().resolve(HistoryFile.name(timeline));
         if (HistoryFile.parse(text(timeline)).isEmpty()) {
-            instance.files().write(copy, emptyTimeline(timeline));
+            installation.get().files().write(copy, emptyTimeline(timeline));
         } else {
             Files.copy(
-                    HistoryFile.of(instance.dataPath(), timeline),
+                    HistoryFile.of(installation.get().dataPath(), timeline),
                     copy,
                     StandardCopyOption.REPLACE_EXISTING,
                     StandardCopyOption.COPY_ATTRIBUTES);
@@ -125,6 +129,6 @@ final class HistoryBackfill {
     }
 
     private String text(int timeline) throws IOException {
-        return HistoryFile.text(HistoryFile.of(instance.dataPath(), timeline));
+        return HistoryFile.text(HistoryFile.of(installation.get().dataPath(), timeline));
     }
 }

@@ -7,7 +7,11 @@ import io.matriarch.postgres.conf.RestoreCommand;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.ServerProcess;
 import io.matriarch.postgres.server.ControlFile;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.DcsCache;
+import io.matriarch.postgres.server.Installation;
+import io.matriarch.postgres.server.LifecycleView;
+import io.matriarch.postgres.server.MemberFiles;
+import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.postgres.server.TimelinePlaceholders;
 import io.matriarch.postgres.wal.HistoryFile;
 import java.io.IOException;
@@ -15,6 +19,7 @@ import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,11 +30,25 @@ import org.slf4j.LoggerFactory;
 public final class HistoryRestorer {
     private static final Logger log = LoggerFactory.getLogger(HistoryRestorer.class);
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
+    private final PostmasterTracker tracker;
+    private final LifecycleView lifecycle;
+    private final DcsCache dcs;
+    private final MemberFiles memberFiles;
     private final WalArchive archive;
 
-    public HistoryRestorer(Instance instance, WalArchive archive) {
-        this.instance = instance;
+    public HistoryRestorer(
+            Supplier<Installation> installation,
+            PostmasterTracker tracker,
+            LifecycleView lifecycle,
+            DcsCache dcs,
+            MemberFiles memberFiles,
+            WalArchive archive) {
+        this.installation = installation;
+        this.tracker = tracker;
+        this.lifecycle = lifecycle;
+        this.dcs = dcs;
+        this.memberFiles = memberFiles;
         this.archive = archive;
     }
 
@@ -39,30 +58,30 @@ public final class HistoryRestorer {
      * @return the own timeline numbers under which the archive has another history
      */
     public List<Integer> restore(Cancellation cancellation) throws IOException {
-        Optional<String> command = RestoreCommand.restricted(instance.config());
+        Optional<String> command = RestoreCommand.restricted(installation.get().config());
         Optional<OwnTimelines> own = command.flatMap(any -> ownTimelines());
         if (own.isEmpty()) {
             return List.of();
         }
-        Optional<ServerProcess> server = instance.lastSeen();
-        Role role = instance.role();
+        Optional<ServerProcess> server = tracker.lastSeen();
+        Role role = lifecycle.role();
         List<Integer> rejected = new ArrayList<>();
         for (int timeline : own.get().newestFirst()) {
-            if (Files.exists(HistoryFile.of(instance.dataPath(), timeline))) {
+            if (Files.exists(HistoryFile.of(installation.get().dataPath(), timeline))) {
                 break;
             }
             Optional<String> text = archive.history(command.get(), timeline, cancellation);
             // A promotion or a rewind may have begun while the command ran.
             if (cancellation.cancelled()
-                    || !server.equals(instance.lastSeen())
-                    || role != instance.role()) {
+                    || !server.equals(tracker.lastSeen())
+                    || role != lifecycle.role()) {
                 break;
             }
             if (text.isPresent()) {
                 if (own.get().accepts(timeline, parse(timeline, text.get()))) {
                     TimelinePlaceholders.installHistory(
-                            instance.files(),
-                            instance.dataPath(),
+                            installation.get().files(),
+                            installation.get().dataPath(),
                             own.get().local(),
                             timeline,
                             text.get());
@@ -79,15 +98,15 @@ public final class HistoryRestorer {
 
     /** Empty if pg_control cannot be read. */
     Optional<OwnTimelines> ownTimelines() {
-        return ControlFile.head(instance)
+        return ControlFile.head(installation.get())
                 .map(
                         head ->
                                 OwnTimelines.of(
                                         head.timeline(),
                                         head.checkpoint(),
                                         head.systemId(),
-                                        instance.view(),
-                                        instance.termFile().inherited()));
+                                        dcs.view(),
+                                        memberFiles.termFile().inherited()));
     }
 
     private static List<HistoryLine> parse(int timeline, String text) throws IOException {

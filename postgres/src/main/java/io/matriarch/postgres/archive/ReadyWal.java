@@ -3,12 +3,13 @@ package io.matriarch.postgres.archive;
 import io.matriarch.postgres.conf.StoppedSettings;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.Commands;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -23,16 +24,16 @@ public final class ReadyWal {
     private static final Logger log = LoggerFactory.getLogger(ReadyWal.class);
     private static final Pattern READY = Pattern.compile("([0-9A-F]{24}(?:\\.partial)?)\\.ready");
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
     private final StoppedSettings settings;
 
-    public ReadyWal(Instance instance, StoppedSettings settings) {
-        this.instance = instance;
+    public ReadyWal(Supplier<Installation> installation, StoppedSettings settings) {
+        this.installation = installation;
         this.settings = settings;
     }
 
     public void archive(Cancellation cancellation) {
-        Path status = instance.dataPath().resolve("pg_wal/archive_status");
+        Path status = installation.get().dataPath().resolve("pg_wal/archive_status");
         try {
             List<String> segments = ready(status);
             if (segments.isEmpty()
@@ -69,11 +70,11 @@ public final class ReadyWal {
      */
     private boolean archive(String command, String segment, Cancellation cancellation)
             throws IOException {
-        Path file = instance.dataPath().resolve("pg_wal").resolve(segment);
+        Path file = installation.get().dataPath().resolve("pg_wal").resolve(segment);
         if (!Files.exists(file)) {
             return true;
         }
-        WalArchive archive = new WalArchive(instance, "ready");
+        WalArchive archive = new WalArchive(installation, "ready");
         Commands.Result result = archive.push(command, file, WalArchive.LONG_LIMIT, cancellation);
         if (result.ok()) {
             archive.markArchived(file);

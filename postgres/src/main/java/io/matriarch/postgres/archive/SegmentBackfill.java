@@ -1,6 +1,6 @@
 package io.matriarch.postgres.archive;
 
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.ServerFiles;
 import io.matriarch.postgres.wal.HistoryFile;
 import io.matriarch.postgres.wal.WalDirectory;
@@ -12,6 +12,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,7 +28,7 @@ final class SegmentBackfill {
      */
     private static final int PARALLEL_UPLOADS = 16;
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
     private final BackfillFiles files;
     private final BackfillArchive archive;
     private final WalDirectory directory;
@@ -45,12 +46,12 @@ final class SegmentBackfill {
     }
 
     SegmentBackfill(
-            Instance instance,
+            Supplier<Installation> installation,
             BackfillArchive archive,
             WalDirectory directory,
             WalDirectory.Timeline current) {
-        this.instance = instance;
-        this.files = new BackfillFiles(instance);
+        this.installation = installation;
+        this.files = new BackfillFiles(installation);
         this.archive = archive;
         this.directory = directory;
         this.current = current;
@@ -107,7 +108,7 @@ final class SegmentBackfill {
 
     /** Once the later segments are archived, a restarted daemon would not look this far back. */
     private void recordLost(long segment) throws IOException {
-        instance.files().writeDurably(files.lostSegment(), Long.toString(segment));
+        installation.get().files().writeDurably(files.lostSegment(), Long.toString(segment));
     }
 
     /** The gap that {@link #archiveMissing} has left. Where the archive begins is no gap. */
@@ -139,7 +140,7 @@ final class SegmentBackfill {
 
     /** Whether the former primary has archived the segments after all, or a backup begins later. */
     boolean isResolved(Lost lost) throws IOException {
-        for (String name : WalDirectory.fileNames(instance.dataPath())) {
+        for (String name : WalDirectory.fileNames(installation.get().dataPath())) {
             // A backup history file has the name of the segment in which the backup begins.
             if (name.endsWith(".backup")
                     && name.compareTo(name(current.begin().bytes() / size)) > 0

@@ -1,7 +1,7 @@
 package io.matriarch.postgres.archive;
 
 import io.matriarch.engine.model.HistoryLine;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.wal.WalDirectory;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -26,9 +26,9 @@ final class ShortTimelines {
 
     /** Recreates each such file from the segment of a later timeline, which begins with its WAL. */
     static void restoreSegments(
-            Instance instance, WalDirectory directory, WalDirectory.Timeline current)
+            Installation installation, WalDirectory directory, WalDirectory.Timeline current)
             throws IOException {
-        Path wal = WalDirectory.path(instance.dataPath());
+        Path wal = WalDirectory.path(installation.dataPath());
         int size = directory.segmentSize();
         for (int i = 1; i < current.history().size(); i++) {
             HistoryLine line = current.history().get(i);
@@ -47,8 +47,8 @@ final class ShortTimelines {
                     writeZeros(copy, size - end % size);
                 }
                 // The segment is incomplete, so it must not be archived under this name.
-                instance.files().writeDurably(WalDirectory.status(file, "done"), "");
-                instance.files().moveDurably(temporary, file);
+                installation.files().writeDurably(WalDirectory.status(file, "done"), "");
+                installation.files().moveDurably(temporary, file);
                 log.info(
                         "recreated WAL segment {} for standbys on earlier timelines",
                         file.getFileName());

@@ -7,8 +7,9 @@ import io.matriarch.postgres.conf.StoppedSettings;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.Commands;
 import io.matriarch.postgres.server.ControlFile;
+import io.matriarch.postgres.server.DcsCache;
 import io.matriarch.postgres.server.HalfRewound;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.wal.WalDirectory;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,11 +38,14 @@ public final class ShutdownSegment {
 
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
+    private final DcsCache dcs;
     private final StoppedSettings settings;
 
-    public ShutdownSegment(Instance instance, StoppedSettings settings) {
-        this.instance = instance;
+    public ShutdownSegment(
+            Supplier<Installation> installation, DcsCache dcs, StoppedSettings settings) {
+        this.installation = installation;
+        this.dcs = dcs;
         this.settings = settings;
     }
 
@@ -50,7 +55,7 @@ public final class ShutdownSegment {
      * the server should start anyway, because the other cluster may be able to stream from it.
      */
     public void archive(Cancellation cancellation) {
-        String segment = instance.control().get("Latest checkpoint's REDO WAL file");
+        String segment = installation.get().control().get("Latest checkpoint's REDO WAL file");
         if (segment == null
                 || !endsTheLatestTimeline()
                 || Files.exists(WalDirectory.status(wal().resolve(segment), "done"))) {
@@ -61,7 +66,8 @@ public final class ShutdownSegment {
             if (command.isEmpty()) {
                 return;
             }
-            long deadline = System.nanoTime() + instance.config().pgCtlTimeout().toNanos();
+            long deadline =
+                    System.nanoTime() + installation.get().config().pgCtlTimeout().toNanos();
             SortedSet<String> segments =
                     new TreeSet<>(ReadyWal.ready(wal().resolve("archive_status")));
             segments.removeIf(name -> !Files.exists(wal().resolve(name)));
@@ -85,12 +91,12 @@ public final class ShutdownSegment {
     /** If another member was promoted since, the checkpoint may be past the fork. */
     private boolean endsTheLatestTimeline() {
         int lastEnded =
-                instance.view().flatMap(ClusterView::history).orElse(List.of()).stream()
+                dcs.view().flatMap(ClusterView::history).orElse(List.of()).stream()
                         .mapToInt(HistoryLine::timeline)
                         .max()
                         .orElse(0);
-        return !new HalfRewound(instance).present()
-                && ControlFile.head(instance)
+        return !new HalfRewound(installation).present()
+                && ControlFile.head(installation.get())
                         .filter(head -> head.state() == ControlFile.State.SHUT_DOWN)
                         .filter(head -> head.timeline() > lastEnded)
                         .isPresent();
@@ -101,7 +107,7 @@ public final class ShutdownSegment {
         if (settings.get("archive_mode").orElse("off").equals("off")) {
             return Optional.empty();
         }
-        if (PostgresFeature.ARCHIVE_LIBRARY.isIn(instance.directory().major())
+        if (PostgresFeature.ARCHIVE_LIBRARY.isIn(installation.get().directory().major())
                 && settings.get("archive_library").isPresent()) {
             throw new IOException("archive_library cannot be used while PostgreSQL is stopped");
         }
@@ -110,7 +116,7 @@ public final class ShutdownSegment {
 
     private void archive(String command, String name, long deadline, Cancellation cancellation)
             throws IOException {
-        WalArchive archive = new WalArchive(instance, "shutdown");
+        WalArchive archive = new WalArchive(installation, "shutdown");
         for (int attempt = 1; true; attempt++) {
             Duration left = Duration.ofNanos(deadline - System.nanoTime());
             Commands.Result result = archive.push(command, wal().resolve(name), left, cancellation);
@@ -121,7 +127,7 @@ public final class ShutdownSegment {
             if (result.code() < 0) {
                 throw new IOException(
                         "archive_command did not finish within %d s"
-                                .formatted(instance.config().pgCtlTimeout().toSeconds()));
+                                .formatted(installation.get().config().pgCtlTimeout().toSeconds()));
             }
             if (attempt == ATTEMPTS || !cancellation.pause(RETRY_INTERVAL)) {
                 throw new IOException(
@@ -131,6 +137,6 @@ public final class ShutdownSegment {
     }
 
     private Path wal() {
-        return instance.dataPath().resolve("pg_wal");
+        return installation.get().dataPath().resolve("pg_wal");
     }
 }

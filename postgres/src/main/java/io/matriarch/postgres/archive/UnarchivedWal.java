@@ -3,7 +3,8 @@ package io.matriarch.postgres.archive;
 import io.matriarch.postgres.conf.StoppedSettings;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.Commands;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
+import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.postgres.wal.WalDirectory;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,20 +35,26 @@ public final class UnarchivedWal {
     private static final Duration FIRST_RETRY = Duration.ofSeconds(1);
     private static final Duration LAST_RETRY = Duration.ofMinutes(1);
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
+    private final PostmasterTracker tracker;
     private final StoppedSettings settings;
     private final Executor threads;
     private final AtomicBoolean running = new AtomicBoolean();
     private final Cancellation closed = new Cancellation();
 
-    public UnarchivedWal(Instance instance, StoppedSettings settings, Executor threads) {
-        this.instance = instance;
+    public UnarchivedWal(
+            Supplier<Installation> installation,
+            PostmasterTracker tracker,
+            StoppedSettings settings,
+            Executor threads) {
+        this.installation = installation;
+        this.tracker = tracker;
         this.settings = settings;
         this.threads = threads;
     }
 
     private Path wal() {
-        return WalDirectory.path(instance.dataPath());
+        return WalDirectory.path(installation.get().dataPath());
     }
 
     private Path directory() {
@@ -60,10 +68,10 @@ public final class UnarchivedWal {
     /** Call this before a standby starts. Does nothing unless it last ran as a primary. */
     public void save(Cancellation cancellation) {
         // A base backup or a rewind brings the status files of its source.
-        boolean copied = Files.exists(instance.dataPath().resolve("backup_label"));
+        boolean copied = Files.exists(installation.get().dataPath().resolve("backup_label"));
         if (copied
-                || instance.directory().recoveryConfigured()
-                || instance.postmaster().isPresent()) {
+                || installation.get().directory().recoveryConfigured()
+                || tracker.postmaster().isPresent()) {
             return;
         }
         try {
@@ -86,8 +94,8 @@ public final class UnarchivedWal {
     }
 
     private void copy(List<String> segments, Cancellation cancellation) throws IOException {
-        instance.files().createDirectory(directory());
-        instance.files().createDirectory(directory().resolve(STATUS));
+        installation.get().files().createDirectory(directory());
+        installation.get().files().createDirectory(directory().resolve(STATUS));
         Path temporary = directory().resolve("segment.tmp");
         for (String segment : segments) {
             Path original = wal().resolve(segment);
@@ -99,8 +107,8 @@ public final class UnarchivedWal {
                 throw new IOException("not enough free space for a copy of " + original);
             }
             Files.copy(original, temporary, StandardCopyOption.REPLACE_EXISTING);
-            instance.files().moveDurably(temporary, directory().resolve(segment));
-            instance.files().writeDurably(status(directory(), segment, "ready"), "");
+            installation.get().files().moveDurably(temporary, directory().resolve(segment));
+            installation.get().files().writeDurably(status(directory(), segment, "ready"), "");
         }
     }
 
@@ -150,11 +158,12 @@ public final class UnarchivedWal {
         Path copy = directory().resolve(segment);
         Path ready = status(wal(), segment, "ready");
         // After a promotion, PostgreSQL archives the segments that it still has.
-        boolean serverArchives = !instance.directory().recoveryConfigured() && Files.exists(ready);
+        boolean serverArchives =
+                !installation.get().directory().recoveryConfigured() && Files.exists(ready);
         if (Files.exists(copy)
                 && !serverArchives
                 && !Files.exists(status(wal(), segment, "done"))) {
-            WalArchive archive = new WalArchive(instance, "unarchived");
+            WalArchive archive = new WalArchive(installation, "unarchived");
             Commands.Result result = archive.push(command(), copy, COMMAND_LIMIT, closed);
             if (!result.ok()) {
                 throw new IOException(

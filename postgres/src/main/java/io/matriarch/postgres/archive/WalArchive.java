@@ -3,7 +3,7 @@ package io.matriarch.postgres.archive;
 import io.matriarch.postgres.conf.RestoreCommand;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.Commands;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.wal.HistoryFile;
 import io.matriarch.postgres.wal.WalDirectory;
 import io.matriarch.spi.ErrorText;
@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,7 +33,7 @@ public final class WalArchive {
      */
     private static final Pattern HISTORY_START = Pattern.compile("\\s*([0-9]+\\s+[0-9A-F]+/|#)");
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
     private final String temporaryName;
 
     /** Examines the temporary copy of an archived file. */
@@ -41,8 +42,8 @@ public final class WalArchive {
     }
 
     /** Users that can run at the same time need different names. */
-    public WalArchive(Instance instance, String user) {
-        this.instance = instance;
+    public WalArchive(Supplier<Installation> installation, String user) {
+        this.installation = installation;
         // pg_rewind does not copy files with this prefix.
         this.temporaryName = "pgsql_tmp_matriarch_" + user + ".tmp";
     }
@@ -55,7 +56,7 @@ public final class WalArchive {
             throws IOException {
         Commands.Result result =
                 WalCommand.run(
-                        instance,
+                        installation.get(),
                         archiveCommand,
                         file,
                         file.getFileName().toString(),
@@ -73,7 +74,7 @@ public final class WalArchive {
 
     /** Keeps PostgreSQL from archiving this file of pg_wal again. */
     void markArchived(Path file) throws IOException {
-        instance.files().write(WalDirectory.status(file, "done"), "");
+        installation.get().files().write(WalDirectory.status(file, "done"), "");
         Files.deleteIfExists(WalDirectory.status(file, "ready"));
     }
 
@@ -81,7 +82,8 @@ public final class WalArchive {
     public Commands.Result restore(
             String restoreCommand, String name, Path target, Cancellation cancellation)
             throws IOException {
-        return WalCommand.run(instance, restoreCommand, target, name, LONG_LIMIT, cancellation);
+        return WalCommand.run(
+                installation.get(), restoreCommand, target, name, LONG_LIMIT, cancellation);
     }
 
     /** The text of a history file. Empty as for {@link #read}. */
@@ -95,16 +97,16 @@ public final class WalArchive {
     <T> Optional<T> read(
             String restoreCommand, String name, Parser<T> parser, Cancellation cancellation)
             throws IOException {
-        Path temporary = WalDirectory.path(instance.dataPath()).resolve(temporaryName);
+        Path temporary = WalDirectory.path(installation.get().dataPath()).resolve(temporaryName);
         Files.deleteIfExists(temporary);
         try {
             Commands.Result result =
                     WalCommand.run(
-                            instance,
+                            installation.get(),
                             restoreCommand,
                             temporary,
                             name,
-                            instance.config().pgCtlTimeout(),
+                            installation.get().config().pgCtlTimeout(),
                             cancellation);
             if (cancellation.cancelled()) {
                 return Optional.empty();
@@ -133,7 +135,7 @@ public final class WalArchive {
      * restore_command}.
      */
     boolean hasCopyOf(Path file, Cancellation cancellation) throws IOException {
-        Optional<String> command = RestoreCommand.of(instance.config());
+        Optional<String> command = RestoreCommand.of(installation.get().config());
         return command.isPresent()
                 && read(
                                 command.get(),

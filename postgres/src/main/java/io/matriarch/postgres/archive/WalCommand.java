@@ -3,7 +3,7 @@ package io.matriarch.postgres.archive;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.Commands;
 import io.matriarch.postgres.os.SignedProcesses;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,20 +31,21 @@ public final class WalCommand {
      * @param name of the file in the archive
      */
     static Commands.Result run(
-            Instance instance,
+            Installation installation,
             String command,
             Path file,
             String name,
             Duration limit,
             Cancellation cancellation)
             throws IOException {
-        Path data = instance.dataPath().toAbsolutePath();
+        Path data = installation.dataPath().toAbsolutePath();
         // As PostgreSQL names it: a space in the path of the directory breaks no command.
         String line = fill(command, data.relativize(file.toAbsolutePath()).toString(), name);
         // Commands for other files may run at the same time, and must not be ended with this one.
         String signature = file.toAbsolutePath().toString();
         Commands.Result result =
-                instance.commands()
+                installation
+                        .commands()
                         .run(
                                 List.of(
                                         "/bin/sh",

@@ -5,7 +5,8 @@ import io.matriarch.engine.config.PostgresConfig;
 import io.matriarch.postgres.conf.ConfigFiles;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.Commands;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
+import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.postgres.sql.Sql;
 import io.matriarch.postgres.sql.StoredPassword;
 import java.io.IOException;
@@ -17,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -45,11 +47,13 @@ final class Accounts {
     /** How single-user mode shows a value. */
     private static final Pattern VALUE = Pattern.compile("(?m)^\\s*1: (\\w+) = \"([^\"]*)\"");
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
+    private final PostmasterTracker tracker;
     private final ConfigFiles files;
 
-    Accounts(Instance instance, ConfigFiles files) {
-        this.instance = instance;
+    Accounts(Supplier<Installation> installation, PostmasterTracker tracker, ConfigFiles files) {
+        this.installation = installation;
+        this.tracker = tracker;
         this.files = files;
     }
 
@@ -108,7 +112,7 @@ final class Accounts {
      */
     Optional<String> make(Existing existing, Path file, Cancellation cancellation)
             throws IOException {
-        PostgresConfig config = instance.config();
+        PostgresConfig config = installation.get().config();
         if (existing == Existing.KEPT && !files.trustSomebody()) {
             Commands.Result asked = run(questions(config), file, cancellation);
             Optional<String> objection = failure(asked).or(() -> objection(config, answers(asked)));
@@ -119,7 +123,8 @@ final class Accounts {
         Optional<String> failure = failure(run(statements(config, existing), file, cancellation));
         if (failure.isEmpty()) {
             log.info(
-                    "the roles in postgresql.authentication are set up in {}", instance.dataPath());
+                    "the roles in postgresql.authentication are set up in {}",
+                    installation.get().dataPath());
         }
         return failure;
     }
@@ -131,7 +136,7 @@ final class Accounts {
                 ? Optional.empty()
                 : Optional.of(
                         "could not set up the roles of postgresql.authentication in "
-                                + instance.dataPath()
+                                + installation.get().dataPath()
                                 + ": "
                                 + error.orElse(result.lastLine()));
     }
@@ -147,12 +152,15 @@ final class Accounts {
 
     private Commands.Result run(List<String> statements, Path file, Cancellation cancellation)
             throws IOException {
-        Map<String, String> environment = new HashMap<>(instance.staleOwner());
+        Map<String, String> environment = new HashMap<>(tracker.staleOwner());
         environment.put("LC_ALL", "C");
-        Path script = instance.dataPath().resolve("matriarch.accounts." + System.nanoTime());
-        instance.files().writePrivate(script, String.join("\n", statements) + "\n");
+        Path script =
+                installation.get().dataPath().resolve("matriarch.accounts." + System.nanoTime());
+        installation.get().files().writePrivate(script, String.join("\n", statements) + "\n");
         try {
-            return instance.commands()
+            return installation
+                    .get()
+                    .commands()
                     .run(
                             List.of(
                                     "/bin/sh",
@@ -164,8 +172,8 @@ final class Accounts {
                                             + QUIET
                                             + UNRESTRICTED
                                             + " postgres",
-                                    instance.tool("postgres"),
-                                    instance.config().dataDir(),
+                                    installation.get().tool("postgres"),
+                                    installation.get().config().dataDir(),
                                     script.toString(),
                                     file.toString()),
                             environment,

@@ -9,11 +9,15 @@ import io.matriarch.postgres.conf.Reloader;
 import io.matriarch.postgres.lifecycle.Starter;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.server.DataDirectory;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.DcsCache;
+import io.matriarch.postgres.server.Installation;
+import io.matriarch.postgres.server.PostmasterTracker;
+import io.matriarch.postgres.server.ServerLifecycle;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,7 +29,10 @@ import org.slf4j.LoggerFactory;
 public final class Adoption {
     private static final Logger log = LoggerFactory.getLogger(Adoption.class);
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
+    private final PostmasterTracker tracker;
+    private final ServerLifecycle lifecycle;
+    private final DcsCache dcs;
     private final ConfigFiles files;
     private final Starter starter;
     private final Reloader reloader;
@@ -34,17 +41,23 @@ public final class Adoption {
     private boolean warned;
 
     public Adoption(
-            Instance instance,
+            Supplier<Installation> installation,
+            PostmasterTracker tracker,
+            ServerLifecycle lifecycle,
+            DcsCache dcs,
             ConfigFiles files,
             Starter starter,
             Reloader reloader,
             OutsideServer outside) {
-        this.instance = instance;
+        this.installation = installation;
+        this.tracker = tracker;
+        this.lifecycle = lifecycle;
+        this.dcs = dcs;
         this.files = files;
         this.starter = starter;
         this.reloader = reloader;
         this.outside = outside;
-        this.accounts = new Accounts(instance, files);
+        this.accounts = new Accounts(installation, tracker, files);
     }
 
     /**
@@ -58,21 +71,21 @@ public final class Adoption {
             warnOfRival();
             return Optional.empty();
         }
-        if (!runs && instance.postmaster().isPresent()) {
+        if (!runs && tracker.postmaster().isPresent()) {
             return Optional.empty();
         }
         if (runs) {
             log.info(
                     "found PostgreSQL running in {}; taking it over without a restart",
-                    instance.dataPath());
+                    installation.get().dataPath());
         }
         Path configuration = files.foreign().map(ForeignConfig::main).orElseGet(files::configured);
         Optional<String> objection = objection(runs, configuration);
         if (objection.isEmpty()) {
-            instance.directory().removeLostAndFound();
+            installation.get().directory().removeLostAndFound();
             objection =
                     runs
-                            ? new RunningAccounts(instance, files).make()
+                            ? new RunningAccounts(installation, files).make()
                             : accounts(configuration, cancellation);
         }
         if (objection.isEmpty() && runs) {
@@ -94,7 +107,7 @@ public final class Adoption {
     }
 
     private Optional<ForeignConfig> packaged() throws IOException {
-        return ForeignConfig.packaged(instance.dataPath(), ForeignConfig.ETC);
+        return ForeignConfig.packaged(installation.get().dataPath(), ForeignConfig.ETC);
     }
 
     /** A member runs on, but its machine may have been set up again since it was taken over. */
@@ -105,8 +118,9 @@ public final class Adoption {
                 rival(files.main()).ifPresent(log::warn);
                 for (DebianCluster old :
                         DebianCluster.endangering(
-                                instance.dataPath(), instance.directory().major())) {
-                    log.warn("{}; {}", old.danger(), old.remedy(instance.config()));
+                                installation.get().dataPath(),
+                                installation.get().directory().major())) {
+                    log.warn("{}; {}", old.danger(), old.remedy(installation.get().config()));
                 }
             } catch (IOException e) {
                 log.warn(
@@ -138,7 +152,7 @@ public final class Adoption {
                 log.info(
                         "disabled the package's automatic start of {}: set start.conf next to {} to"
                                 + " \"manual\"",
-                        instance.dataPath(),
+                        installation.get().dataPath(),
                         packaged.get().main());
             }
             return Optional.empty();
@@ -156,8 +170,8 @@ public final class Adoption {
      */
     private Optional<String> accounts(Path configuration, Cancellation cancellation)
             throws IOException {
-        DataDirectory directory = instance.directory();
-        boolean ledBefore = instance.view().filter(view -> view.timeline() > 0).isPresent();
+        DataDirectory directory = installation.get().directory();
+        boolean ledBefore = dcs.view().filter(view -> view.timeline() > 0).isPresent();
         return ledBefore || directory.recoveryConfigured() || directory.restoredCopy()
                 ? Optional.empty()
                 : accounts.make(Accounts.Existing.KEPT, configuration, cancellation);
@@ -165,20 +179,20 @@ public final class Adoption {
 
     /** The server goes on as it is; what it reads anew counts at once. */
     private void join() throws IOException {
-        instance.become(Role.PRIMARY);
+        lifecycle.report(ServerLifecycle.Event.PRIMARY_READY);
         files.write(Role.PRIMARY, Recovery.NONE);
-        files.saveBackups();
+        files.paths().saveBackups();
         reloader.reload();
         log.info("took over the running PostgreSQL server");
-        Optional<Path> read = files.readInstead();
+        Optional<Path> read = files.paths().readInstead();
         if (read.isPresent()) {
             log.warn(
                     "PostgreSQL uses {} until it is restarted, so the cluster's parameters and"
                             + " pg_hba rules are not in effect yet; at a convenient time, run:"
                             + " matriarchctl restart {} {}",
                     read.get(),
-                    instance.setup().scope(),
-                    instance.setup().memberName());
+                    installation.get().setup().scope(),
+                    installation.get().memberName());
         }
     }
 }

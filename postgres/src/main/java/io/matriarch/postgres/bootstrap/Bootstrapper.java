@@ -17,7 +17,10 @@ import io.matriarch.postgres.os.ShellWords;
 import io.matriarch.postgres.server.CopySource;
 import io.matriarch.postgres.server.DataDirectory;
 import io.matriarch.postgres.server.ExternalDirectories;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
+import io.matriarch.postgres.server.MemberFiles;
+import io.matriarch.postgres.server.PostmasterTracker;
+import io.matriarch.postgres.server.ServerLifecycle;
 import io.matriarch.postgres.server.UnfinishedCopy;
 import io.matriarch.postgres.sql.Addresses;
 import io.matriarch.postgres.sql.ConnInfo;
@@ -35,6 +38,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,7 +49,9 @@ public final class Bootstrapper {
     private static final Duration FIRST_START = Duration.ofMinutes(10);
     private static final int CONNECT_ATTEMPTS = 5;
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
+    private final ServerLifecycle lifecycle;
+    private final MemberFiles memberFiles;
     private final ConfigFiles files;
     private final Starter starter;
     private final Stopper stopper;
@@ -56,16 +62,21 @@ public final class Bootstrapper {
      * @param threads for what is measured beside a restore
      */
     public Bootstrapper(
-            Instance instance,
+            Supplier<Installation> installation,
+            PostmasterTracker tracker,
+            ServerLifecycle lifecycle,
+            MemberFiles memberFiles,
             ConfigFiles files,
             Starter starter,
             Stopper stopper,
             Executor threads) {
-        this.instance = instance;
+        this.installation = installation;
+        this.lifecycle = lifecycle;
+        this.memberFiles = memberFiles;
         this.files = files;
         this.starter = starter;
         this.stopper = stopper;
-        this.custom = new CustomBootstrap(instance, files);
+        this.custom = new CustomBootstrap(installation, tracker, lifecycle, memberFiles, files);
         this.threads = threads;
     }
 
@@ -73,13 +84,13 @@ public final class Bootstrapper {
     public ActionResult bootstrap(Cancellation cancellation) {
         ActionResult result = attempt(cancellation);
         if (result instanceof ActionResult.Failed failed) {
-            instance.problem(failed.reason());
+            lifecycle.reportProblem(failed.reason());
         }
         return result;
     }
 
     private ActionResult attempt(Cancellation cancellation) {
-        Optional<BootstrapConfig> config = instance.setup().bootstrap().get();
+        Optional<BootstrapConfig> config = installation.get().setup().bootstrap().get();
         if (config.isEmpty()) {
             return new ActionResult.Failed(
                     "cannot bootstrap a cluster: the configuration file has no bootstrap section");
@@ -89,11 +100,12 @@ public final class Bootstrapper {
             return new ActionResult.Failed(refusal.get());
         }
         try {
-            instance.unfinished().begin(UnfinishedCopy.Work.BOOTSTRAP);
-            instance.unfinished().clear();
+            memberFiles.unfinished().begin(UnfinishedCopy.Work.BOOTSTRAP);
+            memberFiles.unfinished().clear();
             create(config.get(), cancellation);
             // There is no previous file to keep, and that of initdb may trust local users.
-            List<String> invalid = files.invalidRules(Optional.empty(), instance.configured());
+            List<String> invalid =
+                    files.invalidRules(Optional.empty(), installation.get().configured());
             if (!invalid.isEmpty()) {
                 throw new BootstrapFailure(String.join("; ", invalid));
             }
@@ -108,7 +120,7 @@ public final class Bootstrapper {
             } else {
                 afterFirstStart(config.get(), cancellation);
             }
-            instance.unfinished().finished();
+            memberFiles.unfinished().finished();
             return new ActionResult.Succeeded();
         } catch (IOException | SQLException | BootstrapFailure | IllegalArgumentException e) {
             return undo(new ActionResult.Failed(ErrorText.of(e)));
@@ -116,18 +128,18 @@ public final class Bootstrapper {
     }
 
     private Optional<String> refusal() {
-        Optional<String> root = Starter.rootRefusal(instance);
+        Optional<String> root = Starter.rootRefusal(installation.get());
         if (root.isPresent()) {
             return root;
         }
-        if (!instance.vacant()) {
+        if (!memberFiles.unfinished().vacant()) {
             return Optional.of(
                     "cannot bootstrap a cluster: data directory "
-                            + instance.dataPath()
+                            + installation.get().dataPath()
                             + " is not empty");
         }
         try {
-            Commands.Result version = instance.runTool("postgres", List.of("--version"));
+            Commands.Result version = installation.get().runTool("postgres", List.of("--version"));
             OptionalInt major = DataDirectory.majorIn(version.output());
             if (major.isEmpty()) {
                 return Optional.of(
@@ -143,21 +155,21 @@ public final class Bootstrapper {
 
     private void create(BootstrapConfig config, Cancellation cancellation)
             throws IOException, BootstrapFailure {
-        ExternalDirectories external = instance.unfinished().external();
+        ExternalDirectories external = memberFiles.unfinished().external();
         if (config.custom()) {
-            instance.enter(MemberState.CUSTOM_BOOTSTRAP);
+            lifecycle.report(ServerLifecycle.Event.CUSTOM_BOOTSTRAP_BEGUN);
             external.emptyFormer();
             Commands.Result result =
-                    new CopyTarget(instance, "a backup", cancellation, threads)
+                    new CopyTarget(installation, memberFiles, "a backup", cancellation, threads)
                             .run(
                                     config.method(),
                                     custom.words(config),
-                                    new CopySource(instance.config(), Map.of()));
+                                    new CopySource(installation.get().config(), Map.of()));
             check(result, MemberState.CUSTOM_BOOTSTRAP_FAILED, cancellation);
             external.restoreWalLink();
             custom.complete(config, cancellation);
         } else {
-            instance.enter(MemberState.INITDB);
+            lifecycle.report(ServerLifecycle.Event.INITDB_BEGUN);
             List<String> options = external.withWalDirectory(config.initdb());
             external.makeEmpty(options, List.of());
             check(initdb(options, cancellation), MemberState.INITDB_FAILED, cancellation);
@@ -172,7 +184,7 @@ public final class Bootstrapper {
         }
         if (!result.ok()) {
             log.error("{}", result.output().strip());
-            instance.enter(failure);
+            lifecycle.report(ServerLifecycle.Event.BOOTSTRAP_PROGRAM_FAILED);
             throw new BootstrapFailure(failure.text() + ": " + result.lastLine());
         }
         if (!result.output().isBlank()) {
@@ -182,17 +194,17 @@ public final class Bootstrapper {
 
     private Commands.Result initdb(List<String> options, Cancellation cancellation)
             throws IOException {
-        PostgresConfig postgres = instance.config();
+        PostgresConfig postgres = installation.get().config();
         List<String> words = new ArrayList<>();
-        words.add(instance.tool("initdb"));
+        words.add(installation.get().tool("initdb"));
         words.addAll(options);
         postgres.superuser().username().ifPresent(name -> words.add("--username=" + name));
         Optional<String> password = postgres.superuser().password().filter(p -> !p.isEmpty());
         Path passwordFile =
                 Path.of(postgres.dataDir())
-                        .resolveSibling(instance.dataPath().getFileName() + ".pwfile");
+                        .resolveSibling(installation.get().dataPath().getFileName() + ".pwfile");
         if (password.isPresent()) {
-            instance.files().writePrivate(passwordFile, password.get() + "\n");
+            installation.get().files().writePrivate(passwordFile, password.get() + "\n");
             words.add("--pwfile=" + passwordFile);
         }
         words.add(postgres.dataDir());
@@ -204,14 +216,16 @@ public final class Bootstrapper {
     }
 
     private Commands.Result run(List<String> words, Cancellation cancellation) throws IOException {
-        UnfinishedCopy unfinished = instance.unfinished();
-        return instance.commands()
+        UnfinishedCopy unfinished = memberFiles.unfinished();
+        return installation
+                .get()
+                .commands()
                 .run(words, unfinished.environment(), LIMIT, cancellation, unfinished::witness);
     }
 
     private void afterFirstStart(BootstrapConfig config, Cancellation cancellation)
             throws SQLException, IOException, BootstrapFailure {
-        PostgresConfig postgres = instance.config();
+        PostgresConfig postgres = installation.get().config();
         try (Connection connection = connect(postgres, cancellation)) {
             Roles.superuser(connection, postgres);
             postBootstrap(config, cancellation);
@@ -240,17 +254,16 @@ public final class Bootstrapper {
             return;
         }
         Map<String, String> keys =
-                instance.passwords()
-                        .forCommandLine(
-                                Addresses.local(instance.config(), instance.config().superuser()));
+                memberFiles.passwords().forCommandLine(installation.get().login());
         List<String> words = new ArrayList<>(ShellWords.split(config.postBootstrap().get()));
-        words.add(ConnInfo.write(keys, instance.directory().major()));
-        Map<String, String> environment = instance.passwords().environment(keys);
+        words.add(ConnInfo.write(keys, installation.get().directory().major()));
+        Map<String, String> environment = memberFiles.passwords().environment(keys);
         environment.put(
                 "PGOPTIONS",
                 "-c synchronous_commit=local -c statement_timeout=0"
                         + " -c default_transaction_read_only=off");
-        Commands.Result result = instance.commands().run(words, environment, LIMIT, cancellation);
+        Commands.Result result =
+                installation.get().commands().run(words, environment, LIMIT, cancellation);
         log.info("post_bootstrap: {}", result.output().strip());
         if (!result.ok()) {
             throw new BootstrapFailure(
@@ -263,17 +276,17 @@ public final class Bootstrapper {
         stopper.stop(
                 StopMode.IMMEDIATE, false, Optional.empty(), progress -> {}, new Cancellation());
         try {
-            if (Files.exists(instance.dataPath())) {
-                instance.unfinished().external().moveAside();
-                instance.directory().moveAside();
+            if (Files.exists(installation.get().dataPath())) {
+                memberFiles.unfinished().external().moveAside();
+                installation.get().directory().moveAside();
             }
-            instance.unfinished().finished();
+            memberFiles.unfinished().finished();
         } catch (IOException e) {
             log.error(
                     "could not rename the data directory of the failed bootstrap: {}",
                     ErrorText.of(e));
         }
-        instance.become(Role.UNINITIALIZED);
+        lifecycle.report(ServerLifecycle.Event.DATA_REMOVED);
         return result;
     }
 }

@@ -10,8 +10,11 @@ import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.ShellWords;
 import io.matriarch.postgres.server.DataDirectory;
 import io.matriarch.postgres.server.FailsafeNotes;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.LeaseNote;
+import io.matriarch.postgres.server.MemberFiles;
+import io.matriarch.postgres.server.PostmasterTracker;
+import io.matriarch.postgres.server.ServerLifecycle;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
@@ -19,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /** Makes the data directory of a new cluster by a command of the operator's. */
 final class CustomBootstrap {
@@ -31,16 +35,23 @@ final class CustomBootstrap {
                     "scope",
                     "datadir");
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
+    private final MemberFiles memberFiles;
     private final ConfigFiles files;
     private final RestoreSettings settings;
     private final Restorer restorer;
 
-    CustomBootstrap(Instance instance, ConfigFiles files) {
-        this.instance = instance;
+    CustomBootstrap(
+            Supplier<Installation> installation,
+            PostmasterTracker tracker,
+            ServerLifecycle lifecycle,
+            MemberFiles memberFiles,
+            ConfigFiles files) {
+        this.installation = installation;
+        this.memberFiles = memberFiles;
         this.files = files;
-        this.settings = new RestoreSettings(instance, new StoppedSettings(instance, files));
-        this.restorer = new Restorer(instance, files);
+        this.settings = new RestoreSettings(installation, new StoppedSettings(installation, files));
+        this.restorer = new Restorer(installation, tracker, lifecycle, memberFiles, files);
     }
 
     /** The operator's command with the options that it expects. */
@@ -48,8 +59,8 @@ final class CustomBootstrap {
         Map<String, Object> section = config.methodSection();
         List<String> words = new ArrayList<>(ShellWords.split(section.get("command").toString()));
         if (!Words.on(section.get("no_params"))) {
-            words.add("--scope=" + instance.setup().scope());
-            words.add("--datadir=" + instance.config().dataDir());
+            words.add("--scope=" + installation.get().setup().scope());
+            words.add("--datadir=" + installation.get().config().dataDir());
         }
         section.forEach(
                 (key, value) -> {
@@ -63,7 +74,7 @@ final class CustomBootstrap {
     /** Makes a server of what the command has left, with all rows that it is to have. */
     void complete(BootstrapConfig config, Cancellation cancellation)
             throws IOException, BootstrapFailure {
-        DataDirectory directory = instance.directory();
+        DataDirectory directory = installation.get().directory();
         if (directory.major() == 0) {
             throw new BootstrapFailure(
                     "the command of bootstrap."
@@ -71,12 +82,12 @@ final class CustomBootstrap {
                             + " succeeded, but did not create a data directory in "
                             + directory.path());
         }
-        instance.unfinished().witness();
+        memberFiles.unfinished().witness();
         directory.closeToOthers();
         Files.deleteIfExists(directory.path().resolve("promote"));
         Files.deleteIfExists(directory.path().resolve(LeaseNote.NAME));
         Files.deleteIfExists(directory.path().resolve(FailsafeNotes.MEMBERS));
-        files.restoreBackups();
+        files.paths().restoreBackups();
         Optional<Recovery> archive = settings.read(config);
         files.appendHba(config.pgHba());
         if (!files.admitsSomebody()) {

@@ -4,11 +4,14 @@ import io.matriarch.engine.model.ClusterView;
 import io.matriarch.postgres.conf.ConfigFiles;
 import io.matriarch.postgres.os.ServerProcess;
 import io.matriarch.postgres.server.ControlFile;
+import io.matriarch.postgres.server.DcsCache;
 import io.matriarch.postgres.server.DynamicCache;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
+import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,23 +25,31 @@ import org.slf4j.LoggerFactory;
 public final class OutsideServer {
     private static final Logger log = LoggerFactory.getLogger(OutsideServer.class);
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
+    private final PostmasterTracker tracker;
+    private final DcsCache dcs;
     private final ConfigFiles files;
 
     /** One that was known as a member's stays one. */
     private volatile Optional<ServerProcess> ours = Optional.empty();
 
-    public OutsideServer(Instance instance, ConfigFiles files) {
-        this.instance = instance;
+    public OutsideServer(
+            Supplier<Installation> installation,
+            PostmasterTracker tracker,
+            DcsCache dcs,
+            ConfigFiles files) {
+        this.installation = installation;
+        this.tracker = tracker;
+        this.dcs = dcs;
         this.files = files;
     }
 
     public boolean runs() {
-        Optional<ServerProcess> server = instance.postmaster();
+        Optional<ServerProcess> server = tracker.postmaster();
         if (server.isEmpty() || server.equals(ours)) {
             return false;
         }
-        if (!instance.directory().recoveryConfigured() && !managed() && !anotherLeads()) {
+        if (!installation.get().directory().recoveryConfigured() && !managed() && !anotherLeads()) {
             return true;
         }
         ours = server;
@@ -48,7 +59,7 @@ public final class OutsideServer {
     private boolean managed() {
         try {
             // The files may have moved with a changed config_dir while the server ran on.
-            return files.managed() || !DynamicCache.read(instance.dataPath()).isEmpty();
+            return files.managed() || !DynamicCache.read(installation.get().dataPath()).isEmpty();
         } catch (IOException e) {
             log.warn(
                     "could not check whether this server has been a cluster member, assuming that"
@@ -59,17 +70,19 @@ public final class OutsideServer {
     }
 
     private boolean anotherLeads() {
-        String me = instance.setup().memberName();
-        Optional<ClusterView> view = instance.view();
+        String me = installation.get().memberName();
+        Optional<ClusterView> view = dcs.view();
         return view.flatMap(ClusterView::leader).filter(name -> !name.equals(me)).isPresent()
                 && view.flatMap(ClusterView::systemId)
-                        .equals(ControlFile.head(instance).map(ControlFile.Head::systemId));
+                        .equals(
+                                ControlFile.head(installation.get())
+                                        .map(ControlFile.Head::systemId));
     }
 
     /** What is done to it in the meantime, but taking it over. */
     public String leftAlone() {
         return "PostgreSQL in "
-                + instance.dataPath()
+                + installation.get().dataPath()
                 + " is not managed by Matriarch yet and is left unchanged; see the log for what"
                 + " prevents taking it over";
     }

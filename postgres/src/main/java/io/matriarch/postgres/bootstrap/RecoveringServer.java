@@ -8,8 +8,10 @@ import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.Commands;
 import io.matriarch.postgres.os.ProcFs;
 import io.matriarch.postgres.server.ControlFile;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
+import io.matriarch.postgres.server.MemberFiles;
 import io.matriarch.postgres.server.PostmasterFile;
+import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.postgres.server.RuntimeDirectories;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,14 +45,22 @@ final class RecoveringServer {
     private static final String RULES = "matriarch.restore.hba";
     private static final String OUTPUT = "matriarch.restore.log";
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
+    private final PostmasterTracker tracker;
+    private final MemberFiles memberFiles;
     private final ConfigFiles files;
 
     /** Also ends one of an earlier daemon, whose end nobody would notice. */
-    RecoveringServer(Instance instance, ConfigFiles files) {
-        this.instance = instance;
+    RecoveringServer(
+            Supplier<Installation> installation,
+            PostmasterTracker tracker,
+            MemberFiles memberFiles,
+            ConfigFiles files) {
+        this.installation = installation;
+        this.tracker = tracker;
+        this.memberFiles = memberFiles;
         this.files = files;
-        instance.postmaster()
+        tracker.postmaster()
                 .filter(server -> ProcFs.words(server.pid()).contains(admitNobody()))
                 .ifPresent(
                         server -> {
@@ -61,11 +72,11 @@ final class RecoveringServer {
     }
 
     private Path rules() {
-        return instance.dataPath().resolve(RULES);
+        return installation.get().dataPath().resolve(RULES);
     }
 
     private Path output() {
-        return instance.dataPath().resolve(OUTPUT);
+        return installation.get().dataPath().resolve(OUTPUT);
     }
 
     /** The rules for clients; in the command line it also says whose server that is. */
@@ -85,13 +96,16 @@ final class RecoveringServer {
      */
     void recover(Optional<Recovery> archive, Cancellation cancellation)
             throws IOException, BootstrapFailure {
-        instance.files().write(rules(), "local all all reject\n");
-        RuntimeDirectories.create(instance);
-        SocketLocks.removeStale(instance, files);
+        installation.get().files().write(rules(), "local all all reject\n");
+        RuntimeDirectories.create(installation.get());
+        SocketLocks.removeStale(installation.get(), tracker);
         RecoveryLog said = new RecoveryLog(output());
         Watch watch = new Watch(said, cancellation);
         Commands.Result result =
-                instance.commands().run(command(), environment(), LIMIT, watch.end, watch);
+                installation
+                        .get()
+                        .commands()
+                        .run(command(), environment(), LIMIT, watch.end, watch);
         said.follow();
         if (cancellation.cancelled()) {
             throw new BootstrapFailure("the bootstrap was cancelled");
@@ -101,7 +115,7 @@ final class RecoveringServer {
                     "recovery made no progress and was aborted; check whether restore_command hangs"
                             + said.command());
         }
-        if (!watch.recovered || !ControlFile.is(instance, ControlFile.State.SHUT_DOWN)) {
+        if (!watch.recovered || !ControlFile.is(installation.get(), ControlFile.State.SHUT_DOWN)) {
             log.debug("the recovering server exited with code {}", result.code());
             throw new BootstrapFailure(
                     "PostgreSQL could not recover the backup: "
@@ -127,7 +141,10 @@ final class RecoveringServer {
         private final RecoveryLog said;
         private final Cancellation order;
         private final RecoveryPace pace =
-                new RecoveryPace(instance, instance.config().pgCtlTimeout().multipliedBy(PATIENCE));
+                new RecoveryPace(
+                        installation,
+                        tracker,
+                        installation.get().config().pgCtlTimeout().multipliedBy(PATIENCE));
 
         /** Of the server, before its time. */
         private final Cancellation end = new Cancellation();
@@ -166,20 +183,21 @@ final class RecoveringServer {
 
     /** Recovery has ended, and with it the work of the process that does it. */
     private boolean open() {
-        return ControlFile.is(instance, ControlFile.State.IN_PRODUCTION)
-                && PostmasterFile.read(instance.dataPath())
+        return ControlFile.is(installation.get(), ControlFile.State.IN_PRODUCTION)
+                && PostmasterFile.read(installation.get().dataPath())
                         .filter(PostmasterFile::ready)
                         .isPresent();
     }
 
     private void stop() {
-        instance.postmaster().ifPresent(server -> instance.commands().signal("INT", server.pid()));
+        tracker.postmaster()
+                .ifPresent(server -> installation.get().commands().signal("INT", server.pid()));
     }
 
     private Map<String, String> environment() {
-        Map<String, String> environment = new HashMap<>(instance.staleOwner());
+        Map<String, String> environment = new HashMap<>(tracker.staleOwner());
         environment.putAll(Commands.forPostmaster());
-        environment.putAll(instance.unfinished().environment());
+        environment.putAll(memberFiles.unfinished().environment());
         return environment;
     }
 
@@ -187,15 +205,15 @@ final class RecoveringServer {
         List<String> words = new ArrayList<>();
         words.addAll(List.of("/bin/sh", "-c", "umask 077; exec \"$@\" >\"$0\" 2>&1"));
         words.add(output().toString());
-        words.add(instance.tool("postgres"));
-        words.addAll(List.of("-D", instance.config().dataDir()));
+        words.add(installation.get().tool("postgres"));
+        words.addAll(List.of("-D", installation.get().config().dataDir()));
         words.add("--config-file=" + files.main());
         List<String> settings = new ArrayList<>();
         settings.add(admitNobody());
         // Nobody reads from it, so it needs not be as large as the server of the backup.
         settings.add("hot_standby=off");
         settings.add("archive_command=");
-        if (PostgresFeature.ARCHIVE_LIBRARY.isIn(instance.directory().major())) {
+        if (PostgresFeature.ARCHIVE_LIBRARY.isIn(installation.get().directory().major())) {
             settings.add("archive_library=");
         }
         settings.add("logging_collector=off");

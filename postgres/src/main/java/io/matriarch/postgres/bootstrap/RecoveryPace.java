@@ -2,7 +2,8 @@ package io.matriarch.postgres.bootstrap;
 
 import io.matriarch.postgres.os.ProcFs;
 import io.matriarch.postgres.os.ServerProcess;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
+import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,7 +38,8 @@ final class RecoveryPace {
 
     private static final int SYSTEM_TIME = 12;
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
+    private final PostmasterTracker tracker;
     private final Duration patience;
     private String signs = "";
     private long changed = System.nanoTime();
@@ -46,8 +49,10 @@ final class RecoveryPace {
     /**
      * @param patience with a recovery that gives no sign of life; zero for the usual one
      */
-    RecoveryPace(Instance instance, Duration patience) {
-        this.instance = instance;
+    RecoveryPace(
+            Supplier<Installation> installation, PostmasterTracker tracker, Duration patience) {
+        this.installation = installation;
+        this.tracker = tracker;
         this.patience = patience.isZero() ? USUAL : patience;
     }
 
@@ -79,14 +84,14 @@ final class RecoveryPace {
     private String signs() {
         StringBuilder text = new StringBuilder();
         long ticks = 0;
-        Optional<ServerProcess> server = instance.postmaster();
+        Optional<ServerProcess> server = tracker.postmaster();
         try {
             for (long child : server.map(s -> ProcFs.children(s.pid())).orElse(List.of())) {
                 String title = ProcFs.title(child);
                 text.append(title.contains("startup") ? title : "");
                 ticks += ProcFs.text(ProcFs.of(child, "stat")).map(RecoveryPace::ticks).orElse(0L);
             }
-            Path fetched = instance.dataPath().resolve(FETCHED);
+            Path fetched = installation.get().dataPath().resolve(FETCHED);
             text.append(' ').append(Files.exists(fetched) ? Files.size(fetched) : -1);
         } catch (IOException | ProcFs.Unreadable e) {
             log.debug("could not determine the progress of recovery: {}", ErrorText.of(e));

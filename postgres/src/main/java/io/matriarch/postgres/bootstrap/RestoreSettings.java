@@ -4,12 +4,13 @@ import io.matriarch.engine.config.BootstrapConfig;
 import io.matriarch.postgres.conf.Recovery;
 import io.matriarch.postgres.conf.RestoreCommand;
 import io.matriarch.postgres.conf.StoppedSettings;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,11 +52,11 @@ final class RestoreSettings {
                     "standby_mode",
                     "trigger_file");
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
     private final StoppedSettings stopped;
 
-    RestoreSettings(Instance instance, StoppedSettings stopped) {
-        this.instance = instance;
+    RestoreSettings(Supplier<Installation> installation, StoppedSettings stopped) {
+        this.installation = installation;
         this.stopped = stopped;
     }
 
@@ -110,7 +111,7 @@ final class RestoreSettings {
         Map<String, String> wanted = new TreeMap<>();
         if (!config.recoveryConf().isEmpty()) {
             wanted.putAll(config.recoveryConf());
-        } else if (!instance.directory().recoveryConfigured()) {
+        } else if (!installation.get().directory().recoveryConfigured()) {
             return Optional.empty();
         } else if (config.keepsRecovery()) {
             wanted.putAll(left());

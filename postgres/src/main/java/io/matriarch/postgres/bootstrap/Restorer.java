@@ -1,30 +1,42 @@
 package io.matriarch.postgres.bootstrap;
 
-import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.model.Role;
 import io.matriarch.postgres.conf.ConfigFiles;
 import io.matriarch.postgres.conf.Recovery;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.server.ControlFile;
 import io.matriarch.postgres.server.DataDirectory;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
+import io.matriarch.postgres.server.MemberFiles;
+import io.matriarch.postgres.server.PostmasterTracker;
+import io.matriarch.postgres.server.ServerLifecycle;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Gives the copy that a custom method has made all rows that it is to have, and the accounts of the
  * configuration: those of the backup may have other passwords, or none.
  */
 final class Restorer {
-    private final Instance instance;
+    private final Supplier<Installation> installation;
+    private final PostmasterTracker tracker;
+    private final ServerLifecycle lifecycle;
     private final ConfigFiles files;
     private final RecoveringServer server;
 
-    Restorer(Instance instance, ConfigFiles files) {
-        this.instance = instance;
+    Restorer(
+            Supplier<Installation> installation,
+            PostmasterTracker tracker,
+            ServerLifecycle lifecycle,
+            MemberFiles memberFiles,
+            ConfigFiles files) {
+        this.installation = installation;
+        this.tracker = tracker;
+        this.lifecycle = lifecycle;
         this.files = files;
-        this.server = new RecoveringServer(instance, files);
+        this.server = new RecoveringServer(installation, tracker, memberFiles, files);
     }
 
     /**
@@ -34,18 +46,18 @@ final class Restorer {
      */
     void restore(Optional<Recovery> archive, Cancellation cancellation)
             throws IOException, BootstrapFailure {
-        DataDirectory directory = instance.directory();
+        DataDirectory directory = installation.get().directory();
         directory.removeRecoverySignals();
         files.write(Role.PRIMARY, archive.orElse(Recovery.NONE));
         if (archive.isPresent() || !shutDown()) {
             if (archive.isPresent()) {
-                instance.files().write(directory.path().resolve("recovery.signal"), "");
+                installation.get().files().write(directory.path().resolve("recovery.signal"), "");
             }
-            instance.enter(MemberState.STARTING_AFTER_CUSTOM_BOOTSTRAP);
+            lifecycle.report(ServerLifecycle.Event.BOOTSTRAP_RECOVERY_BEGUN);
             server.recover(archive, cancellation);
         }
         Optional<String> missing =
-                new Accounts(instance, files)
+                new Accounts(installation, tracker, files)
                         .make(Accounts.Existing.RENEWED, files.configured(), cancellation);
         if (missing.isPresent()) {
             throw new BootstrapFailure(missing.get());
@@ -54,7 +66,7 @@ final class Restorer {
     }
 
     private boolean shutDown() {
-        return !Files.exists(instance.dataPath().resolve("backup_label"))
-                && ControlFile.is(instance, ControlFile.State.SHUT_DOWN);
+        return !Files.exists(installation.get().dataPath().resolve("backup_label"))
+                && ControlFile.is(installation.get(), ControlFile.State.SHUT_DOWN);
     }
 }

@@ -2,7 +2,7 @@ package io.matriarch.postgres.bootstrap;
 
 import io.matriarch.engine.config.PostgresConfig;
 import io.matriarch.postgres.conf.ConfigFiles;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.sql.Addresses;
 import io.matriarch.postgres.sql.Sql;
 import java.io.IOException;
@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,14 +27,14 @@ final class RunningAccounts {
     private static final Logger log = LoggerFactory.getLogger(RunningAccounts.class);
     private static final String INVALID_PASSWORD = "28P01";
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
     private final ConfigFiles files;
     private final PostgresConfig config;
 
-    RunningAccounts(Instance instance, ConfigFiles files) {
-        this.instance = instance;
+    RunningAccounts(Supplier<Installation> installation, ConfigFiles files) {
+        this.installation = installation;
         this.files = files;
-        this.config = instance.config();
+        this.config = installation.get().config();
     }
 
     /**
@@ -113,7 +114,7 @@ final class RunningAccounts {
         return "could not set up roles as user \""
                 + name()
                 + "\" on the PostgreSQL server running in "
-                + instance.dataPath()
+                + installation.get().dataPath()
                 + ": "
                 + failure.getMessage()
                 + "; "

@@ -5,7 +5,8 @@ import io.matriarch.postgres.os.Commands;
 import io.matriarch.postgres.server.CopyMeter;
 import io.matriarch.postgres.server.CopySource;
 import io.matriarch.postgres.server.ExternalDirectories;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
+import io.matriarch.postgres.server.MemberFiles;
 import io.matriarch.postgres.sql.ConnInfo;
 import io.matriarch.postgres.wal.WalDirectory;
 import java.io.IOException;
@@ -16,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** A copy by pg_basebackup, the method that needs no configuration. */
 final class BaseBackup {
@@ -30,12 +32,18 @@ final class BaseBackup {
     private static final String DEAD_SOURCE_ENDS =
             " keepalives_idle=30 keepalives_interval=10 keepalives_count=6";
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
+    private final MemberFiles memberFiles;
     private final CopySource source;
     private final CopyTarget target;
 
-    BaseBackup(Instance instance, CopySource source, CopyTarget target) {
-        this.instance = instance;
+    BaseBackup(
+            Supplier<Installation> installation,
+            MemberFiles memberFiles,
+            CopySource source,
+            CopyTarget target) {
+        this.installation = installation;
+        this.memberFiles = memberFiles;
         this.source = source;
         this.target = target;
     }
@@ -44,15 +52,17 @@ final class BaseBackup {
      * @return why it failed; empty if the copy is whole
      */
     Optional<String> make() throws IOException {
-        ExternalDirectories external = instance.unfinished().external();
-        List<String> options = external.withWalDirectory(instance.config().basebackupOptions());
+        ExternalDirectories external = memberFiles.unfinished().external();
+        List<String> options =
+                external.withWalDirectory(installation.get().config().basebackupOptions());
         List<String> words = words(options);
         // An existing directory is not given up for what cannot work.
         Optional<String> obstacle = Commands.missing(words.get(0));
-        if (obstacle.isEmpty() && (!instance.vacant() || instance.unfinished().keeps())) {
+        if (obstacle.isEmpty()
+                && (!memberFiles.unfinished().vacant() || memberFiles.unfinished().keeps())) {
             obstacle = source.unreachable();
         }
-        if (obstacle.isEmpty() && !instance.vacant()) {
+        if (obstacle.isEmpty() && !memberFiles.unfinished().vacant()) {
             obstacle = external.obstacle(options, tablespaces());
         }
         if (obstacle.isPresent()) {
@@ -67,7 +77,7 @@ final class BaseBackup {
             target.empty();
             external.emptyFormer();
             external.makeEmpty(options, tablespaces);
-            instance.unfinished().outside(tablespaces);
+            memberFiles.unfinished().outside(tablespaces);
             Commands.Result result = target.run(PROGRAM, words, source);
             failure = CopyTarget.failure(result, reason(result.output()));
             if (failure.isEmpty()) {
@@ -82,8 +92,8 @@ final class BaseBackup {
         // A base backup is a replication connection: it has no database.
         keys.remove("dbname");
         List<String> words = new ArrayList<>();
-        words.add(instance.tool(PROGRAM));
-        words.add("--pgdata=" + instance.config().dataDir());
+        words.add(installation.get().tool(PROGRAM));
+        words.add("--pgdata=" + installation.get().config().dataDir());
         words.add("-X");
         words.add("stream");
         words.add(
@@ -113,7 +123,7 @@ final class BaseBackup {
 
     /** Where the copy's tablespaces will lie; pg_basebackup wants these directories empty too. */
     private List<Path> tablespaces() {
-        List<String> options = instance.config().basebackupOptions();
+        List<String> options = installation.get().config().basebackupOptions();
         return source.tablespaces().stream()
                 .map(location -> Path.of(mapped(location.toString(), options)))
                 .toList();

@@ -5,7 +5,8 @@ import io.matriarch.postgres.os.Commands;
 import io.matriarch.postgres.server.CopyMeter;
 import io.matriarch.postgres.server.CopySize;
 import io.matriarch.postgres.server.CopySource;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
+import io.matriarch.postgres.server.MemberFiles;
 import io.matriarch.postgres.server.UnfinishedCopy;
 import java.io.IOException;
 import java.time.Duration;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,7 +32,8 @@ public final class CopyTarget {
     /** A copy may take as long as it makes progress: whoever looks at the log decides. */
     private static final Duration UNBOUNDED = Duration.ofDays(10_000);
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
+    private final MemberFiles memberFiles;
     private final String from;
     private final Cancellation cancellation;
     private final Executor threads;
@@ -41,8 +44,14 @@ public final class CopyTarget {
     /** What lies there is not only the work of copies: {@code keep_data} protects it. */
     private boolean kept;
 
-    public CopyTarget(Instance instance, String from, Cancellation cancellation, Executor threads) {
-        this.instance = instance;
+    public CopyTarget(
+            Supplier<Installation> installation,
+            MemberFiles memberFiles,
+            String from,
+            Cancellation cancellation,
+            Executor threads) {
+        this.installation = installation;
+        this.memberFiles = memberFiles;
         this.from = from;
         this.cancellation = cancellation;
         this.threads = threads;
@@ -56,13 +65,13 @@ public final class CopyTarget {
     void empty() throws IOException {
         begun = true;
         kept = false;
-        instance.unfinished().begin(UnfinishedCopy.Work.COPY);
-        instance.unfinished().clear();
+        memberFiles.unfinished().begin(UnfinishedCopy.Work.COPY);
+        memberFiles.unfinished().clear();
     }
 
     /** For a method that makes use of what is there. */
     void keep() throws IOException {
-        kept = instance.unfinished().beginOver();
+        kept = memberFiles.unfinished().beginOver();
         begun = true;
     }
 
@@ -73,22 +82,24 @@ public final class CopyTarget {
      */
     public Commands.Result run(String method, List<String> words, CopySource source)
             throws IOException {
-        Map<String, String> environment = new HashMap<>(instance.unfinished().environment());
-        environment.putAll(instance.passwords().environment(source.connection()));
-        if (words.get(0).equals(instance.tool("pg_basebackup"))) {
+        Map<String, String> environment = new HashMap<>(memberFiles.unfinished().environment());
+        environment.putAll(memberFiles.passwords().environment(source.connection()));
+        if (words.get(0).equals(installation.get().tool("pg_basebackup"))) {
             environment.put("LC_ALL", "C"); // The reason of a failure is taken from its output.
         }
         try (CopyMeter meter = meter(method, source)) {
-            instance.copying(Optional.of(meter));
+            memberFiles.unfinished().measureWith(Optional.of(meter));
             meter.start(threads);
             Commands.Result result =
-                    instance.commands()
+                    installation
+                            .get()
+                            .commands()
                             .run(
                                     words,
                                     environment,
                                     UNBOUNDED,
                                     cancellation,
-                                    instance.unfinished()::witness,
+                                    memberFiles.unfinished()::witness,
                                     line -> BaseBackup.watchCheckpoint(line, meter));
             String said = end(result.output());
             if (!result.ok() && !cancellation.cancelled() && said.contains("\n")) {
@@ -96,9 +107,9 @@ public final class CopyTarget {
             }
             return result;
         } finally {
-            instance.copying(Optional.empty());
+            memberFiles.unfinished().measureWith(Optional.empty());
             // The program may have removed the token with the rest, and written on.
-            instance.unfinished().witness();
+            memberFiles.unfinished().witness();
         }
     }
 
@@ -112,7 +123,10 @@ public final class CopyTarget {
         return new CopyMeter(
                 method + " from " + from,
                 givenUp ->
-                        CopySize.of(instance.directory(), instance.unfinished().outside(), givenUp),
+                        CopySize.of(
+                                installation.get().directory(),
+                                memberFiles.unfinished().outside(),
+                                givenUp),
                 source::size,
                 CopyMeter.Pace.USUAL);
     }
@@ -132,11 +146,11 @@ public final class CopyTarget {
      */
     boolean abandon() throws IOException {
         if (begun && kept) {
-            instance.unfinished().leave();
+            memberFiles.unfinished().leave();
         } else if (begun) {
-            instance.unfinished().begin(UnfinishedCopy.Work.COPY);
-            instance.unfinished().clear();
-            instance.unfinished().finished();
+            memberFiles.unfinished().begin(UnfinishedCopy.Work.COPY);
+            memberFiles.unfinished().clear();
+            memberFiles.unfinished().finished();
         }
         return begun;
     }

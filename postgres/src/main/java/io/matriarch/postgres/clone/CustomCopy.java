@@ -7,7 +7,8 @@ import io.matriarch.postgres.os.Commands;
 import io.matriarch.postgres.os.ShellWords;
 import io.matriarch.postgres.server.CopySource;
 import io.matriarch.postgres.server.ExternalDirectories;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
+import io.matriarch.postgres.server.MemberFiles;
 import io.matriarch.postgres.sql.ConnInfo;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -15,15 +16,22 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** A copy by a program of the operator's, called as such programs have always been. */
 final class CustomCopy {
-    private final Instance instance;
+    private final Supplier<Installation> installation;
+    private final MemberFiles memberFiles;
     private final CopySource source;
     private final CopyTarget target;
 
-    CustomCopy(Instance instance, CopySource source, CopyTarget target) {
-        this.instance = instance;
+    CustomCopy(
+            Supplier<Installation> installation,
+            MemberFiles memberFiles,
+            CopySource source,
+            CopyTarget target) {
+        this.installation = installation;
+        this.memberFiles = memberFiles;
         this.source = source;
         this.target = target;
     }
@@ -32,7 +40,7 @@ final class CustomCopy {
      * @return why it failed; empty if the copy is whole
      */
     Optional<String> make(String method) throws IOException {
-        PostgresConfig config = instance.config();
+        PostgresConfig config = installation.get().config();
         List<String> words = words(method);
         // An existing directory is not given up for a program that is not there.
         Optional<String> missing = Commands.missing(words.get(0));
@@ -44,10 +52,10 @@ final class CustomCopy {
         } else {
             target.empty();
         }
-        ExternalDirectories external = instance.unfinished().external();
-        if (instance.directory().look().kind() == LocalState.DataDirectory.EMPTY) {
+        ExternalDirectories external = memberFiles.unfinished().external();
+        if (installation.get().directory().look().kind() == LocalState.DataDirectory.EMPTY) {
             external.emptyFormer();
-            instance.unfinished().outside(source.tablespaces());
+            memberFiles.unfinished().outside(source.tablespaces());
         }
         Commands.Result result = target.run(method, words, source);
         if (result.ok()) {
@@ -57,7 +65,7 @@ final class CustomCopy {
     }
 
     private List<String> words(String method) {
-        PostgresConfig config = instance.config();
+        PostgresConfig config = installation.get().config();
         Map<String, Object> section =
                 new LinkedHashMap<>(config.methodSections().getOrDefault(method, Map.of()));
         Object command = section.remove("command");
@@ -74,7 +82,7 @@ final class CustomCopy {
                 (key, value) -> words.add("--" + key + "=" + ReplicaCreator.argument(value)));
         if (!noParams) {
             String connection = ConnInfo.write(source.connection(), PostgresFeature.TESTED.last());
-            words.add("--scope=" + instance.setup().scope());
+            words.add("--scope=" + installation.get().setup().scope());
             words.add("--role=replica");
             words.add("--datadir=" + config.dataDir());
             words.add("--connstring=" + connection);

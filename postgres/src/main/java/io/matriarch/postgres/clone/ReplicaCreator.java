@@ -3,8 +3,6 @@ package io.matriarch.postgres.clone;
 import io.matriarch.engine.config.PostgresConfig;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Member;
-import io.matriarch.engine.model.MemberState;
-import io.matriarch.engine.model.Role;
 import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.Upstream;
 import io.matriarch.postgres.conf.ConfigFiles;
@@ -13,9 +11,12 @@ import io.matriarch.postgres.rewind.DivergedWal;
 import io.matriarch.postgres.server.ControlFile;
 import io.matriarch.postgres.server.CopySource;
 import io.matriarch.postgres.server.DataDirectory;
+import io.matriarch.postgres.server.DcsCache;
 import io.matriarch.postgres.server.FailsafeNotes;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.LeaseNote;
+import io.matriarch.postgres.server.MemberFiles;
+import io.matriarch.postgres.server.ServerLifecycle;
 import io.matriarch.postgres.sql.Addresses;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,7 +38,10 @@ public final class ReplicaCreator {
     private static final Logger log = LoggerFactory.getLogger(ReplicaCreator.class);
     private static final String BASEBACKUP = "basebackup";
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
+    private final ServerLifecycle lifecycle;
+    private final DcsCache dcs;
+    private final MemberFiles memberFiles;
     private final ConfigFiles files;
     private final DivergedWal diverged;
     private final Executor threads;
@@ -45,8 +50,17 @@ public final class ReplicaCreator {
      * @param threads for what is measured beside a copy
      */
     public ReplicaCreator(
-            Instance instance, ConfigFiles files, DivergedWal diverged, Executor threads) {
-        this.instance = instance;
+            Supplier<Installation> installation,
+            ServerLifecycle lifecycle,
+            DcsCache dcs,
+            MemberFiles memberFiles,
+            ConfigFiles files,
+            DivergedWal diverged,
+            Executor threads) {
+        this.installation = installation;
+        this.lifecycle = lifecycle;
+        this.dcs = dcs;
+        this.memberFiles = memberFiles;
         this.files = files;
         this.diverged = diverged;
         this.threads = threads;
@@ -61,7 +75,7 @@ public final class ReplicaCreator {
         if (cancellation.cancelled()) {
             return new ActionResult.Cancelled();
         }
-        PostgresConfig config = instance.config();
+        PostgresConfig config = installation.get().config();
         List<String> methods =
                 onlyBaseBackup || config.createReplicaMethods().isEmpty()
                         ? List.of(BASEBACKUP)
@@ -73,7 +87,7 @@ public final class ReplicaCreator {
     public ActionResult create(Upstream site, Cancellation cancellation) {
         Optional<String> url = Optional.of(site.connUrl()).filter(text -> !text.isEmpty());
         List<String> methods =
-                instance.config().createReplicaMethods().stream()
+                installation.get().config().createReplicaMethods().stream()
                         .filter(method -> url.isPresent() || !method.equals(BASEBACKUP))
                         .toList();
         return create(site.member(), url, methods, cancellation);
@@ -81,18 +95,18 @@ public final class ReplicaCreator {
 
     /** Likewise from a backup, while there is no member to copy from. */
     public ActionResult createWithoutLeader(Cancellation cancellation) {
-        List<String> methods = instance.config().methodsWithoutLeader();
+        List<String> methods = installation.get().config().methodsWithoutLeader();
         return create("a backup", Optional.empty(), methods, cancellation);
     }
 
     private ActionResult create(
             String from, Optional<String> url, List<String> methods, Cancellation cancellation) {
-        instance.enter(MemberState.CREATING_REPLICA);
+        lifecycle.report(ServerLifecycle.Event.CLONE_BEGUN);
         List<String> reasons = new ArrayList<>();
-        CopyTarget target = new CopyTarget(instance, from, cancellation, threads);
+        CopyTarget target = new CopyTarget(installation, memberFiles, from, cancellation, threads);
         try {
-            instance.unfinished().makeRoom();
-            CopySource source = new CopySource(instance.config(), connection(url));
+            memberFiles.unfinished().makeRoom();
+            CopySource source = new CopySource(installation.get().config(), connection(url));
             for (String method : methods) {
                 if (!reasons.isEmpty()) {
                     log.error("{}; trying {} next", reasons.get(reasons.size() - 1), method);
@@ -123,8 +137,10 @@ public final class ReplicaCreator {
     private Optional<String> attempt(String method, CopySource source, CopyTarget target) {
         try {
             return method.equals(BASEBACKUP)
-                    ? new BaseBackup(instance, source, target).make()
-                    : new CustomCopy(instance, source, target).make(method).or(this::foreignBackup);
+                    ? new BaseBackup(installation, memberFiles, source, target).make()
+                    : new CustomCopy(installation, memberFiles, source, target)
+                            .make(method)
+                            .or(this::foreignBackup);
         } catch (IOException | IllegalArgumentException e) {
             return Optional.of(ErrorText.of(e));
         }
@@ -132,8 +148,8 @@ public final class ReplicaCreator {
 
     /** A backup from before a major upgrade is of no use, and would make the daemon exit. */
     private Optional<String> foreignBackup() {
-        Optional<String> expected = instance.view().flatMap(ClusterView::systemId);
-        return ControlFile.head(instance)
+        Optional<String> expected = dcs.view().flatMap(ClusterView::systemId);
+        return ControlFile.head(installation.get())
                 .map(ControlFile.Head::systemId)
                 .filter(id -> expected.isPresent() && !id.equals(expected.get()))
                 .map(
@@ -147,8 +163,9 @@ public final class ReplicaCreator {
         if (url.isEmpty()) {
             return Map.of();
         }
-        PostgresConfig config = instance.config();
-        return instance.passwords()
+        PostgresConfig config = installation.get().config();
+        return memberFiles
+                .passwords()
                 .forCommandLine(Addresses.remote(config, url.get(), config.replication()));
     }
 
@@ -161,33 +178,33 @@ public final class ReplicaCreator {
     }
 
     private void finish() throws IOException {
-        files.restoreBackups();
-        DataDirectory directory = instance.directory();
+        files.paths().restoreBackups();
+        DataDirectory directory = installation.get().directory();
         directory.closeToOthers();
         Files.deleteIfExists(directory.path().resolve("promote"));
         // It came from the source, to which it may have come from here.
         Files.deleteIfExists(directory.path().resolve(LeaseNote.NAME));
         Files.deleteIfExists(directory.path().resolve(FailsafeNotes.MEMBERS));
         directory.removeRecoverySignals();
-        instance.agreement().restore();
-        instance.unfinished().finished();
-        instance.enter(MemberState.STOPPED);
+        memberFiles.agreement().restore();
+        memberFiles.unfinished().finished();
+        lifecycle.report(ServerLifecycle.Event.CLONE_ENDED);
     }
 
     private ActionResult abandon(CopyTarget target, String why, Cancellation cancellation) {
         try {
             if (target.abandon()) {
-                instance.become(Role.UNINITIALIZED);
+                lifecycle.report(ServerLifecycle.Event.DATA_REMOVED);
             }
         } catch (IOException e) {
             log.error("could not remove the incomplete base backup: {}", ErrorText.of(e));
         }
-        instance.enter(MemberState.STOPPED);
+        lifecycle.report(ServerLifecycle.Event.CLONE_ENDED);
         if (cancellation.cancelled()) {
             return new ActionResult.Cancelled();
         }
         log.error("{}", why);
-        instance.problem(why);
+        lifecycle.reportProblem(why);
         return new ActionResult.Failed(why);
     }
 }

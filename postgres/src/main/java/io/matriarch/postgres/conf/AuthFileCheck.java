@@ -2,13 +2,14 @@ package io.matriarch.postgres.conf;
 
 import io.matriarch.postgres.os.Commands;
 import io.matriarch.postgres.server.DataDirectory;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -42,10 +43,10 @@ final class AuthFileCheck {
                     "min_wal_size=2GB",
                     "max_wal_size=2GB");
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
 
-    AuthFileCheck(Instance instance) {
-        this.instance = instance;
+    AuthFileCheck(Supplier<Installation> installation) {
+        this.installation = installation;
     }
 
     /**
@@ -61,10 +62,11 @@ final class AuthFileCheck {
      */
     Optional<SyntaxError> firstError(AuthFile file, String content) throws IOException {
         // Files that it includes are relative to its directory.
-        Path candidate = Path.of(instance.configured().configDir(), file.fileName() + ".check");
+        Path candidate =
+                Path.of(installation.get().configured().configDir(), file.fileName() + ".check");
         Path scratch = Files.createTempDirectory("matriarch-hba");
         try {
-            instance.files().write(candidate, content);
+            installation.get().files().write(candidate, content);
             return firstError(file, run(file, candidate, scratch));
         } finally {
             Files.deleteIfExists(candidate);
@@ -73,24 +75,28 @@ final class AuthFileCheck {
     }
 
     private Commands.Result run(AuthFile file, Path candidate, Path scratch) throws IOException {
-        if (instance.commands().hasPrefix()) {
-            Files.setOwner(scratch, Files.getOwner(instance.dataPath()));
+        if (installation.get().commands().hasPrefix()) {
+            Files.setOwner(scratch, Files.getOwner(installation.get().dataPath()));
         }
-        instance.files()
-                .copy(instance.dataPath().resolve("PG_VERSION"), scratch.resolve("PG_VERSION"));
+        installation
+                .get()
+                .files()
+                .copy(
+                        installation.get().dataPath().resolve("PG_VERSION"),
+                        scratch.resolve("PG_VERSION"));
         for (String directory : List.of("global", "base", "pg_tblspc", "pg_notify")) {
-            instance.files().createDirectory(scratch.resolve(directory));
+            installation.get().files().createDirectory(scratch.resolve(directory));
         }
         Path control = scratch.resolve("pg_control");
-        Files.copy(instance.dataPath().resolve("global/pg_control"), control);
-        instance.files().moveDurably(control, scratch.resolve("global/pg_control"));
-        instance.files().write(scratch.resolve("pg_hba.conf"), "local all all reject\n");
-        instance.files().write(scratch.resolve("pg_ident.conf"), "");
-        instance.files().write(scratch.resolve("postgresql.conf"), "");
+        Files.copy(installation.get().dataPath().resolve("global/pg_control"), control);
+        installation.get().files().moveDurably(control, scratch.resolve("global/pg_control"));
+        installation.get().files().write(scratch.resolve("pg_hba.conf"), "local all all reject\n");
+        installation.get().files().write(scratch.resolve("pg_ident.conf"), "");
+        installation.get().files().write(scratch.resolve("postgresql.conf"), "");
         List<String> words = new ArrayList<>(List.of("-D", scratch.toString()));
         words.addAll(List.of("-k", scratch.toString(), "-c", file.parameter() + "=" + candidate));
         SETTINGS.forEach(setting -> words.addAll(List.of("-c", setting)));
-        return instance.runTool("postgres", words);
+        return installation.get().runTool("postgres", words);
     }
 
     private static Optional<SyntaxError> firstError(AuthFile file, Commands.Result result)

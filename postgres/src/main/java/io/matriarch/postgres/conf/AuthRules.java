@@ -2,7 +2,8 @@ package io.matriarch.postgres.conf;
 
 import io.matriarch.engine.config.PostgresConfig;
 import io.matriarch.engine.model.Role;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
+import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.postgres.server.ServerFiles;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,40 +28,43 @@ final class AuthRules {
     /** An included file may be created or corrected, so a rejection is checked again. */
     private static final long RECHECK_NANOS = 10_000_000_000L;
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
+    private final PostmasterTracker tracker;
     private final AuthFileCheck check;
     private final Map<AuthFile, Rejection> rejected = new EnumMap<>(AuthFile.class);
     private final Map<AuthFile, String> accepted = new EnumMap<>(AuthFile.class);
 
     private record Rejection(String content, long at) {}
 
-    AuthRules(Instance instance) {
-        this.instance = instance;
-        this.check = new AuthFileCheck(instance);
+    AuthRules(Supplier<Installation> installation, PostmasterTracker tracker) {
+        this.installation = installation;
+        this.tracker = tracker;
+        this.check = new AuthFileCheck(installation);
     }
 
     /**
      * @return whether the file has changed
      */
     synchronized boolean write(AuthFile file, List<String> rules) throws IOException {
-        Path path = Path.of(instance.configured().configDir(), file.fileName());
+        Path path = Path.of(installation.get().configured().configDir(), file.fileName());
         String content = ConfigFiles.list(rules);
         Optional<String> current = ServerFiles.read(path);
         // PostgreSQL last started with this copy.
         Optional<String> started =
-                ServerFiles.read(instance.dataPath().resolve(file.fileName() + ".backup"));
+                ServerFiles.read(
+                        installation.get().dataPath().resolve(file.fileName() + ".backup"));
         boolean inPlace = current.equals(Optional.of(content));
         boolean proven =
                 started.equals(Optional.of(content))
                         || content.equals(accepted.get(file))
-                        || inPlace && instance.postmaster().isPresent();
+                        || inPlace && tracker.postmaster().isPresent();
         if (proven || isAccepted(file, content)) {
-            return instance.files().update(path, content);
+            return installation.get().files().update(path, content);
         }
         // An older release may have written the invalid rules.
         return (inPlace || current.isEmpty())
                 && started.isPresent()
-                && instance.files().update(path, started.get());
+                && installation.get().files().update(path, started.get());
     }
 
     private boolean isAccepted(AuthFile file, String content) {

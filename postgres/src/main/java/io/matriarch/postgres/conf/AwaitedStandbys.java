@@ -2,8 +2,9 @@ package io.matriarch.postgres.conf;
 
 import io.matriarch.engine.model.StandbyNames;
 import io.matriarch.postgres.os.Cancellation;
-import io.matriarch.postgres.server.Instance;
-import io.matriarch.postgres.sql.Addresses;
+import io.matriarch.postgres.server.Installation;
+import io.matriarch.postgres.server.ParameterOverrides;
+import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.postgres.sql.Sql;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,17 +24,25 @@ public final class AwaitedStandbys {
     private static final Logger log = LoggerFactory.getLogger(AwaitedStandbys.class);
     private static final Duration LIMIT = Duration.ofSeconds(2);
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
+    private final PostmasterTracker tracker;
+    private final ParameterOverrides overrides;
     private final Reloader reloader;
 
-    public AwaitedStandbys(Instance instance, Reloader reloader) {
-        this.instance = instance;
+    public AwaitedStandbys(
+            Supplier<Installation> installation,
+            PostmasterTracker tracker,
+            ParameterOverrides overrides,
+            Reloader reloader) {
+        this.installation = installation;
+        this.tracker = tracker;
+        this.overrides = overrides;
         this.reloader = reloader;
     }
 
     /** Also a start finds the value in the file. Returns when the server has it, or after 2 s. */
     public void tell(StandbyNames names) {
-        instance.await(names);
+        overrides.await(names);
         try {
             reloader.write();
             if (reloader.signal()) {
@@ -47,9 +57,7 @@ public final class AwaitedStandbys {
     }
 
     private void awaitAndStir(StandbyNames names) throws SQLException {
-        try (Connection connection =
-                        Sql.unhurried(
-                                Addresses.local(instance.config(), instance.config().superuser()));
+        try (Connection connection = Sql.unhurried(installation.get().login());
                 Statement statement = connection.createStatement()) {
             long end = System.nanoTime() + LIMIT.toNanos();
             Cancellation wait = new Cancellation();
@@ -59,7 +67,7 @@ public final class AwaitedStandbys {
                 }
             }
             stir(statement);
-            new StandbySlotList(instance).createMissing(connection);
+            new StandbySlotList(installation, tracker, overrides).createMissing(connection);
         }
     }
 

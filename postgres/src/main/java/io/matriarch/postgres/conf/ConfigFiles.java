@@ -3,11 +3,14 @@ package io.matriarch.postgres.conf;
 import io.matriarch.engine.config.BootstrapConfig;
 import io.matriarch.engine.config.PostgresConfig;
 import io.matriarch.engine.config.guc.PostgresParameters;
-import io.matriarch.engine.model.PostgresFeature;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.StandbyNames;
 import io.matriarch.postgres.server.DataDirectory;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.DcsCache;
+import io.matriarch.postgres.server.Installation;
+import io.matriarch.postgres.server.MemberFiles;
+import io.matriarch.postgres.server.ParameterOverrides;
+import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.postgres.server.ServerFiles;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
@@ -17,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,54 +54,37 @@ public final class ConfigFiles {
     private static final Pattern AUTO_SLOTS =
             Pattern.compile("(?im)^\\s*" + StandbySlotList.SETTING + "\\s*=.*\\n?");
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
+    private final PostmasterTracker tracker;
+    private final ParameterOverrides overrides;
     private final RecoveryParameters recoveryParameters;
     private final UsableParameters usable;
     private final AuthRules authRules;
 
-    public ConfigFiles(Instance instance) {
-        this.instance = instance;
-        this.recoveryParameters = new RecoveryParameters(instance);
-        this.usable = new UsableParameters(instance);
-        this.authRules = new AuthRules(instance);
+    public ConfigFiles(
+            Supplier<Installation> installation,
+            PostmasterTracker tracker,
+            DcsCache dcs,
+            ParameterOverrides overrides,
+            MemberFiles memberFiles) {
+        this.installation = installation;
+        this.tracker = tracker;
+        this.overrides = overrides;
+        this.recoveryParameters = new RecoveryParameters(installation, dcs, memberFiles);
+        this.usable = new UsableParameters(installation);
+        this.authRules = new AuthRules(installation, tracker);
     }
 
     private PostgresConfig config() {
-        return instance.configured();
+        return installation.get().configured();
     }
 
-    private Path inConfigDirectory(String name) {
-        return Path.of(config().configDir(), name);
+    public ConfigPaths paths() {
+        return new ConfigPaths(installation.get());
     }
 
     public Path main() {
-        return inConfigDirectory(config().configBaseName() + ".conf");
-    }
-
-    private Path base() {
-        return inConfigDirectory(config().configBaseName() + ".base.conf");
-    }
-
-    private Path hba() {
-        return inConfigDirectory("pg_hba.conf");
-    }
-
-    private Path ident() {
-        return inConfigDirectory("pg_ident.conf");
-    }
-
-    private Path hosts() {
-        return inConfigDirectory("pg_hosts.conf");
-    }
-
-    private boolean hasHostsFile() {
-        return PostgresFeature.HOSTS_FILE.isIn(instance.directory().major());
-    }
-
-    private List<Path> allFiles() {
-        return hasHostsFile()
-                ? List.of(main(), base(), hba(), ident(), hosts())
-                : List.of(main(), base(), hba(), ident());
+        return paths().main();
     }
 
     /** Parameters of the file: what is configured for the role, and what is never configurable. */
@@ -107,20 +94,21 @@ public final class ConfigFiles {
         if (role == Role.STANDBY_LEADER) {
             values.putIfAbsent("wal_receiver_timeout", SILENCE_OF_OTHER_SITE);
         }
-        Optional<StandbyNames> awaited = instance.awaited();
+        Optional<StandbyNames> awaited = overrides.awaited();
         awaited.ifPresent(names -> values.put(AwaitedStandbys.SETTING, names.text()));
-        if (instance.archiverOutput().isCapturing()) {
+        if (overrides.archiverOutput().isCapturing()) {
             ArchiveCommand.captureOutput(values);
         }
         ArchiveCommand.excludePlaceholders(values);
-        if (instance.autovacuumHeld()) {
+        if (overrides.autovacuumHeld()) {
             values.put("autovacuum", "off");
         }
-        if (instance.writesHeld()) {
+        if (overrides.writesHeld()) {
             values.put("default_transaction_read_only", "on");
         }
         Map<String, String> accepted = usable.only(values);
-        new StandbySlotList(instance).addTo(accepted, awaited.orElse(StandbyNames.OFF));
+        new StandbySlotList(installation, tracker, overrides)
+                .addTo(accepted, awaited.orElse(StandbyNames.OFF));
         return accepted;
     }
 
@@ -150,7 +138,10 @@ public final class ConfigFiles {
 
     private Map<String, String> forRole(PostgresConfig config, Role role) {
         return PostgresParameters.forVersion(
-                config, instance.directory().major(), instance.setup().scope(), role);
+                config,
+                installation.get().directory().major(),
+                installation.get().setup().scope(),
+                role);
     }
 
     /**
@@ -159,14 +150,14 @@ public final class ConfigFiles {
      * @return whether a file has changed
      */
     public synchronized boolean write(Role role, Recovery recovery) throws IOException {
-        instance.files().createDirectory(Path.of(config().configDir()));
+        installation.get().files().createDirectory(Path.of(config().configDir()));
         prepareBase();
         Map<String, String> values = parameters(role);
         Map<String, String> recoveryValues =
                 recovery.standby()
                         ? recoveryParameters.build(recovery.upstream())
                         : recovery.parameters();
-        boolean changed = instance.files().update(main(), render(values, recoveryValues));
+        boolean changed = installation.get().files().update(main(), render(values, recoveryValues));
         changed |= writeLists(role, values);
         cleanAutoConf();
         return changed;
@@ -174,18 +165,18 @@ public final class ConfigFiles {
 
     /** Creates or removes the signal files. */
     public void writeSignals(Recovery recovery) throws IOException {
-        DataDirectory directory = instance.directory();
+        DataDirectory directory = installation.get().directory();
         if (!recovery.standby()) {
             directory.removeRecoverySignals();
         } else if (!directory.standbyConfigured()) {
             directory.removeRecoverySignals();
-            instance.files().write(directory.path().resolve("standby.signal"), "");
+            installation.get().files().write(directory.path().resolve("standby.signal"), "");
         }
     }
 
     /** A member has run here before, of either product. */
     public boolean managed() throws IOException {
-        return Files.exists(base())
+        return Files.exists(paths().base())
                 || ServerFiles.read(main()).filter(ConfigFiles::generated).isPresent();
     }
 
@@ -194,7 +185,7 @@ public final class ConfigFiles {
         if (config().customConf().isPresent()) {
             return Optional.empty();
         }
-        return ForeignConfig.of(instance.dataPath(), ForeignConfig.ETC)
+        return ForeignConfig.of(installation.get().dataPath(), ForeignConfig.ETC)
                 .filter(config -> !ForeignConfig.same(config.main(), main()));
     }
 
@@ -203,30 +194,12 @@ public final class ConfigFiles {
         return Files.exists(main()) ? main() : Path.of("/dev/null");
     }
 
-    /**
-     * The file that the running server reads, if it is not ours: what we write has an effect from
-     * its next start on.
-     */
-    public Optional<Path> readInstead() {
-        try {
-            return LastStart.of(instance.dataPath())
-                    .configuration()
-                    .filter(file -> !ForeignConfig.same(file, main()));
-        } catch (IOException e) {
-            log.warn(
-                    "could not determine which configuration file PostgreSQL uses, assuming the one"
-                            + " that Matriarch writes: {}",
-                    ErrorText.of(e));
-            return Optional.empty();
-        }
-    }
-
     private void prepareBase() throws IOException {
         if (!managed()) {
             takeOver();
-        } else if (config().customConf().isEmpty() && !Files.exists(base())) {
-            log.warn("{} does not exist; creating an empty file", base());
-            instance.files().write(base(), "");
+        } else if (config().customConf().isEmpty() && !Files.exists(paths().base())) {
+            log.warn("{} does not exist; creating an empty file", paths().base());
+            installation.get().files().write(paths().base(), "");
         }
     }
 
@@ -238,29 +211,36 @@ public final class ConfigFiles {
     private void takeOver() throws IOException {
         Optional<ForeignConfig> foreign = foreign();
         if (foreign.isPresent()) {
-            copyRules(foreign.get(), HBA_SETTING, hba());
-            copyRules(foreign.get(), "ident_file", ident());
-            if (hasHostsFile()) {
-                copyRules(foreign.get(), "hosts_file", hosts());
+            copyRules(foreign.get(), HBA_SETTING, paths().hba());
+            copyRules(foreign.get(), "ident_file", paths().ident());
+            if (paths().hasHostsFile()) {
+                copyRules(foreign.get(), "hosts_file", paths().hosts());
             }
             leaveToUs(foreign.get());
         }
-        appendHba(instance.setup().bootstrap().get().map(BootstrapConfig::pgHba).orElse(List.of()));
+        appendHba(
+                installation
+                        .get()
+                        .setup()
+                        .bootstrap()
+                        .get()
+                        .map(BootstrapConfig::pgHba)
+                        .orElse(List.of()));
         if (config().customConf().isPresent()) {
             return;
         }
         if (foreign.isPresent()) {
-            instance.files().write(base(), foreign.get().text());
+            installation.get().files().write(paths().base(), foreign.get().text());
             log.info(
                     "copied the configuration from {} to {}; changes to the original will have no"
                             + " effect, use matriarchctl edit-config instead",
                     foreign.get().main(),
-                    base());
+                    paths().base());
         } else if (Files.exists(main())) {
-            Files.move(main(), base());
+            Files.move(main(), paths().base());
         } else {
             log.warn("{} does not exist; using an empty base configuration", main());
-            instance.files().write(base(), "");
+            installation.get().files().write(paths().base(), "");
         }
     }
 
@@ -281,7 +261,7 @@ public final class ConfigFiles {
     private void copyRules(ForeignConfig from, String setting, Path to) throws IOException {
         Optional<String> rules = from.rules(setting, to);
         if (rules.isPresent()) {
-            instance.files().update(to, rules.get());
+            installation.get().files().update(to, rules.get());
         }
     }
 
@@ -291,13 +271,13 @@ public final class ConfigFiles {
 
     private String render(Map<String, String> values, Map<String, String> recoveryValues) {
         StringBuilder text = new StringBuilder(HEADER);
-        String included = config().customConf().orElse(base().getFileName().toString());
+        String included = config().customConf().orElse(paths().base().getFileName().toString());
         text.append("include '").append(included.replace("'", "''")).append("'\n\n");
         Map<String, String> all = new TreeMap<>(values);
-        all.putIfAbsent("hba_file", hba().toString());
-        all.putIfAbsent("ident_file", ident().toString());
-        if (hasHostsFile()) {
-            all.putIfAbsent("hosts_file", hosts().toString());
+        all.putIfAbsent("hba_file", paths().hba().toString());
+        all.putIfAbsent("ident_file", paths().ident().toString());
+        if (paths().hasHostsFile()) {
+            all.putIfAbsent("hosts_file", paths().hosts().toString());
         }
         all.forEach((name, value) -> text.append(ConfigLine.write(name, value)));
         if (!recoveryValues.isEmpty()) {
@@ -318,12 +298,14 @@ public final class ConfigFiles {
         if (!names.isEmpty() && !values.containsKey("ident_file")) {
             changed |= authRules.write(AuthFile.IDENT, names);
         }
-        if (!Files.exists(ident()) && !values.containsKey("ident_file")) {
-            instance.files().write(ident(), "");
+        if (!Files.exists(paths().ident()) && !values.containsKey("ident_file")) {
+            installation.get().files().write(paths().ident(), "");
         }
         List<String> certificates = config().pgHosts(role);
-        if (hasHostsFile() && !certificates.isEmpty() && !values.containsKey("hosts_file")) {
-            changed |= instance.files().update(hosts(), list(certificates));
+        if (paths().hasHostsFile()
+                && !certificates.isEmpty()
+                && !values.containsKey("hosts_file")) {
+            changed |= installation.get().files().update(paths().hosts(), list(certificates));
         }
         return changed;
     }
@@ -340,14 +322,14 @@ public final class ConfigFiles {
                 !rules.isEmpty()
                         ? String.join("\n", rules)
                         : foreign.isPresent()
-                                ? foreign.get().rules(HBA_SETTING, hba()).orElse("")
-                                : ServerFiles.read(hba()).orElse("");
+                                ? foreign.get().rules(HBA_SETTING, paths().hba()).orElse("")
+                                : ServerFiles.read(paths().hba()).orElse("");
         return TRUST.matcher(text).find();
     }
 
     /** There are rules for clients, or there will be. */
     public boolean admitsSomebody() {
-        return Files.exists(hba())
+        return Files.exists(paths().hba())
                 || !config().pgHba().isEmpty()
                 || config().parameters().containsKey("hba_file");
     }
@@ -355,53 +337,28 @@ public final class ConfigFiles {
     /** Appends once to what initdb has written. */
     public synchronized void appendHba(List<String> lines) throws IOException {
         if (config().pgHba(Role.PRIMARY).isEmpty() && !lines.isEmpty()) {
-            String before = ServerFiles.read(hba()).orElse("");
+            String before = ServerFiles.read(paths().hba()).orElse("");
             String more = "\n" + String.join("\n", lines) + "\n";
             if (!before.endsWith(more)) {
-                instance.files().write(hba(), before + more);
+                installation.get().files().write(paths().hba(), before + more);
             }
         }
     }
 
     /** ALTER SYSTEM and base backups leave recovery settings there, which would win over ours. */
     private void cleanAutoConf() throws IOException {
-        Path auto = instance.dataPath().resolve("postgresql.auto.conf");
+        Path auto = installation.get().dataPath().resolve("postgresql.auto.conf");
         Optional<String> text = ServerFiles.read(auto);
         if (text.isPresent()) {
             String kept = AUTO_RECOVERY.matcher(text.get()).replaceAll("");
-            if (instance.failoverSlots().list().isPresent()) {
+            if (overrides.failoverSlots().list().isPresent()) {
                 kept = AUTO_SLOTS.matcher(kept).replaceAll("");
             }
-            boolean ours = instance.awaited().isPresent();
-            instance.files().update(auto, ours ? AUTO_NAMES.matcher(kept).replaceAll("") : kept);
-        }
-    }
-
-    /** Copies the files into the data directory, so that a base backup carries them. */
-    public void saveBackups() {
-        for (Path file : allFiles()) {
-            try {
-                instance.files()
-                        .copy(file, instance.dataPath().resolve(file.getFileName() + ".backup"));
-            } catch (IOException e) {
-                log.warn("could not save a backup copy of {}: {}", file, ErrorText.of(e));
-            }
-        }
-    }
-
-    /** After a base backup: files that the source kept elsewhere come from their copies. */
-    public void restoreBackups() throws IOException {
-        instance.files().createDirectory(Path.of(config().configDir()));
-        for (Path file : allFiles()) {
-            Path backup = instance.dataPath().resolve(file.getFileName() + ".backup");
-            if (!Files.exists(file)) {
-                instance.files().copy(backup, file);
-            }
-        }
-        Optional<String> included = ServerFiles.read(base());
-        if (included.isPresent()) {
-            // What names places of the source keeps a copy from starting.
-            instance.files().update(base(), ForeignConfig.portable(included.get()));
+            boolean ours = overrides.awaited().isPresent();
+            installation
+                    .get()
+                    .files()
+                    .update(auto, ours ? AUTO_NAMES.matcher(kept).replaceAll("") : kept);
         }
     }
 

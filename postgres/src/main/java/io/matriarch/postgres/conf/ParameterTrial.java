@@ -1,7 +1,7 @@
 package io.matriarch.postgres.conf;
 
 import io.matriarch.postgres.os.Commands;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,17 +43,18 @@ public final class ParameterTrial {
      * @throws IOException if the values could not be checked
      */
     public static Optional<String> refusal(
-            Instance instance, String postgres, Map<String, String> values) throws IOException {
-        Path directory = temporaryDirectory(instance);
+            Installation installation, String postgres, Map<String, String> values)
+            throws IOException {
+        Path directory = temporaryDirectory(installation);
         Path file = directory.resolve("postgresql.conf");
         try {
             StringBuilder text = new StringBuilder();
             values.forEach((name, value) -> text.append(ConfigLine.write(name, value)));
-            instance.files().writePrivate(file, text.toString());
+            installation.files().writePrivate(file, text.toString());
             List<String> words = new ArrayList<>(List.of(postgres, "-D", directory.toString()));
             words.addAll(PLAIN_MESSAGES);
             words.addAll(List.of("-C", "port"));
-            return refusal(instance.commands().run(words, Map.of(), Duration.ofSeconds(30)));
+            return refusal(installation.commands().run(words, Map.of(), Duration.ofSeconds(30)));
         } finally {
             Files.deleteIfExists(file);
             Files.deleteIfExists(directory.resolve("postgresql.conf.new"));
@@ -75,13 +76,13 @@ public final class ParameterTrial {
     }
 
     /** Beside the password file if possible, because a container may have no writable /tmp. */
-    private static Path temporaryDirectory(Instance instance) throws IOException {
-        Path parent = Path.of(instance.config().pgpass()).toAbsolutePath().getParent();
+    private static Path temporaryDirectory(Installation installation) throws IOException {
+        Path parent = Path.of(installation.config().pgpass()).toAbsolutePath().getParent();
         Path directory =
                 Files.isWritable(parent)
                         ? Files.createTempDirectory(parent, ".matriarch-")
                         : Files.createTempDirectory("matriarch-");
-        if (instance.commands().hasPrefix()) {
+        if (installation.commands().hasPrefix()) {
             Files.setOwner(directory, Files.getOwner(directory.getParent()));
         }
         return directory;

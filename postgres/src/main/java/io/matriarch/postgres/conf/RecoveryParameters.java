@@ -7,7 +7,9 @@ import io.matriarch.engine.model.OtherSite;
 import io.matriarch.engine.model.PostgresFeature;
 import io.matriarch.engine.model.SlotName;
 import io.matriarch.engine.port.Upstream;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.DcsCache;
+import io.matriarch.postgres.server.Installation;
+import io.matriarch.postgres.server.MemberFiles;
 import io.matriarch.postgres.sql.Addresses;
 import io.matriarch.postgres.sql.ConnInfo;
 import java.io.IOException;
@@ -15,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** The recovery section of postgresql.conf: what makes a standby follow whom. */
 public final class RecoveryParameters {
@@ -46,16 +49,21 @@ public final class RecoveryParameters {
                     "recovery_target_xid",
                     "recovery_target_lsn");
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
+    private final DcsCache dcs;
+    private final MemberFiles memberFiles;
 
-    public RecoveryParameters(Instance instance) {
-        this.instance = instance;
+    public RecoveryParameters(
+            Supplier<Installation> installation, DcsCache dcs, MemberFiles memberFiles) {
+        this.installation = installation;
+        this.dcs = dcs;
+        this.memberFiles = memberFiles;
     }
 
     /** Also writes the password file that primary_conninfo names. */
     Map<String, String> build(Optional<Upstream> upstream) throws IOException {
-        PostgresConfig config = instance.config();
-        int major = instance.directory().major();
+        PostgresConfig config = installation.get().config();
+        int major = installation.get().directory().major();
         Map<String, String> values = new LinkedHashMap<>();
         config.recoveryConf()
                 .forEach(
@@ -66,7 +74,7 @@ public final class RecoveryParameters {
                         });
         values.putAll(ofPrimary());
         Optional<Upstream> other =
-                upstream.filter(each -> !each.member().equals(instance.setup().memberName()));
+                upstream.filter(each -> !each.member().equals(installation.get().memberName()));
         if (other.filter(each -> !each.connUrl().isEmpty()).isPresent()) {
             values.put("primary_conninfo", connInfo(config, other.get(), major));
             slot(config, other.get()).ifPresent(name -> values.put("primary_slot_name", name));
@@ -90,8 +98,8 @@ public final class RecoveryParameters {
                     .filter(site -> site.url().equals(upstream.connUrl()))
                     .flatMap(OtherSite::slot);
         }
-        return config.useSlots() && !instance.walFetch().streaming()
-                ? Optional.of(SlotName.of(instance.setup().memberName()))
+        return config.useSlots() && !memberFiles.walFetch().streaming()
+                ? Optional.of(SlotName.of(installation.get().memberName()))
                 : Optional.empty();
     }
 
@@ -120,11 +128,11 @@ public final class RecoveryParameters {
             throws IOException {
         Map<String, String> keys =
                 Addresses.remote(config, upstream.connUrl(), config.replication());
-        keys.put("application_name", ApplicationName.of(instance.setup().memberName()));
+        keys.put("application_name", ApplicationName.of(installation.get().memberName()));
         keys.putIfAbsent("sslmode", "prefer");
         keys.putIfAbsent("gssencmode", "prefer");
         keys.putIfAbsent("channel_binding", "prefer");
-        return ConnInfo.write(instance.passwords().forServer(keys), major);
+        return ConnInfo.write(memberFiles.passwords().forServer(keys), major);
     }
 
     /**
@@ -139,11 +147,11 @@ public final class RecoveryParameters {
         }
         String port = keys.getOrDefault("port", "5432");
         String url = "postgres://" + ConnInfo.addresses(host, port);
-        if (instance.config().site().filter(site -> site.url().equals(url)).isPresent()) {
+        if (installation.get().config().site().filter(site -> site.url().equals(url)).isPresent()) {
             return Optional.of(Upstream.otherSite(url));
         }
-        String database = keys.getOrDefault("dbname", instance.config().database());
-        return instance.view().stream()
+        String database = keys.getOrDefault("dbname", installation.get().config().database());
+        return dcs.view().stream()
                 .flatMap(view -> view.members().values().stream())
                 .filter(member -> publishes(member, host, port))
                 .findFirst()
@@ -154,7 +162,7 @@ public final class RecoveryParameters {
     private boolean publishes(Member member, String host, String port) {
         try {
             return member.connUrl()
-                    .map(url -> ConnInfo.ofUrl(url, instance.config().database()))
+                    .map(url -> ConnInfo.ofUrl(url, installation.get().config().database()))
                     .filter(keys -> host.equals(keys.get("host")) && port.equals(keys.get("port")))
                     .isPresent();
         } catch (IllegalArgumentException e) {

@@ -8,9 +8,12 @@ import io.matriarch.engine.port.Upstream;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.Commands;
 import io.matriarch.postgres.server.ControlFile;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.CurrentInstallation;
+import io.matriarch.postgres.server.DcsCache;
+import io.matriarch.postgres.server.LifecycleView;
+import io.matriarch.postgres.server.MemberFiles;
 import io.matriarch.postgres.server.PostmasterFile;
-import io.matriarch.postgres.sql.Addresses;
+import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.postgres.sql.Sql;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
@@ -35,20 +38,30 @@ public final class Reloader {
             "SELECT name, pg_catalog.current_setting(name), vartype, coalesce(unit, '')"
                     + " FROM pg_catalog.pg_settings WHERE pending_restart";
 
-    private final Instance instance;
+    private final CurrentInstallation installation;
+    private final PostmasterTracker tracker;
+    private final LifecycleView lifecycle;
     private final ConfigFiles files;
     private final RecoveryParameters recoveryParameters;
 
-    public Reloader(Instance instance, ConfigFiles files) {
-        this.instance = instance;
+    public Reloader(
+            CurrentInstallation installation,
+            PostmasterTracker tracker,
+            LifecycleView lifecycle,
+            DcsCache dcs,
+            MemberFiles memberFiles,
+            ConfigFiles files) {
+        this.installation = installation;
+        this.tracker = tracker;
+        this.lifecycle = lifecycle;
         this.files = files;
-        this.recoveryParameters = new RecoveryParameters(instance);
+        this.recoveryParameters = new RecoveryParameters(installation, dcs, memberFiles);
     }
 
     /** Tells the postmaster to read its files. */
     public boolean signal() {
-        return instance.postmaster()
-                .filter(server -> instance.commands().signal("HUP", server.pid()))
+        return tracker.postmaster()
+                .filter(server -> installation.get().commands().signal("HUP", server.pid()))
                 .isPresent();
     }
 
@@ -59,12 +72,11 @@ public final class Reloader {
      */
     public boolean reload() {
         log.info("Reloading PostgreSQL configuration.");
-        try (Connection connection =
-                Sql.monitor(Addresses.local(instance.config(), instance.config().superuser()))) {
+        try (Connection connection = Sql.monitor(installation.get().login())) {
             String before = value(connection, LOADED);
             boolean told = signal();
             awaitLoaded(connection, before);
-            instance.pendingRestart(pending(connection, instance.role()));
+            installation.pendingRestart(pending(connection, lifecycle.role()));
             return told;
         } catch (SQLException e) {
             // A standby that is not open yet: it reads the files all the same.
@@ -81,13 +93,15 @@ public final class Reloader {
         return files.managed()
                 || view.filter(seen -> seen.leader().isPresent())
                         .flatMap(ClusterView::systemId)
-                        .equals(ControlFile.head(instance).map(ControlFile.Head::systemId));
+                        .equals(
+                                ControlFile.head(installation.get())
+                                        .map(ControlFile.Head::systemId));
     }
 
     /** Whether a server that a member has set up accepts connections. Needs no connection. */
     public boolean isOwnServerReady() throws IOException {
         return files.managed()
-                && PostmasterFile.read(instance.dataPath())
+                && PostmasterFile.read(installation.get().dataPath())
                         .filter(PostmasterFile::ready)
                         .isPresent();
     }
@@ -98,9 +112,9 @@ public final class Reloader {
      * @return whether one has changed
      */
     public boolean write() throws IOException {
-        boolean standby = instance.directory().standbyConfigured();
+        boolean standby = installation.get().directory().standbyConfigured();
         return files.write(
-                instance.role(), standby ? Recovery.standbyOf(upstream()) : Recovery.NONE);
+                lifecycle.role(), standby ? Recovery.standbyOf(upstream()) : Recovery.NONE);
     }
 
     /** Whom the server is configured to stream from. */
@@ -108,9 +122,9 @@ public final class Reloader {
         Optional<Upstream> streamed =
                 files.configuredConnInfo().flatMap(recoveryParameters::upstreamOf);
         // Of another site perhaps only the archive is read.
-        return streamed.isPresent() || instance.role() != Role.STANDBY_LEADER
+        return streamed.isPresent() || lifecycle.role() != Role.STANDBY_LEADER
                 ? streamed
-                : instance.config().site().map(Upstream::of);
+                : installation.get().config().site().map(Upstream::of);
     }
 
     /** A session reads the files when the postmaster tells it, before its next statement. */
@@ -147,7 +161,8 @@ public final class Reloader {
                 }
             }
         }
-        files.readInstead()
+        files.paths()
+                .readInstead()
                 .ifPresent(
                         file ->
                                 pending.put(
@@ -161,14 +176,16 @@ public final class Reloader {
     private String fromFiles(String name) {
         try {
             Commands.Result result =
-                    instance.runTool(
-                            "postgres",
-                            java.util.List.of(
-                                    "-D",
-                                    instance.config().dataDir(),
-                                    "-C",
-                                    name,
-                                    "--config-file=" + files.main()));
+                    installation
+                            .get()
+                            .runTool(
+                                    "postgres",
+                                    java.util.List.of(
+                                            "-D",
+                                            installation.get().config().dataDir(),
+                                            "-C",
+                                            name,
+                                            "--config-file=" + files.main()));
             return result.ok() ? result.output().trim() : "?";
         } catch (IOException e) {
             log.debug("postgres -C {} failed: {}", name, ErrorText.of(e));

@@ -1,8 +1,9 @@
 package io.matriarch.postgres.conf;
 
 import io.matriarch.postgres.server.DataDirectory;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.PostmasterFile;
+import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.postgres.server.ServerProcesses;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
@@ -26,13 +27,13 @@ public final class SocketLocks {
     private SocketLocks() {}
 
     /** Call this before a start. A failure is only logged, because the start may still succeed. */
-    public static void removeStale(Instance instance, ConfigFiles files) {
-        ServerProcesses processes = instance.processes();
-        Path data = instance.dataPath();
+    public static void removeStale(Installation installation, PostmasterTracker tracker) {
+        ServerProcesses processes = tracker.processes();
+        Path data = installation.dataPath();
         try {
-            Map<String, String> settings = ConfigReader.read(files.main());
+            Map<String, String> settings = ConfigReader.read(new ConfigPaths(installation).main());
             settings.putAll(ConfigReader.read(data.resolve("postgresql.auto.conf")));
-            String name = ".s.PGSQL." + instance.configured().listen().port() + ".lock";
+            String name = ".s.PGSQL." + installation.configured().listen().port() + ".lock";
             for (String directory :
                     settings.getOrDefault("unix_socket_directories", DEFAULT_DIRECTORIES)
                             .split(",")) {

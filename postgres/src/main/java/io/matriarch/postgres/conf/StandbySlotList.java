@@ -2,7 +2,9 @@ package io.matriarch.postgres.conf;
 
 import io.matriarch.engine.model.PostgresFeature;
 import io.matriarch.engine.model.StandbyNames;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
+import io.matriarch.postgres.server.ParameterOverrides;
+import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.sql.Connection;
@@ -11,6 +13,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,10 +26,17 @@ public final class StandbySlotList {
             "SELECT pg_catalog.pg_create_physical_replication_slot(n, false) FROM (SELECT ?::name) AS t(n)"
                     + " WHERE NOT EXISTS (SELECT FROM pg_catalog.pg_replication_slots WHERE slot_name = n)";
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
+    private final PostmasterTracker tracker;
+    private final ParameterOverrides overrides;
 
-    public StandbySlotList(Instance instance) {
-        this.instance = instance;
+    public StandbySlotList(
+            Supplier<Installation> installation,
+            PostmasterTracker tracker,
+            ParameterOverrides overrides) {
+        this.installation = installation;
+        this.tracker = tracker;
+        this.overrides = overrides;
     }
 
     /**
@@ -35,10 +45,11 @@ public final class StandbySlotList {
      * @param names the {@code synchronous_standby_names} of the same file
      */
     void addTo(Map<String, String> values, StandbyNames names) {
-        if (!instance.failoverSlots().isOn()) {
+        if (!overrides.failoverSlots().isOn()) {
             return;
         }
-        instance.failoverSlots()
+        overrides
+                .failoverSlots()
                 .listFor(names)
                 .ifPresent(slots -> values.put(SETTING, String.join(",", slots)));
         if (isWalLogical(values.get("wal_level"))) {
@@ -51,8 +62,8 @@ public final class StandbySlotList {
     private boolean isWalLogical(String configured) {
         try {
             return "logical".equals(configured)
-                    && (instance.postmaster().isEmpty()
-                            || LastStart.of(instance.dataPath())
+                    && (tracker.postmaster().isEmpty()
+                            || LastStart.of(installation.get().dataPath())
                                     .options()
                                     .getOrDefault("wal_level", configured)
                                     .equals(configured));
@@ -72,7 +83,7 @@ public final class StandbySlotList {
         if (PostgresFeature.requiresListedSlots(
                 sql.getMetaData().getDatabaseMajorVersion(),
                 sql.getMetaData().getDatabaseMinorVersion())) {
-            for (String slot : instance.failoverSlots().list().orElse(List.of())) {
+            for (String slot : overrides.failoverSlots().list().orElse(List.of())) {
                 try (PreparedStatement statement = sql.prepareStatement(CREATE)) {
                     statement.setString(1, slot);
                     try (ResultSet row = statement.executeQuery()) {
@@ -82,8 +93,8 @@ public final class StandbySlotList {
             }
         }
         if (created) {
-            instance.postmaster()
-                    .ifPresent(server -> instance.commands().signal("HUP", server.pid()));
+            tracker.postmaster()
+                    .ifPresent(server -> installation.get().commands().signal("HUP", server.pid()));
         }
     }
 }

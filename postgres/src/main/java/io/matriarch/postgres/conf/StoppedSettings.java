@@ -1,11 +1,12 @@
 package io.matriarch.postgres.conf;
 
 import io.matriarch.postgres.os.Commands;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -13,28 +14,31 @@ import org.slf4j.LoggerFactory;
 public final class StoppedSettings {
     private static final Logger log = LoggerFactory.getLogger(StoppedSettings.class);
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
     private final ConfigFiles files;
 
-    public StoppedSettings(Instance instance, ConfigFiles files) {
-        this.instance = instance;
+    public StoppedSettings(Supplier<Installation> installation, ConfigFiles files) {
+        this.installation = installation;
         this.files = files;
     }
 
     /** Empty if it is not set. Fails if PostgreSQL does not tell. */
     public Optional<String> get(String name) throws IOException {
         Commands.Result result =
-                instance.runTool(
-                        "postgres",
-                        List.of(
-                                "-D",
-                                instance.config().dataDir(),
-                                "-C",
-                                name,
-                                "--config-file=" + files.configured(),
-                                // What it has to say of its files would be read as the value.
-                                "-c",
-                                "log_min_messages=fatal"));
+                installation
+                        .get()
+                        .runTool(
+                                "postgres",
+                                List.of(
+                                        "-D",
+                                        installation.get().config().dataDir(),
+                                        "-C",
+                                        name,
+                                        "--config-file=" + files.configured(),
+                                        // What it has to say of its files would be read as the
+                                        // value.
+                                        "-c",
+                                        "log_min_messages=fatal"));
         if (!result.ok()) {
             throw new IOException(
                     "could not read parameter \""

@@ -1,7 +1,7 @@
 package io.matriarch.postgres.conf;
 
 import io.matriarch.postgres.os.Commands;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,10 +23,10 @@ import org.slf4j.LoggerFactory;
  * and words are those of its version. Names with a dot belong to extensions, which are loaded
  * later, and pass.
  */
-final class UsableParameters {
+public final class UsableParameters {
     private static final Logger log = LoggerFactory.getLogger(UsableParameters.class);
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
     private String program = "";
     private Set<String> described = Set.of();
     private final Map<String, Boolean> asked = new HashMap<>();
@@ -33,8 +34,8 @@ final class UsableParameters {
     /** Name and value to the reason; empty text = it is taken. */
     private final Map<Map.Entry<String, String>, String> judged = new HashMap<>();
 
-    UsableParameters(Instance instance) {
-        this.instance = instance;
+    public UsableParameters(Supplier<Installation> installation) {
+        this.installation = installation;
     }
 
     synchronized Map<String, String> only(Map<String, String> values) {
@@ -53,7 +54,7 @@ final class UsableParameters {
     }
 
     /** Names of parameters to the reason why this server would not start with them. */
-    synchronized Map<String, String> refusals(Map<String, String> values) {
+    public synchronized Map<String, String> refusals(Map<String, String> values) {
         Map<String, String> known = known(values);
         Map<String, String> refusals = new TreeMap<>(refused(known));
         values.keySet().stream()
@@ -105,7 +106,8 @@ final class UsableParameters {
     /** Why PostgreSQL refuses one of these; empty text if it accepts all, nothing if unknown. */
     private Optional<String> verdict(Map<String, String> values) {
         try {
-            return ParameterTrial.refusal(instance, instance.tool("postgres"), values)
+            return ParameterTrial.refusal(
+                            installation.get(), installation.get().tool("postgres"), values)
                     .or(() -> Optional.of(""));
         } catch (IOException e) {
             log.warn("could not validate the PostgreSQL parameters: {}", ErrorText.of(e));
@@ -132,7 +134,10 @@ final class UsableParameters {
 
     /** Once for each installation; a failure leaves everything in. */
     private void describe() {
-        String now = instance.tool("postgres") + " of " + instance.directory().major();
+        String now =
+                installation.get().tool("postgres")
+                        + " of "
+                        + installation.get().directory().major();
         if (now.equals(program)) {
             return;
         }
@@ -140,7 +145,8 @@ final class UsableParameters {
         judged.clear();
         described = Set.of();
         try {
-            Commands.Result result = instance.runTool("postgres", List.of("--describe-config"));
+            Commands.Result result =
+                    installation.get().runTool("postgres", List.of("--describe-config"));
             if (result.ok()) {
                 Set<String> names = new HashSet<>();
                 result.output()
@@ -167,14 +173,16 @@ final class UsableParameters {
     private boolean ask(String name) {
         try {
             Commands.Result result =
-                    instance.runTool(
-                            "postgres",
-                            List.of(
-                                    "-D",
-                                    instance.config().dataDir(),
-                                    "--config-file=/dev/null",
-                                    "-C",
-                                    name));
+                    installation
+                            .get()
+                            .runTool(
+                                    "postgres",
+                                    List.of(
+                                            "-D",
+                                            installation.get().config().dataDir(),
+                                            "--config-file=/dev/null",
+                                            "-C",
+                                            name));
             return result.ok() || !result.output().contains("unrecognized configuration parameter");
         } catch (IOException e) {
             log.warn("could not validate parameter \"{}\": {}", name, ErrorText.of(e));

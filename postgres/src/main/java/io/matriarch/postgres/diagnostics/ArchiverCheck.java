@@ -4,9 +4,11 @@ import io.matriarch.engine.port.ServerDiagnostics.ArchiverFailure;
 import io.matriarch.postgres.monitor.Activity;
 import io.matriarch.postgres.os.ProcFs;
 import io.matriarch.postgres.os.ServerProcess;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.DcsCache;
+import io.matriarch.postgres.server.Installation;
+import io.matriarch.postgres.server.ParameterOverrides;
+import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.postgres.server.ServerLog;
-import io.matriarch.postgres.sql.Addresses;
 import io.matriarch.postgres.sql.Sql;
 import io.matriarch.postgres.wal.WalDirectory;
 import io.matriarch.spi.ErrorText;
@@ -21,6 +23,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,7 +56,10 @@ final class ArchiverCheck {
             Comparator.comparing((String name) -> !name.endsWith(".history"))
                     .thenComparing(Comparator.naturalOrder());
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
+    private final PostmasterTracker tracker;
+    private final DcsCache dcs;
+    private final ParameterOverrides overrides;
     private Optional<Backlog> backlog = Optional.empty();
     private Optional<Long> archiver = Optional.empty();
     private int checks;
@@ -62,15 +68,22 @@ final class ArchiverCheck {
 
     private record Backlog(ServerProcess postmaster, String nextFile) {}
 
-    ArchiverCheck(Instance instance) {
-        this.instance = instance;
+    ArchiverCheck(
+            Supplier<Installation> installation,
+            PostmasterTracker tracker,
+            DcsCache dcs,
+            ParameterOverrides overrides) {
+        this.installation = installation;
+        this.tracker = tracker;
+        this.dcs = dcs;
+        this.overrides = overrides;
     }
 
     /**
      * @param activity empty if the server does not respond to queries
      */
     Optional<ArchiverFailure> run(Optional<Activity> activity) throws IOException, SQLException {
-        Optional<ServerProcess> postmaster = instance.lastSeen();
+        Optional<ServerProcess> postmaster = tracker.lastSeen();
         boolean archiving = activity.map(Activity::archiving).orElse(failure.isPresent());
         List<String> waiting = archiving && postmaster.isPresent() ? waitingFiles() : List.of();
         Optional<Backlog> now =
@@ -82,7 +95,7 @@ final class ArchiverCheck {
             checks = 0;
             backlogSince = System.nanoTime();
             failure = Optional.empty();
-            instance.archiverOutput().stop();
+            overrides.archiverOutput().stop();
         } else if (activity.isPresent()) {
             try {
                 failure = examine(now.get().nextFile(), waiting);
@@ -100,7 +113,7 @@ final class ArchiverCheck {
     private Optional<ArchiverFailure> examine(String next, List<String> waiting)
             throws SQLException {
         Optional<Long> before = archiver;
-        archiver = ChildProcesses.archiver(instance);
+        archiver = ChildProcesses.archiver(tracker);
         checks++;
         Optional<String> failed = lastFailedFile().filter(waiting::contains);
         if (failed.isPresent()) {
@@ -122,11 +135,11 @@ final class ArchiverCheck {
     /** The command is not run again for its error, because it writes to the archive. */
     private Optional<String> commandError() {
         Optional<String> logged = loggedError();
-        if (logged.isPresent() || instance.paused()) {
+        if (logged.isPresent() || dcs.paused()) {
             return logged;
         }
         try {
-            return instance.archiverOutput().capture();
+            return overrides.archiverOutput().capture();
         } catch (IOException e) {
             // The failure itself must still be reported, also on a full disk.
             log.debug("could not capture the output of archive_command: {}", ErrorText.of(e));
@@ -135,10 +148,10 @@ final class ArchiverCheck {
     }
 
     private Optional<String> loggedError() {
-        return ServerLog.ofCollector(instance.dataPath())
+        return ServerLog.ofCollector(installation.get().dataPath())
                 .or(
                         () ->
-                                instance.lastSeen()
+                                tracker.lastSeen()
                                         .map(
                                                 server ->
                                                         ServerLog.of(
@@ -147,7 +160,7 @@ final class ArchiverCheck {
     }
 
     private List<String> waitingFiles() throws IOException {
-        Path directory = WalDirectory.path(instance.dataPath()).resolve("archive_status");
+        Path directory = WalDirectory.path(installation.get().dataPath()).resolve("archive_status");
         try (Stream<Path> files = Files.list(directory)) {
             return files.map(file -> file.getFileName().toString())
                     .filter(name -> name.endsWith(READY))
@@ -157,9 +170,7 @@ final class ArchiverCheck {
     }
 
     private Optional<String> lastFailedFile() throws SQLException {
-        try (Connection connection =
-                        Sql.monitor(
-                                Addresses.local(instance.config(), instance.config().superuser()));
+        try (Connection connection = Sql.monitor(installation.get().login());
                 Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery(LAST_FAILURE)) {
             return row.next() ? Optional.ofNullable(row.getString(1)) : Optional.empty();

@@ -1,7 +1,7 @@
 package io.matriarch.postgres.diagnostics;
 
 import io.matriarch.postgres.os.ProcFs;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.PostmasterTracker;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -17,16 +17,16 @@ final class ChildProcesses {
         return Pattern.compile("postgres: (.+: )?" + type + "\\b.*");
     }
 
-    static Optional<Long> archiver(Instance instance) {
-        return find(instance, ARCHIVER);
+    static Optional<Long> archiver(PostmasterTracker tracker) {
+        return find(tracker, ARCHIVER);
     }
 
-    static Optional<Long> walReceiver(Instance instance) {
-        return find(instance, RECEIVER);
+    static Optional<Long> walReceiver(PostmasterTracker tracker) {
+        return find(tracker, RECEIVER);
     }
 
-    private static Optional<Long> find(Instance instance, Pattern title) {
-        return instance.lastSeen().stream()
+    private static Optional<Long> find(PostmasterTracker tracker, Pattern title) {
+        return tracker.lastSeen().stream()
                 .flatMap(postmaster -> ProcFs.children(postmaster.pid()).stream())
                 .filter(pid -> title.matcher(ProcFs.title(pid)).matches())
                 .findFirst();

@@ -18,7 +18,11 @@ import io.matriarch.postgres.monitor.Heartbeat;
 import io.matriarch.postgres.monitor.Observations;
 import io.matriarch.postgres.os.Lanes;
 import io.matriarch.postgres.rewind.DiscardedWal;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.DcsCache;
+import io.matriarch.postgres.server.Installation;
+import io.matriarch.postgres.server.LifecycleView;
+import io.matriarch.postgres.server.ParameterOverrides;
+import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.postgres.sql.SqlErrors;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -28,6 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,7 +45,8 @@ public final class Diagnostics {
     private static final Duration OBSERVATION_LIMIT = Duration.ofMillis(700);
     private static final Duration CHECK_LIMIT = Duration.ofSeconds(1);
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
+    private final LifecycleView lifecycle;
     private final Observations observations;
     private final Heartbeat heartbeat;
     private final Stopper stopper;
@@ -61,7 +67,11 @@ public final class Diagnostics {
     private CompletableFuture<LocalState> observation = CompletableFuture.completedFuture(null);
 
     public Diagnostics(
-            Instance instance,
+            Supplier<Installation> installation,
+            PostmasterTracker tracker,
+            LifecycleView lifecycle,
+            DcsCache dcs,
+            ParameterOverrides overrides,
             Observations observations,
             Heartbeat heartbeat,
             Stopper stopper,
@@ -69,16 +79,17 @@ public final class Diagnostics {
             ConfigFiles files,
             DiscardedWal discardedWal,
             Lanes lanes) {
-        this.instance = instance;
+        this.installation = installation;
+        this.lifecycle = lifecycle;
         this.observations = observations;
         this.heartbeat = heartbeat;
         this.stopper = stopper;
         this.guardian = guardian;
         this.threads = lanes.readers();
-        this.faultCheck = new FaultCheck(instance);
+        this.faultCheck = new FaultCheck(installation, overrides);
         this.faults = new BackgroundCheck<>("the sessions and settings", List.of(), threads);
-        this.archiverCheck = new ArchiverCheck(instance);
-        this.replicationCheck = new ReplicationCheck(instance, files);
+        this.archiverCheck = new ArchiverCheck(installation, tracker, dcs, overrides);
+        this.replicationCheck = new ReplicationCheck(installation, tracker, files);
         this.replication = new BackgroundCheck<>("replication", Optional.empty(), threads);
         this.archiver = new BackgroundCheck<>("the archiver", Optional.empty(), threads);
         this.shutdown = new BackgroundCheck<>("the shutdown", Optional.empty(), threads);
@@ -126,8 +137,7 @@ public final class Diagnostics {
         if (unresponsive || !observation.isDone()) {
             return CompletableFuture.completedFuture(null);
         }
-        observation = new CompletableFuture<>();
-        observations.ask(observation::complete);
+        observation = observations.next();
         return observation;
     }
 
@@ -148,7 +158,7 @@ public final class Diagnostics {
                 faults.start(() -> faultCheck.run(state.flatMap(LocalState::status))),
                 shutdown.start(stopper::blocker),
                 discarded.start(() -> discardedWal.refresh(replayed)),
-                disks.start(() -> DiskSpace.of(instance.dataPath())));
+                disks.start(() -> DiskSpace.of(installation.get().dataPath())));
     }
 
     /** Empty unless the server responded to the last observation. */
@@ -162,7 +172,8 @@ public final class Diagnostics {
         Optional<SQLException> login = heartbeat.loginError().filter(error -> running);
         return new ServerDiagnostics(
                 login.filter(SqlErrors::loginRejected).map(SqlErrors::text),
-                startErrors.update(instance.state(), instance.problem(), System.nanoTime()),
+                startErrors.update(
+                        lifecycle.state(), lifecycle.status().problem(), System.nanoTime()),
                 replication.result(),
                 activity().filter(Activity::replayDelayed).isPresent(),
                 archiver.result(),

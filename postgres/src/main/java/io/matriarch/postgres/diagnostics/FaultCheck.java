@@ -3,8 +3,8 @@ package io.matriarch.postgres.diagnostics;
 import io.matriarch.engine.config.PostgresConfig;
 import io.matriarch.engine.port.Fault;
 import io.matriarch.engine.port.PostgresStatus;
-import io.matriarch.postgres.server.Instance;
-import io.matriarch.postgres.sql.Addresses;
+import io.matriarch.postgres.server.Installation;
+import io.matriarch.postgres.server.ParameterOverrides;
 import io.matriarch.postgres.sql.Sql;
 import io.matriarch.postgres.sql.SqlErrors;
 import java.sql.Connection;
@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,15 +34,17 @@ final class FaultCheck {
 
     private static final Duration LOGIN_INTERVAL = Duration.ofSeconds(30);
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
+    private final ParameterOverrides overrides;
     private final Set<FaultQuery> failing = EnumSet.noneOf(FaultQuery.class);
     private final AtomicReference<Connection> kept = new AtomicReference<>();
     private List<Fault> faults = List.of();
     private long loggedInAt;
     private long dueAt = System.nanoTime();
 
-    FaultCheck(Instance instance) {
-        this.instance = instance;
+    FaultCheck(Supplier<Installation> installation, ParameterOverrides overrides) {
+        this.installation = installation;
+        this.overrides = overrides;
     }
 
     /**
@@ -49,7 +52,7 @@ final class FaultCheck {
      */
     List<Fault> run(Optional<PostgresStatus> status) {
         // A major upgrade makes the primary read-only on purpose.
-        if (status.isEmpty() || instance.writesHeld()) {
+        if (status.isEmpty() || overrides.writesHeld()) {
             disconnect();
             faults = List.of();
         } else if (System.nanoTime() - dueAt >= 0) {
@@ -92,11 +95,7 @@ final class FaultCheck {
         }
         Connection old;
         try {
-            old =
-                    kept.getAndSet(
-                            Sql.diagnostics(
-                                    Addresses.local(
-                                            instance.config(), instance.config().superuser())));
+            old = kept.getAndSet(Sql.diagnostics(installation.get().login()));
         } catch (SQLException e) {
             log.debug("the login for diagnostics failed: {}", SqlErrors.text(e));
             return ofLogin(e);
@@ -135,7 +134,7 @@ final class FaultCheck {
     }
 
     private String[] ownRoles() {
-        PostgresConfig config = instance.config();
+        PostgresConfig config = installation.get().config();
         return Stream.of(config.superuser(), config.replication(), config.rewind())
                 .filter(login -> login.password().isPresent())
                 .map(login -> login.values().get("username"))

@@ -9,13 +9,16 @@ import io.matriarch.postgres.conf.ConfigFiles;
 import io.matriarch.postgres.monitor.Activity;
 import io.matriarch.postgres.os.ProcFs;
 import io.matriarch.postgres.os.ServerProcess;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
+import io.matriarch.postgres.server.PostmasterTracker;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Finds out why a standby does not stream, and keeps that result until it streams again. */
 final class ReplicationCheck {
-    private final Instance instance;
+    private final Supplier<Installation> installation;
+    private final PostmasterTracker tracker;
     private final ConfigFiles files;
     private Optional<Link> link = Optional.empty();
     private ProbeSchedule schedule = new ProbeSchedule();
@@ -26,10 +29,12 @@ final class ReplicationCheck {
     /** One run of the standby with one upstream. */
     private record Link(ServerProcess postmaster, String connUrl) {}
 
-    ReplicationCheck(Instance instance, ConfigFiles files) {
-        this.instance = instance;
+    ReplicationCheck(
+            Supplier<Installation> installation, PostmasterTracker tracker, ConfigFiles files) {
+        this.installation = installation;
+        this.tracker = tracker;
         this.files = files;
-        this.wal = new StandbyWal(instance);
+        this.wal = new StandbyWal(installation);
     }
 
     Optional<ReplicationFailure> run(LocalState state, Optional<Activity> activity)
@@ -38,7 +43,7 @@ final class ReplicationCheck {
         if (!now.equals(link)) {
             link = now;
             schedule = new ProbeSchedule();
-            wal = new StandbyWal(instance);
+            wal = new StandbyWal(installation);
             probedAt = Optional.empty();
             failure = Optional.empty();
         }
@@ -59,14 +64,14 @@ final class ReplicationCheck {
         if (!standby || state.state() == MemberState.STOPPING) {
             return Optional.empty();
         }
-        return instance.lastSeen()
+        return tracker.lastSeen()
                 .flatMap(server -> state.upstream().map(from -> new Link(server, from.connUrl())));
     }
 
     private Optional<Long> streamingReceiver(LocalState state, Optional<Activity> activity) {
         if (state.status().isEmpty()) {
             // A standby that is not consistent yet accepts no queries, but may well stream.
-            return ChildProcesses.walReceiver(instance)
+            return ChildProcesses.walReceiver(tracker)
                     .filter(pid -> ProcFs.title(pid).contains(" streaming "));
         }
         PostgresStatus status = state.status().get();
@@ -86,7 +91,8 @@ final class ReplicationCheck {
         probedAt = Optional.of(position);
         Optional<String> slot = files.written("primary_slot_name").filter(s -> !s.isEmpty());
         Optional<ReplicationFailure> found =
-                new UpstreamProbe(instance, connUrl).run(state.systemId(), position, slot);
+                new UpstreamProbe(installation, tracker, connUrl)
+                        .run(state.systemId(), position, slot);
         boolean removed = found.filter(each -> each.cause() == Cause.WAL_REMOVED).isPresent();
         // The archive may have what the upstream has removed, until replay runs out of WAL.
         if (removed && usesArchive(state) && (advancing || wal.hasBacklog(position))) {

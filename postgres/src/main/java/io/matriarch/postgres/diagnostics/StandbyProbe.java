@@ -4,20 +4,22 @@ import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.WalPosition;
 import io.matriarch.engine.port.ServerDiagnostics;
 import io.matriarch.postgres.rewind.LeaderProbe;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
+import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.postgres.wal.WalDirectory;
 import io.matriarch.postgres.wal.WalReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Finds out whether the local standby can stream from an upstream. It needs no local login. It
  * reads only the newest timeline and its ancestors, because pg_rewind can leave WAL past the fork.
  */
 public final class StandbyProbe {
-    private final Instance instance;
+    private final Supplier<Installation> installation;
     private final UpstreamProbe upstream;
     private Lsn scanned = Lsn.ZERO;
 
@@ -27,14 +29,15 @@ public final class StandbyProbe {
      */
     public record Result(Lsn walEnd, Optional<ServerDiagnostics.ReplicationFailure> failure) {}
 
-    public StandbyProbe(Instance instance, String connUrl) {
-        this.instance = instance;
-        this.upstream = new UpstreamProbe(instance, connUrl);
+    public StandbyProbe(
+            Supplier<Installation> installation, PostmasterTracker tracker, String connUrl) {
+        this.installation = installation;
+        this.upstream = new UpstreamProbe(installation, tracker, connUrl);
     }
 
     public Result run() throws IOException {
-        Path data = instance.dataPath();
-        WalPosition start = new StandbyWal(instance).recoveryStart();
+        Path data = installation.get().dataPath();
+        WalPosition start = new StandbyWal(installation).recoveryStart();
         WalDirectory wal = WalDirectory.read(data);
         List<WalDirectory.Timeline> later = wal.descendants(start.branch().timeline());
         WalDirectory.Timeline newest =

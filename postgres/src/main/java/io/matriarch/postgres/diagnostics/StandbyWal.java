@@ -5,7 +5,7 @@ import io.matriarch.engine.model.WalPosition;
 import io.matriarch.engine.port.PostgresStatus;
 import io.matriarch.postgres.server.BackupLabel;
 import io.matriarch.postgres.server.ControlFile;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.wal.WalDirectory;
 import io.matriarch.postgres.wal.WalDirectory.Timeline;
 import io.matriarch.postgres.wal.WalReader;
@@ -15,11 +15,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Finds the position from which a standby has to stream, also if it accepts no queries. */
 final class StandbyWal {
-    private final Instance instance;
+    private final Supplier<Installation> installation;
     private Optional<WalPosition> scanned = Optional.empty();
 
     /**
@@ -29,8 +30,8 @@ final class StandbyWal {
      */
     record Position(int timeline, Lsn replayed, Lsn end) {}
 
-    StandbyWal(Instance instance) {
-        this.instance = instance;
+    StandbyWal(Supplier<Installation> installation) {
+        this.installation = installation;
     }
 
     Position find(Optional<PostgresStatus> status) throws IOException {
@@ -61,7 +62,7 @@ final class StandbyWal {
         if (!hasSegments()) {
             return Optional.of(from);
         }
-        WalDirectory directory = WalDirectory.read(instance.dataPath());
+        WalDirectory directory = WalDirectory.read(installation.get().dataPath());
         List<Timeline> timelines = new ArrayList<>(directory.descendants(from.branch().timeline()));
         timelines.add(new Timeline(from.branch().timeline(), List.of()));
         for (Timeline timeline : timelines) {
@@ -78,17 +79,17 @@ final class StandbyWal {
 
     /** A base backup that was taken without WAL has none. */
     private boolean hasSegments() throws IOException {
-        try (Stream<Path> files = Files.list(WalDirectory.path(instance.dataPath()))) {
+        try (Stream<Path> files = Files.list(WalDirectory.path(installation.get().dataPath()))) {
             return files.anyMatch(file -> file.getFileName().toString().matches("\\p{XDigit}{24}"));
         }
     }
 
     WalPosition recoveryStart() throws IOException {
-        Optional<BackupLabel> label = BackupLabel.read(instance.dataPath());
+        Optional<BackupLabel> label = BackupLabel.read(installation.get().dataPath());
         if (label.isPresent()) {
             return WalPosition.withoutHistory(label.get().timeline(), label.get().start());
         }
-        return ControlFile.head(instance)
+        return ControlFile.head(installation.get())
                 .map(head -> WalPosition.withoutHistory(head.timeline(), head.checkpoint()))
                 .orElseThrow(() -> new IOException("could not read pg_control"));
     }

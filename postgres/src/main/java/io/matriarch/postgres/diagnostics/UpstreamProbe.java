@@ -8,7 +8,8 @@ import io.matriarch.postgres.diagnostics.StandbyWal.Position;
 import io.matriarch.postgres.rewind.Divergence;
 import io.matriarch.postgres.rewind.LeaderProbe;
 import io.matriarch.postgres.rewind.LeaderProbe.Timelines;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
+import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.postgres.sql.Addresses;
 import io.matriarch.postgres.sql.ConnInfo;
 import io.matriarch.postgres.sql.Sql;
@@ -21,6 +22,7 @@ import java.sql.Statement;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.postgresql.PGConnection;
 import org.postgresql.copy.CopyDual;
 import org.slf4j.Logger;
@@ -37,14 +39,20 @@ final class UpstreamProbe {
     private static final Logger log = LoggerFactory.getLogger(UpstreamProbe.class);
     private static final String UNDEFINED_FILE = "58P01";
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
+    private final PostmasterTracker tracker;
     private final Map<String, String> keys;
 
     private record Identity(String systemId, int timeline, Lsn flushed) {}
 
-    UpstreamProbe(Instance instance, String connUrl) {
-        this.instance = instance;
-        this.keys = Addresses.remote(instance.config(), connUrl, instance.config().replication());
+    UpstreamProbe(Supplier<Installation> installation, PostmasterTracker tracker, String connUrl) {
+        this.installation = installation;
+        this.tracker = tracker;
+        this.keys =
+                Addresses.remote(
+                        installation.get().config(),
+                        connUrl,
+                        installation.get().config().replication());
     }
 
     /** Empty if nothing on the upstream keeps the standby from streaming. */
@@ -103,7 +111,7 @@ final class UpstreamProbe {
                 local.timeline() > upstream.timeline()
                         || local.replayed().after(upstream.flushed());
         if (ahead
-                || new Divergence(instance)
+                || new Divergence(installation, tracker)
                         .cannotFollow(local.timeline(), local.replayed(), timelines)) {
             // An upstream that is a standby itself may still catch up.
             boolean diverged =
@@ -113,7 +121,7 @@ final class UpstreamProbe {
         }
         Optional<String> slotError =
                 slot.isPresent()
-                        ? new UpstreamSlot(instance, keys, slot.get()).error(connection)
+                        ? new UpstreamSlot(tracker, keys, slot.get()).error(connection)
                         : Optional.empty();
         if (upstream.flushed().after(local.end())) {
             try {

@@ -1,7 +1,7 @@
 package io.matriarch.postgres.diagnostics;
 
 import io.matriarch.engine.model.PostgresFeature;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.postgres.sql.Sql;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -26,12 +26,12 @@ final class UpstreamSlot {
               FROM pg_catalog.pg_replication_slots s WHERE s.slot_name = ?
             """;
 
-    private final Instance instance;
+    private final PostmasterTracker tracker;
     private final Map<String, String> keys;
     private final String name;
 
-    UpstreamSlot(Instance instance, Map<String, String> keys, String name) {
-        this.instance = instance;
+    UpstreamSlot(PostmasterTracker tracker, Map<String, String> keys, String name) {
+        this.tracker = tracker;
         this.keys = keys;
         this.name = name;
     }
@@ -69,7 +69,7 @@ final class UpstreamSlot {
         if (invalidation != null && PostgresFeature.INVALID_SLOT_REFUSED.isIn(major)) {
             return describe("has been invalidated due to \"" + invalidation + "\"");
         }
-        if (holder != null && ChildProcesses.walReceiver(instance).isEmpty()) {
+        if (holder != null && ChildProcesses.walReceiver(tracker).isEmpty()) {
             return describe("is active for PID " + holder);
         }
         return Optional.empty();

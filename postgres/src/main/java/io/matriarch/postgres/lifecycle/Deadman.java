@@ -4,7 +4,9 @@ import io.matriarch.engine.model.Role;
 import io.matriarch.engine.port.StopMode;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.Lanes;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
+import io.matriarch.postgres.server.LifecycleView;
+import io.matriarch.postgres.server.PostmasterTracker;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -13,6 +15,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,7 +32,9 @@ public final class Deadman {
     /** At one file of the data directory. */
     private static final Duration A_LOOK = Duration.ofMillis(100);
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
+    private final PostmasterTracker tracker;
+    private final LifecycleView lifecycle;
     private final Fencing fencing;
     private final Lanes lanes;
     private final BooleanSupplier busy;
@@ -38,8 +43,16 @@ public final class Deadman {
     /**
      * @param busy whether an action is under way, which may open the server for writes
      */
-    public Deadman(Instance instance, Fencing fencing, Lanes lanes, BooleanSupplier busy) {
-        this.instance = instance;
+    public Deadman(
+            Supplier<Installation> installation,
+            PostmasterTracker tracker,
+            LifecycleView lifecycle,
+            Fencing fencing,
+            Lanes lanes,
+            BooleanSupplier busy) {
+        this.installation = installation;
+        this.tracker = tracker;
+        this.lifecycle = lifecycle;
         this.fencing = fencing;
         this.lanes = lanes;
         this.busy = busy;
@@ -81,10 +94,10 @@ public final class Deadman {
     private boolean writesNothing() {
         try {
             return !busy.getAsBoolean()
-                    && (instance.role() == Role.REPLICA || instance.role() == Role.STANDBY_LEADER
+                    && (lifecycle.role() == Role.REPLICA || lifecycle.role() == Role.STANDBY_LEADER
                             ? isStandby()
-                            : instance.lastSeen().isEmpty()
-                                    && instance.processes().remains().isEmpty());
+                            : tracker.lastSeen().isEmpty()
+                                    && tracker.processes().remains().isEmpty());
         } catch (RuntimeException | Error e) {
             log.debug("could not determine whether PostgreSQL accepts writes", e);
             return false;
@@ -98,7 +111,7 @@ public final class Deadman {
     private boolean isStandby() {
         CompletableFuture<Boolean> configured =
                 CompletableFuture.supplyAsync(
-                        () -> instance.directory().standbyConfigured(), lanes.readers());
+                        () -> installation.get().directory().standbyConfigured(), lanes.readers());
         try {
             return configured.get(A_LOOK.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {

@@ -3,7 +3,7 @@ package io.matriarch.postgres.lifecycle;
 import io.matriarch.engine.config.value.HostPort;
 import io.matriarch.postgres.os.Commands;
 import io.matriarch.postgres.server.DataDirectory;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,15 +35,15 @@ final class FailedStart {
     /** As pg_controldata warns of it, in the words of any version. */
     private static final Pattern DAMAGE = Pattern.compile("(?i)calculated CRC checksum");
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
 
-    FailedStart(Instance instance) {
-        this.instance = instance;
+    FailedStart(Supplier<Installation> installation) {
+        this.installation = installation;
     }
 
     /** Empty if there is nothing to be seen from outside: then the server's own log tells it. */
     Optional<String> cause() {
-        return Commands.missing(instance.tool("postgres"))
+        return Commands.missing(installation.get().tool("postgres"))
                 .map(none -> none + "; correct postgresql.bin_dir")
                 .or(this::owner)
                 .or(this::mode)
@@ -54,9 +55,12 @@ final class FailedStart {
 
     private Optional<String> owner() {
         try {
-            Commands.Result user = instance.commands().run(List.of("id", "-un"), Map.of(), LIMIT);
+            Commands.Result user =
+                    installation.get().commands().run(List.of("id", "-un"), Map.of(), LIMIT);
             return user.ok()
-                    ? instance.directory()
+                    ? installation
+                            .get()
+                            .directory()
                             .foreign(user.lastLine())
                             .map(why -> "the data directory " + why)
                     : Optional.empty();
@@ -67,11 +71,11 @@ final class FailedStart {
 
     private Optional<String> mode() {
         try {
-            return instance.directory().openToOthers()
+            return installation.get().directory().openToOthers()
                     ? Optional.of(
                             "the data directory has invalid permissions (must be 0700 or 0750);"
                                     + " run: chmod 700 "
-                                    + instance.dataPath())
+                                    + installation.get().dataPath())
                     : Optional.empty();
         } catch (IOException e) {
             return unknown("the permissions of the data directory", e);
@@ -79,20 +83,20 @@ final class FailedStart {
     }
 
     private Optional<String> version() {
-        int data = instance.directory().major();
+        int data = installation.get().directory().major();
         try {
             OptionalInt program =
                     DataDirectory.majorIn(
-                            instance.runTool("postgres", List.of("--version")).output());
+                            installation.get().runTool("postgres", List.of("--version")).output());
             return program.isPresent() && program.getAsInt() != data
                     ? Optional.of(
                             ("%s was initialized by PostgreSQL %d, but %s is version %d; set"
                                             + " postgresql.bin_dir to the binaries of version %d, or run"
                                             + " pg_upgrade")
                                     .formatted(
-                                            instance.dataPath(),
+                                            installation.get().dataPath(),
                                             data,
-                                            instance.tool("postgres"),
+                                            installation.get().tool("postgres"),
                                             program.getAsInt(),
                                             data))
                     : Optional.empty();
@@ -104,7 +108,11 @@ final class FailedStart {
     private Optional<String> damage() {
         try {
             Commands.Result control =
-                    instance.runTool("pg_controldata", List.of(instance.config().dataDir()));
+                    installation
+                            .get()
+                            .runTool(
+                                    "pg_controldata",
+                                    List.of(installation.get().config().dataDir()));
             if (!control.ok()) {
                 return control.code() < 0
                         ? Optional.empty()
@@ -116,16 +124,22 @@ final class FailedStart {
                             ("%s is corrupt; restore the data directory from a backup, or"
                                             + " reinitialize this member: matriarchctl reinit %s %s")
                                     .formatted(
-                                            instance.dataPath().resolve("global/pg_control"),
-                                            instance.setup().scope(),
-                                            instance.setup().memberName()));
+                                            installation
+                                                    .get()
+                                                    .dataPath()
+                                                    .resolve("global/pg_control"),
+                                            installation.get().setup().scope(),
+                                            installation.get().memberName()));
         } catch (IOException e) {
             return unknown("the state of pg_control", e);
         }
     }
 
     private Optional<String> space() {
-        for (Path place : List.of(instance.dataPath(), instance.dataPath().resolve("pg_wal"))) {
+        for (Path place :
+                List.of(
+                        installation.get().dataPath(),
+                        installation.get().dataPath().resolve("pg_wal"))) {
             try {
                 if (Files.getFileStore(place).getUsableSpace() < LEAST_SPACE) {
                     return Optional.of("the file system of " + place + " is full; free some space");
@@ -138,7 +152,7 @@ final class FailedStart {
     }
 
     private Optional<String> port() {
-        HostPort listen = instance.config().listen();
+        HostPort listen = installation.get().config().listen();
         return listen.hosts().stream()
                 .filter(host -> busy(host, listen.port()))
                 .findFirst()

@@ -6,7 +6,8 @@ import io.matriarch.engine.port.StopMode;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.Lanes;
 import io.matriarch.postgres.server.Callbacks;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.LifecycleView;
+import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.spi.ErrorText;
 import java.time.Duration;
 import java.util.List;
@@ -21,7 +22,8 @@ public final class Fencing {
     private static final Logger log = LoggerFactory.getLogger(Fencing.class);
     private static final Duration AGAIN = Duration.ofMillis(100);
 
-    private final Instance instance;
+    private final PostmasterTracker tracker;
+    private final LifecycleView lifecycle;
     private final Launcher launcher;
     private final Stopper stopper;
     private final Callbacks callbacks;
@@ -34,14 +36,16 @@ public final class Fencing {
      * @param actions those that are under way, which a fence cancels
      */
     public Fencing(
-            Instance instance,
+            PostmasterTracker tracker,
+            LifecycleView lifecycle,
             Launcher launcher,
             Stopper stopper,
             Callbacks callbacks,
             Lanes lanes,
             Scheduler scheduler,
             Set<Cancellation> actions) {
-        this.instance = instance;
+        this.tracker = tracker;
+        this.lifecycle = lifecycle;
         this.launcher = launcher;
         this.stopper = stopper;
         this.callbacks = callbacks;
@@ -80,8 +84,8 @@ public final class Fencing {
     }
 
     private void fence(StopMode mode, Duration budget, Cancellation waiting) {
-        boolean ran = instance.lastSeen().isPresent();
-        Role role = instance.role();
+        boolean ran = tracker.lastSeen().isPresent();
+        Role role = lifecycle.role();
         fenceForCertain(mode, budget, waiting);
         fences.remove(waiting);
         if (ran) {

@@ -4,7 +4,10 @@ import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.Settings;
 import io.matriarch.postgres.os.ServerProcess;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.DcsCache;
+import io.matriarch.postgres.server.Installation;
+import io.matriarch.postgres.server.LifecycleView;
+import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,6 +19,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,7 +42,10 @@ public final class Guardian {
     /** The deadman of this process begins first: it can do more than stop and kill. */
     private static final int HEAD_START = 8;
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
+    private final PostmasterTracker tracker;
+    private final LifecycleView lifecycle;
+    private final DcsCache dcs;
     private final Optional<Path> program;
     private final Executor lane;
     private final WatchdogDevice watchdog = new WatchdogDevice(this::ask);
@@ -77,9 +84,17 @@ public final class Guardian {
     /**
      * @param lane runs one task after the other
      */
-    public Guardian(Instance instance, Executor lane) {
-        this.instance = instance;
-        this.program = instance.setup().guardian();
+    public Guardian(
+            Supplier<Installation> installation,
+            PostmasterTracker tracker,
+            LifecycleView lifecycle,
+            DcsCache dcs,
+            Executor lane) {
+        this.installation = installation;
+        this.tracker = tracker;
+        this.lifecycle = lifecycle;
+        this.dcs = dcs;
+        this.program = installation.get().setup().guardian();
         this.lane = lane;
         // It is there before a promotion has to wait for it.
         lane.execute(this::running);
@@ -111,16 +126,16 @@ public final class Guardian {
 
     /** Why the primary lacks the protection that is configured, as of the last renewal. */
     public Optional<String> unprotected() {
-        if (!engaged || !takesWrites() || instance.paused()) {
+        if (!engaged || !takesWrites() || dcs.paused()) {
             return Optional.empty();
         }
         return protects.filter(yes -> !yes).map(no -> failure).or(watchdog::objection);
     }
 
     private boolean takesWrites() {
-        Role role = instance.role();
+        Role role = lifecycle.role();
         return (role == Role.PRIMARY || role == Role.PROMOTED)
-                && (suspended || instance.state() != MemberState.STOPPING);
+                && (suspended || lifecycle.state() != MemberState.STOPPING);
     }
 
     /** Settings that the next proof is passed on with. */
@@ -226,7 +241,9 @@ public final class Guardian {
         if (tell(last)) {
             standAlone();
             if (watchdog.configure(
-                    instance.setup().watchdog().get(), last.lease(), settings.loopWait())) {
+                    installation.get().setup().watchdog().get(),
+                    last.lease(),
+                    settings.loopWait())) {
                 tell(last); // which feeds the device
             }
             confirm();
@@ -245,7 +262,7 @@ public final class Guardian {
 
     /** Checks that the guardian recognizes the running postmaster. */
     private void confirm() {
-        Optional<ServerProcess> postmaster = instance.lastSeen();
+        Optional<ServerProcess> postmaster = tracker.lastSeen();
         if (postmaster.isEmpty() || isStartingOrStopping()) {
             return;
         }
@@ -260,7 +277,7 @@ public final class Guardian {
                             + " freezes or is killed, split-brain is possible; check that the daemon's"
                             + " user can read the link /proc/{}/cwd and that it leads to that directory",
                     pid,
-                    instance.processes().knownPath(),
+                    tracker.processes().knownPath(),
                     pid);
         } else if (found && !protects.orElse(true)) {
             log.info("the guardian has found PostgreSQL (PID {})", pid);
@@ -268,14 +285,14 @@ public final class Guardian {
         if (!found) {
             failure =
                     "the guardian could not find PostgreSQL (PID %d) in \"%s\""
-                            .formatted(pid, instance.processes().knownPath());
+                            .formatted(pid, tracker.processes().knownPath());
         }
         protects = Optional.of(found);
     }
 
     /** The process is then not yet, or no longer, in the data directory. */
     private boolean isStartingOrStopping() {
-        MemberState state = instance.state();
+        MemberState state = lifecycle.state();
         return state.isStarting()
                 || state == MemberState.STOPPING
                 || state == MemberState.RESTARTING;
@@ -302,7 +319,7 @@ public final class Guardian {
     private void standAlone() {
         if (!alone) {
             for (ServerProcess other :
-                    GuardianProcess.others(instance.processes().knownPath(), process)) {
+                    GuardianProcess.others(tracker.processes().knownPath(), process)) {
                 if (!GuardianProcess.retire(other)) {
                     log.warn(
                             "killed the previous {} (PID {}) because it did not exit",
@@ -337,7 +354,7 @@ public final class Guardian {
     }
 
     private Optional<GuardianProcess> running() {
-        if (closed || process.filter(p -> p.serves(instance.processes().knownPath())).isPresent()) {
+        if (closed || process.filter(p -> p.serves(tracker.processes().knownPath())).isPresent()) {
             return process;
         }
         process.ifPresent(GuardianProcess::leave);
@@ -366,9 +383,9 @@ public final class Guardian {
             GuardianProcess started =
                     GuardianProcess.start(
                             there.get(),
-                            instance.processes().knownPath(),
-                            Path.of(instance.tool("postgres")).getFileName().toString(),
-                            instance.setup().serverOutput());
+                            tracker.processes().knownPath(),
+                            Path.of(installation.get().tool("postgres")).getFileName().toString(),
+                            installation.get().setup().serverOutput());
             started.logMissingResources();
             return Optional.of(started);
         } catch (IOException e) {

@@ -3,7 +3,7 @@ package io.matriarch.postgres.lifecycle;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.ProcFs;
 import io.matriarch.postgres.os.ServerProcess;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.time.Duration;
@@ -38,15 +38,15 @@ public final class Killer {
     /** No process can have this id: it is above the kernel's limit. */
     static final ServerProcess NOBODY = new ServerProcess(1L << 30, 0);
 
-    private final Instance instance;
+    private final PostmasterTracker tracker;
 
-    public Killer(Instance instance) {
-        this.instance = instance;
+    public Killer(PostmasterTracker tracker) {
+        this.tracker = tracker;
     }
 
     /** Kills, and goes on until nothing remains. A process that no signal can end blocks this. */
     void killAll() {
-        kill(instance.lastSeen(), instance.knownChildren(), () -> instance.processes().remains());
+        kill(tracker.lastSeen(), tracker.knownChildren(), () -> tracker.processes().remains());
     }
 
     /**
@@ -124,6 +124,6 @@ public final class Killer {
 
     /** Whether any process of the server is alive, also one that has lost its postmaster. */
     boolean anyLeft() {
-        return instance.postmaster().isPresent() || !instance.processes().inDirectory().isEmpty();
+        return tracker.postmaster().isPresent() || !tracker.processes().inDirectory().isEmpty();
     }
 }

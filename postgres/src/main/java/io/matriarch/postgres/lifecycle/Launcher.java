@@ -3,7 +3,9 @@ package io.matriarch.postgres.lifecycle;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.Commands;
 import io.matriarch.postgres.os.ServerProcess;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
+import io.matriarch.postgres.server.MemberFiles;
+import io.matriarch.postgres.server.PostmasterTracker;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -15,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,10 +46,17 @@ public final class Launcher {
     /** The shell takes a few milliseconds, of which a failover should not wait for many. */
     private static final Duration LOOK = Duration.ofMillis(1);
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
+    private final PostmasterTracker tracker;
+    private final MemberFiles memberFiles;
 
-    public Launcher(Instance instance) {
-        this.instance = instance;
+    public Launcher(
+            Supplier<Installation> installation,
+            PostmasterTracker tracker,
+            MemberFiles memberFiles) {
+        this.installation = installation;
+        this.tracker = tracker;
+        this.memberFiles = memberFiles;
     }
 
     /**
@@ -83,7 +93,7 @@ public final class Launcher {
         if (cancellation.cancelled()) {
             return false;
         }
-        instance.launched(process);
+        tracker.launched(process);
         word.write(GO);
         word.flush();
         return true;
@@ -100,11 +110,11 @@ public final class Launcher {
     private Process shell(List<String> words) throws IOException {
         List<String> all = new ArrayList<>(List.of("/bin/sh", "-c", SCRIPT, "sh"));
         all.addAll(words);
-        Map<String, String> environment = new HashMap<>(instance.staleOwner());
+        Map<String, String> environment = new HashMap<>(tracker.staleOwner());
         environment.putAll(Commands.forPostmaster());
-        environment.putAll(instance.passwords().serverEnvironment());
-        ProcessBuilder builder = instance.commands().builder(all, environment);
-        builder.redirectError(instance.setup().serverOutput());
+        environment.putAll(memberFiles.passwords().serverEnvironment());
+        ProcessBuilder builder = installation.get().commands().builder(all, environment);
+        builder.redirectError(installation.get().setup().serverOutput());
         return builder.start();
     }
 

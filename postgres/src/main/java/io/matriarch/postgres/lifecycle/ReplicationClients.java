@@ -1,8 +1,7 @@
 package io.matriarch.postgres.lifecycle;
 
 import io.matriarch.postgres.os.Cancellation;
-import io.matriarch.postgres.server.Instance;
-import io.matriarch.postgres.sql.Addresses;
+import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.sql.Sql;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -46,10 +45,8 @@ final class ReplicationClients {
     }
 
     /** The clients by the PID of their WAL sender; empty if the server cannot be queried. */
-    static Map<Long, Client> find(Instance instance, Cancellation cancellation) {
-        try (Connection connection =
-                        Sql.monitor(
-                                Addresses.local(instance.config(), instance.config().superuser()));
+    static Map<Long, Client> find(Installation installation, Cancellation cancellation) {
+        try (Connection connection = Sql.monitor(installation.login());
                 Statement statement = connection.createStatement()) {
             Map<Long, Client> clients = query(statement);
             long deadline = System.nanoTime() + OBSERVATION.toNanos();

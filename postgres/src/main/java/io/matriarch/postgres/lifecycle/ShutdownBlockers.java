@@ -8,7 +8,8 @@ import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.ProcFs;
 import io.matriarch.postgres.os.ServerProcess;
 import io.matriarch.postgres.server.ControlFile;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
+import io.matriarch.postgres.server.LifecycleView;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -60,7 +62,8 @@ final class ShutdownBlockers {
             Pattern.compile(
                     ": (background writer|walwriter|(autovacuum|logical replication) launcher)$");
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
+    private final LifecycleView lifecycle;
     private final ServerProcess postmaster;
     private final Map<ServerProcess, Wait> waits = new HashMap<>();
     private final Set<ServerProcess> terminated = new HashSet<>();
@@ -73,8 +76,12 @@ final class ShutdownBlockers {
     /** Since when PostgreSQL has waited for a process that shows the same progress. */
     private record Wait(String progress, long since) {}
 
-    ShutdownBlockers(Instance instance, ServerProcess postmaster) {
-        this.instance = instance;
+    ShutdownBlockers(
+            Supplier<Installation> installation,
+            LifecycleView lifecycle,
+            ServerProcess postmaster) {
+        this.installation = installation;
+        this.lifecycle = lifecycle;
         this.postmaster = postmaster;
     }
 
@@ -101,7 +108,7 @@ final class ShutdownBlockers {
                     if (planned
                             && PostmasterChild.of(postmaster).stream()
                                     .anyMatch(child -> child.kind() == Kind.WAL_SENDER)) {
-                        clients = ReplicationClients.find(instance, cancellation);
+                        clients = ReplicationClients.find(installation.get(), cancellation);
                     }
                 });
         checkedAt = System.nanoTime();
@@ -155,7 +162,7 @@ final class ShutdownBlockers {
                 resume(child.process());
             }
         }
-        if (instance.state() == MemberState.RESTARTING) {
+        if (lifecycle.state() == MemberState.RESTARTING) {
             blockers.stream()
                     .filter(child -> child.kind() == Kind.ARCHIVER)
                     .forEach(archiver -> postponeBacklog(archiver, now));
@@ -178,7 +185,7 @@ final class ShutdownBlockers {
         archivingSince = archivingSince.or(() -> Optional.of(now));
         if (!archiverAskedToExit
                 && now - archivingSince.get() >= ARCHIVER_LIMIT.toNanos()
-                && instance.commands().signal("TERM", archiver.pid())) {
+                && installation.get().commands().signal("TERM", archiver.pid())) {
             archiverAskedToExit = true;
             log.info(
                     "asked the archiver to exit after its current segment; archiving continues"
@@ -218,7 +225,8 @@ final class ShutdownBlockers {
 
     /** The processes that PostgreSQL is waiting for now. Empty while it writes the checkpoint. */
     private List<PostmasterChild> blockers(List<PostmasterChild> children) {
-        Optional<ControlFile.State> state = ControlFile.head(instance).map(ControlFile.Head::state);
+        Optional<ControlFile.State> state =
+                ControlFile.head(installation.get()).map(ControlFile.Head::state);
         if (state.equals(Optional.of(ControlFile.State.SHUTTING_DOWN))) {
             return List.of();
         }
@@ -280,14 +288,14 @@ final class ShutdownBlockers {
                     name(child),
                     limit(child).toSeconds());
         }
-        instance.commands().signal("TERM", child.pid());
+        installation.get().commands().signal("TERM", child.pid());
         child.commands().forEach(ServerProcess::kill);
         resume(child.process());
     }
 
     private void resume(ServerProcess process) {
         if (PostmasterChild.isSuspended(process)
-                && instance.commands().signal("CONT", process.pid())) {
+                && installation.get().commands().signal("CONT", process.pid())) {
             log.warn(
                     "resumed suspended process {} ({}), which would block the shutdown",
                     process.pid(),

@@ -3,13 +3,14 @@ package io.matriarch.postgres.lifecycle;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.port.ActionProgress;
 import io.matriarch.postgres.server.ControlFile;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -33,10 +34,10 @@ public final class ShutdownCheckpoint {
     /** Of a segment's first page. The first record follows it. */
     private static final long PAGE_HEADER = 40;
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
 
-    public ShutdownCheckpoint(Instance instance) {
-        this.instance = instance;
+    public ShutdownCheckpoint(Supplier<Installation> installation) {
+        this.installation = installation;
     }
 
     /** One line of pg_waldump. */
@@ -67,7 +68,7 @@ public final class ShutdownCheckpoint {
 
     /** What to tell once pg_control says "shut down" of a primary. */
     Optional<ActionProgress> ifShutDown() {
-        return ControlFile.head(instance)
+        return ControlFile.head(installation.get())
                 .filter(head -> head.state() == ControlFile.State.SHUT_DOWN)
                 .map(head -> new ActionProgress.ShutDownCleanly(head.checkpoint(), previous(head)));
     }
@@ -130,7 +131,7 @@ public final class ShutdownCheckpoint {
         List<String> words =
                 List.of(
                         "-p",
-                        instance.dataPath().resolve("pg_wal").toString(),
+                        installation.get().dataPath().resolve("pg_wal").toString(),
                         "-t",
                         Integer.toString(timeline),
                         "-s",
@@ -138,7 +139,7 @@ public final class ShutdownCheckpoint {
                         "-n",
                         Integer.toString(count));
         try {
-            return instance.runTool("pg_waldump", words).output();
+            return installation.get().runTool("pg_waldump", words).output();
         } catch (IOException e) {
             throw new UncheckedIOException("could not run pg_waldump: " + ErrorText.of(e), e);
         }

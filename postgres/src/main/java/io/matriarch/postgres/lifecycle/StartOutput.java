@@ -1,7 +1,7 @@
 package io.matriarch.postgres.lifecycle;
 
 import io.matriarch.postgres.os.Cancellation;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.ServerLog;
 import io.matriarch.spi.Deadline;
 import io.matriarch.spi.ErrorText;
@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,15 +50,15 @@ final class StartOutput {
             exec "$@"
             """;
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
 
-    StartOutput(Instance instance) {
-        this.instance = instance;
+    StartOutput(Supplier<Installation> installation) {
+        this.installation = installation;
     }
 
     /** Base backups and pg_rewind skip files with this prefix. */
     private Path file() {
-        return instance.dataPath().resolve("pgsql_tmp.matriarch_start");
+        return installation.get().dataPath().resolve("pgsql_tmp.matriarch_start");
     }
 
     /** A command line that becomes the given one, with the same process ID. */
@@ -82,7 +83,7 @@ final class StartOutput {
         return output.startError()
                 .or(
                         () ->
-                                ServerLog.ofCollector(instance.dataPath())
+                                ServerLog.ofCollector(installation.get().dataPath())
                                         .flatMap(ServerLog::startError));
     }
 

@@ -1,7 +1,6 @@
 package io.matriarch.postgres.lifecycle;
 
 import io.matriarch.engine.config.guc.PostgresParameters;
-import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.model.PendingChange;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.StandbyNames;
@@ -14,12 +13,17 @@ import io.matriarch.postgres.conf.StandbyMinimums;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.ProcFs;
 import io.matriarch.postgres.os.ServerProcess;
+import io.matriarch.postgres.server.CurrentInstallation;
 import io.matriarch.postgres.server.DataDirectory;
 import io.matriarch.postgres.server.HalfRewound;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
+import io.matriarch.postgres.server.MemberFiles;
+import io.matriarch.postgres.server.ParameterOverrides;
 import io.matriarch.postgres.server.PostmasterFile;
+import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.postgres.server.PromoteRequest;
 import io.matriarch.postgres.server.RuntimeDirectories;
+import io.matriarch.postgres.server.ServerLifecycle;
 import io.matriarch.postgres.server.TimelinePlaceholders;
 import io.matriarch.postgres.slots.SlotCopies;
 import io.matriarch.spi.ErrorText;
@@ -38,7 +42,11 @@ public final class Starter {
     private static final Logger log = LoggerFactory.getLogger(Starter.class);
     private static final Duration ORPHANS = Duration.ofSeconds(10);
 
-    private final Instance instance;
+    private final CurrentInstallation installation;
+    private final PostmasterTracker tracker;
+    private final ServerLifecycle lifecycle;
+    private final ParameterOverrides overrides;
+    private final MemberFiles memberFiles;
     private final ConfigFiles files;
     private final Launcher launcher;
     private final Guardian guardian;
@@ -51,19 +59,27 @@ public final class Starter {
     private volatile boolean recordsOutput;
 
     public Starter(
-            Instance instance,
+            CurrentInstallation installation,
+            PostmasterTracker tracker,
+            ServerLifecycle lifecycle,
+            ParameterOverrides overrides,
+            MemberFiles memberFiles,
             ConfigFiles files,
             Launcher launcher,
             Guardian guardian,
             SlotCopies slots) {
         this.slots = slots;
-        this.output = new StartOutput(instance);
-        this.instance = instance;
+        this.output = new StartOutput(installation);
+        this.installation = installation;
+        this.tracker = tracker;
+        this.lifecycle = lifecycle;
+        this.overrides = overrides;
+        this.memberFiles = memberFiles;
         this.files = files;
         this.launcher = launcher;
         this.guardian = guardian;
-        this.promoteRequest = new PromoteRequest(instance);
-        this.failedStart = new FailedStart(instance);
+        this.promoteRequest = new PromoteRequest(installation, tracker);
+        this.failedStart = new FailedStart(installation);
     }
 
     /**
@@ -72,9 +88,9 @@ public final class Starter {
      */
     public ActionResult start(
             Role role, Recovery recovery, Duration timeout, Cancellation cancellation) {
-        if (instance.postmaster().isPresent()) {
+        if (tracker.postmaster().isPresent()) {
             log.error("Cannot start PostgreSQL because one is already running.");
-            instance.enter(MemberState.STARTING);
+            lifecycle.report(ServerLifecycle.Event.START_RESUMED);
             return awaitReady(timeout, cancellation);
         }
         Optional<String> refusal = refusal();
@@ -82,23 +98,21 @@ public final class Starter {
             return failed(refusal.get());
         }
         try {
-            instance.become(role);
-            instance.enter(MemberState.STARTING);
-            instance.problem("");
+            lifecycle.reportStart(role);
             if (recovery.standby()) {
                 promoteRequest.withdraw();
                 // Whom it waits for when it leads again is decided then.
-                instance.awaited().ifPresent(names -> instance.await(StandbyNames.OFF));
+                overrides.awaited().ifPresent(names -> overrides.await(StandbyNames.OFF));
             }
             // A rewind has taken it away.
-            instance.agreement().restore();
-            instance.termFile().restore();
-            new TimelinePlaceholders(instance).removeUnused();
-            instance.walFetch().removeTemporaryFiles();
-            RuntimeDirectories.create(instance);
+            memberFiles.agreement().restore();
+            memberFiles.termFile().restore();
+            new TimelinePlaceholders(installation).removeUnused();
+            memberFiles.walFetch().removeTemporaryFiles();
+            RuntimeDirectories.create(installation.get());
             files.writeSignals(recovery);
             files.write(role, recovery);
-            SocketLocks.removeStale(instance, files);
+            SocketLocks.removeStale(installation.get(), tracker);
             if (recovery.standby()) {
                 slots.write();
             }
@@ -125,21 +139,21 @@ public final class Starter {
      * no process of it is left.
      */
     public Optional<String> refusal() {
-        Optional<String> root = rootRefusal(instance);
+        Optional<String> root = rootRefusal(installation.get());
         if (root.isPresent()) {
             return root;
         }
-        int major = instance.directory().major();
+        int major = installation.get().directory().major();
         if (major == 0) {
             return Optional.of(
                     "could not read PG_VERSION: "
-                            + instance.dataPath()
+                            + installation.get().dataPath()
                             + " is not a valid data directory");
         }
         if (!DataDirectory.supported(major)) {
             return Optional.of(DataDirectory.unsupported(major));
         }
-        Optional<String> mixture = new HalfRewound(instance).objection();
+        Optional<String> mixture = new HalfRewound(installation).objection();
         if (mixture.isPresent()) {
             return mixture;
         }
@@ -150,8 +164,8 @@ public final class Starter {
         return left;
     }
 
-    public static Optional<String> rootRefusal(Instance instance) {
-        return ProcFs.ownUser() == 0 && !instance.commands().hasPrefix()
+    public static Optional<String> rootRefusal(Installation installation) {
+        return ProcFs.ownUser() == 0 && !installation.commands().hasPrefix()
                 ? Optional.of(
                         "PostgreSQL cannot be run as root; start the daemon as the user that owns"
                                 + " the data directory")
@@ -166,7 +180,7 @@ public final class Starter {
         long end = System.nanoTime() + ORPHANS.toNanos();
         Cancellation wait = new Cancellation();
         while (true) {
-            List<ServerProcess> found = instance.processes().inDirectory();
+            List<ServerProcess> found = tracker.processes().inDirectory();
             if (found.isEmpty()) {
                 return Optional.empty();
             }
@@ -176,7 +190,7 @@ public final class Starter {
                             "PostgreSQL process "
                                     + process.pid()
                                     + " is running in "
-                                    + instance.dataPath()
+                                    + installation.get().dataPath()
                                     + " but is not listed in postmaster.pid; stop it first");
                 }
                 log.warn("killing orphaned PostgreSQL process {}", process.pid());
@@ -193,17 +207,19 @@ public final class Starter {
     }
 
     private List<String> commandLine(boolean standby) {
-        Map<String, String> values = new TreeMap<>(files.parameters(instance.role()));
+        Map<String, String> values = new TreeMap<>(files.parameters(lifecycle.role()));
         Map<String, String> larger =
                 new TreeMap<>(
-                        standby ? StandbyMinimums.larger(values, instance.control()) : Map.of());
+                        standby
+                                ? StandbyMinimums.larger(values, installation.get().control())
+                                : Map.of());
         larger.forEach(
                 (name, value) ->
                         log.info(
                                 "{} value in pg_control ({}) is larger than configured",
                                 name,
                                 value));
-        SlotMinimums.larger(values, instance.dataPath())
+        SlotMinimums.larger(values, installation.get().dataPath())
                 .forEach(
                         (name, value) -> {
                             log.warn(
@@ -219,11 +235,11 @@ public final class Starter {
         larger.forEach(
                 (name, value) -> pending.put(name, new PendingChange(value, values.get(name))));
         values.putAll(larger);
-        instance.started(pending);
+        installation.started(pending);
         List<String> words = new ArrayList<>();
-        words.add(instance.tool("postgres"));
+        words.add(installation.get().tool("postgres"));
         words.add("-D");
-        words.add(instance.config().dataDir());
+        words.add(installation.get().config().dataDir());
         words.add("--config-file=" + files.main());
         words.addAll(PostgresParameters.commandLine(values));
         return recordsOutput ? output.recording(words) : words;
@@ -233,20 +249,20 @@ public final class Starter {
     ActionResult awaitReady(Duration timeout, Cancellation cancellation) {
         long end = System.nanoTime() + timeout.toNanos();
         while (true) {
-            Optional<ServerProcess> server = instance.postmaster();
+            Optional<ServerProcess> server = tracker.postmaster();
             if (server.isEmpty()) {
                 return failed(gone());
             }
             boolean ready =
-                    PostmasterFile.read(instance.dataPath())
+                    PostmasterFile.read(installation.get().dataPath())
                             .filter(file -> file.pid() == server.get().pid())
                             .filter(PostmasterFile::ready)
                             .isPresent();
             if (ready) {
-                instance.enter(MemberState.RUNNING);
+                lifecycle.report(ServerLifecycle.Event.STARTED);
                 recordsOutput = false;
                 output.discard();
-                files.saveBackups();
+                files.paths().saveBackups();
                 return new ActionResult.Succeeded();
             }
             if (System.nanoTime() > end) {
@@ -271,8 +287,8 @@ public final class Starter {
 
     public ActionResult failed(String reason) {
         log.error("{}", reason);
-        instance.enter(MemberState.START_FAILED);
-        instance.problem(reason);
+        lifecycle.report(ServerLifecycle.Event.START_FAILED);
+        lifecycle.reportProblem(reason);
         return new ActionResult.Failed(reason);
     }
 }

@@ -1,7 +1,5 @@
 package io.matriarch.postgres.lifecycle;
 
-import io.matriarch.engine.model.MemberState;
-import io.matriarch.engine.model.Role;
 import io.matriarch.engine.port.ActionProgress;
 import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.ControlData;
@@ -11,9 +9,10 @@ import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.Commands;
 import io.matriarch.postgres.os.ServerProcess;
 import io.matriarch.postgres.os.ShellWords;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.PostmasterFile;
-import io.matriarch.postgres.sql.Addresses;
+import io.matriarch.postgres.server.PostmasterTracker;
+import io.matriarch.postgres.server.ServerLifecycle;
 import io.matriarch.postgres.sql.Sql;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
@@ -29,6 +28,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,7 +42,9 @@ public final class Stopper {
     /** A hung disk must not delay the signal for longer. */
     private static final Duration CONTROL_DATA_LIMIT = Duration.ofSeconds(3);
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
+    private final PostmasterTracker tracker;
+    private final ServerLifecycle lifecycle;
     private final Killer killer;
     private final Guardian guardian;
     private final ShutdownCheckpoint checkpoint;
@@ -53,11 +55,18 @@ public final class Stopper {
     /** Of the last stop, which has looked up the names of the replication clients. */
     private volatile Optional<ShutdownBlockers> lastBlockers = Optional.empty();
 
-    public Stopper(Instance instance, Killer killer, Guardian guardian) {
-        this.instance = instance;
+    public Stopper(
+            Supplier<Installation> installation,
+            PostmasterTracker tracker,
+            ServerLifecycle lifecycle,
+            Killer killer,
+            Guardian guardian) {
+        this.installation = installation;
+        this.tracker = tracker;
+        this.lifecycle = lifecycle;
         this.killer = killer;
         this.guardian = guardian;
-        this.checkpoint = new ShutdownCheckpoint(instance);
+        this.checkpoint = new ShutdownCheckpoint(installation);
     }
 
     /**
@@ -71,13 +80,13 @@ public final class Stopper {
             Optional<Duration> budget,
             Consumer<ActionProgress> progress,
             Cancellation cancellation) {
-        Optional<ServerProcess> postmaster = instance.postmaster();
+        Optional<ServerProcess> postmaster = tracker.postmaster();
         if (postmaster.isEmpty()) {
             killer.killAll(); // orphans of a dead postmaster
             return ended();
         }
-        boolean starting = instance.state().isStarting();
-        ShutdownBlockers blockers = new ShutdownBlockers(instance, postmaster.get());
+        boolean starting = lifecycle.state().isStarting();
+        ShutdownBlockers blockers = new ShutdownBlockers(installation, lifecycle, postmaster.get());
         lastBlockers = Optional.of(blockers);
         Consumer<ActionProgress> onCleanShutdown = progress;
         if (checkpointFirst && mode == StopMode.FAST && !starting) {
@@ -85,9 +94,7 @@ public final class Stopper {
             checkpoint();
             onCleanShutdown = updatingControlData().andThen(progress);
         }
-        if (instance.state() != MemberState.RESTARTING) {
-            instance.enter(MemberState.STOPPING);
-        }
+        lifecycle.report(ServerLifecycle.Event.STOP_BEGUN);
         beforeStop(cancellation);
         if (mode == StopMode.FAST) {
             blockers.beforeSignal(checkpointFirst && !starting, cancellation);
@@ -126,11 +133,11 @@ public final class Stopper {
     /** Runs pg_controldata now, while clients can still write, and not after the shutdown. */
     private Consumer<ActionProgress> updatingControlData() {
         Optional<ControlData> before =
-                CompletableFuture.supplyAsync(instance.controlData()::data)
+                CompletableFuture.supplyAsync(installation.get().controlCache()::data)
                         .completeOnTimeout(
                                 Optional.empty(), CONTROL_DATA_LIMIT.toSeconds(), TimeUnit.SECONDS)
                         .join();
-        return clean -> before.ifPresent(instance.controlData()::updateAfterShutdown);
+        return clean -> before.ifPresent(installation.get().controlCache()::updateAfterShutdown);
     }
 
     /**
@@ -138,11 +145,11 @@ public final class Stopper {
      * thread may call this. It reads the data directory.
      */
     public Optional<ShutdownBlocker> blocker() {
-        return instance.lastSeen().flatMap(server -> preparation.or(() -> blocker(server)));
+        return tracker.lastSeen().flatMap(server -> preparation.or(() -> blocker(server)));
     }
 
     private Optional<ShutdownBlocker> blocker(ServerProcess postmaster) {
-        if (PostmasterFile.read(instance.dataPath())
+        if (PostmasterFile.read(installation.get().dataPath())
                 .filter(file -> file.status().equals("stopping"))
                 .isEmpty()) {
             return Optional.empty();
@@ -150,7 +157,7 @@ public final class Stopper {
         return Optional.of(
                 lastBlockers
                         .filter(blockers -> blockers.concerns(postmaster))
-                        .orElseGet(() -> new ShutdownBlockers(instance, postmaster))
+                        .orElseGet(() -> new ShutdownBlockers(installation, lifecycle, postmaster))
                         .describe());
     }
 
@@ -164,13 +171,13 @@ public final class Stopper {
      * hang.
      */
     public void fence(StopMode mode, Duration budget, Cancellation cancellation) {
-        instance.enter(MemberState.STOPPING);
+        lifecycle.report(ServerLifecycle.Event.FENCING_BEGUN);
         Duration kill = budget.dividedBy(4);
         if (mode == StopMode.FAST) {
-            ask(instance.lastSeen(), "INT", budget.dividedBy(2), cancellation);
-            ask(instance.lastSeen(), "QUIT", kill, cancellation);
+            ask(tracker.lastSeen(), "INT", budget.dividedBy(2), cancellation);
+            ask(tracker.lastSeen(), "QUIT", kill, cancellation);
         } else if (mode == StopMode.IMMEDIATE) {
-            ask(instance.lastSeen(), "QUIT", budget.minus(kill), cancellation);
+            ask(tracker.lastSeen(), "QUIT", budget.minus(kill), cancellation);
         }
         killer.killAll();
         ended();
@@ -193,7 +200,7 @@ public final class Stopper {
         }
         long start = System.nanoTime();
         CompletableFuture<Boolean> sent =
-                instance.commands().send(signal, server.get().pid(), limit);
+                installation.get().commands().send(signal, server.get().pid(), limit);
         while (server.get().alive()
                 && System.nanoTime() - start < limit.toNanos()
                 && sent.getNow(true)
@@ -214,11 +221,11 @@ public final class Stopper {
             Optional<Consumer<ActionProgress>> progress,
             BooleanSupplier worthWaiting,
             Cancellation cancellation) {
-        Optional<ServerProcess> server = instance.postmaster();
+        Optional<ServerProcess> server = tracker.postmaster();
         if (server.isEmpty()) {
             return Optional.of(true);
         }
-        boolean sent = instance.commands().signal(signal, server.get().pid());
+        boolean sent = installation.get().commands().signal(signal, server.get().pid());
         if (!sent && server.get().alive()) {
             log.warn("could not send SIG{} to process {}", signal, server.get().pid());
         }
@@ -246,12 +253,7 @@ public final class Stopper {
 
     private ActionResult ended() {
         guardian.release();
-        if (instance.state() != MemberState.RESTARTING) {
-            instance.enter(MemberState.STOPPED);
-        }
-        if (instance.role() == Role.PRIMARY || instance.role() == Role.PROMOTED) {
-            instance.become(Role.DEMOTED);
-        }
+        lifecycle.report(ServerLifecycle.Event.STOPPED);
         return new ActionResult.Succeeded();
     }
 
@@ -260,9 +262,7 @@ public final class Stopper {
         slow.completeOnTimeout(null, ShutdownBlockers.REPORT_INTERVAL.toSeconds(), TimeUnit.SECONDS)
                 .thenRunAsync(() -> logNotBegun("a CHECKPOINT"));
         beginPreparation(ShutdownBlocker.Kind.CHECKPOINT, "the CHECKPOINT before the shutdown");
-        try (Connection connection =
-                        Sql.unhurried(
-                                Addresses.local(instance.config(), instance.config().superuser()));
+        try (Connection connection = Sql.unhurried(installation.get().login());
                 Statement statement = connection.createStatement()) {
             Sql.checkpointBeforeShutdown(statement);
         } catch (SQLException e) {
@@ -289,7 +289,9 @@ public final class Stopper {
     }
 
     private void beforeStop(Cancellation cancellation) {
-        instance.config()
+        installation
+                .get()
+                .config()
                 .beforeStop()
                 .ifPresent(
                         command -> {
@@ -301,7 +303,9 @@ public final class Stopper {
                                         "the before_stop script \"%s\""
                                                 .formatted(words.isEmpty() ? "" : words.get(0)));
                                 Commands.Result result =
-                                        instance.commands()
+                                        installation
+                                                .get()
+                                                .commands()
                                                 .run(
                                                         words,
                                                         Map.of(),

@@ -2,13 +2,14 @@ package io.matriarch.postgres.monitor;
 
 import io.matriarch.engine.model.StandbyNames;
 import io.matriarch.engine.port.PostgresStatus;
-import io.matriarch.postgres.server.Instance;
-import io.matriarch.postgres.sql.Addresses;
+import io.matriarch.postgres.server.Installation;
+import io.matriarch.postgres.server.ParameterOverrides;
 import io.matriarch.postgres.sql.SqlErrors;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,7 +26,7 @@ public final class CommitWaitMonitor {
      *
      * @param names empty on a standby, where all that matters is that there are names
      */
-    record Subject(String postmasterStartTime, long switches, Optional<StandbyNames> names) {
+    public record Subject(String postmasterStartTime, long switches, Optional<StandbyNames> names) {
         /** Whether the setting has not been empty between the two, and the server is the same. */
         boolean continues(Subject earlier) {
             return postmasterStartTime.equals(earlier.postmasterStartTime)
@@ -33,7 +34,8 @@ public final class CommitWaitMonitor {
         }
     }
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
+    private final ParameterOverrides overrides;
     private final Executor background;
     private final Runnable onConfirmed;
 
@@ -47,19 +49,25 @@ public final class CommitWaitMonitor {
     private long nextProbeAt = System.nanoTime();
     private boolean warned;
 
-    public CommitWaitMonitor(Instance instance, Executor background, Runnable onConfirmed) {
-        this.instance = instance;
+    public CommitWaitMonitor(
+            Supplier<Installation> installation,
+            ParameterOverrides overrides,
+            Executor background,
+            Runnable onConfirmed) {
+        this.installation = installation;
+        this.overrides = overrides;
         this.background = background;
         this.onConfirmed = onConfirmed;
     }
 
     /** Call this before the status query, whose WAL position must be later than the probe. */
-    synchronized Optional<Subject> confirmed() {
+    public synchronized Optional<Subject> confirmed() {
         return current.filter(subject -> confirmed);
     }
 
     /** Whether the names in this status are known to be enforced. Starts a probe if one is due. */
-    synchronized boolean isEnforced(PostgresStatus status, Optional<Subject> confirmedBefore) {
+    public synchronized boolean isEnforced(
+            PostgresStatus status, Optional<Subject> confirmedBefore) {
         Optional<Subject> subject = subject(status);
         if (!subject.equals(current)) {
             waitingIsOn &=
@@ -80,11 +88,11 @@ public final class CommitWaitMonitor {
     /** Empty if commits need not wait, or if the user manages the setting. */
     private Optional<Subject> subject(PostgresStatus status) {
         StandbyNames names = status.synchronous().names();
-        return names.count() > 0 && instance.awaitsStandbys()
+        return names.count() > 0 && overrides.awaitsStandbys()
                 ? Optional.of(
                         new Subject(
                                 status.postmasterStartTime(),
-                                instance.awaitSwitches(),
+                                overrides.awaitSwitches(),
                                 status.inRecovery() ? Optional.empty() : Optional.of(names)))
                 : Optional.empty();
     }
@@ -99,10 +107,7 @@ public final class CommitWaitMonitor {
     private void probe(Subject subject, boolean onlyNames) {
         boolean passed = false;
         try {
-            CommitWaitProbe probe =
-                    new CommitWaitProbe(
-                            Addresses.local(instance.config(), instance.config().superuser()),
-                            background);
+            CommitWaitProbe probe = new CommitWaitProbe(installation.get().login(), background);
             if (subject.names().isEmpty()) {
                 passed = probe.passesRestartpoint();
             } else {

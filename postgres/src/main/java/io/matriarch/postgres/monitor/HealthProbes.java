@@ -1,8 +1,9 @@
 package io.matriarch.postgres.monitor;
 
 import io.matriarch.engine.model.HealthProbe;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.PostmasterFile;
+import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -15,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,15 +34,20 @@ public final class HealthProbes {
     /** A whole page, so that the kernel need not read before it writes. */
     private static final int FILE_BYTES = 4096;
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
+    private final PostmasterTracker tracker;
     private final BooleanSupplier answersQueries;
     private final Set<HealthProbe> erring = ConcurrentHashMap.newKeySet();
 
     /**
      * @param answersQueries whether the last status query got a result
      */
-    public HealthProbes(Instance instance, BooleanSupplier answersQueries) {
-        this.instance = instance;
+    public HealthProbes(
+            Supplier<Installation> installation,
+            PostmasterTracker tracker,
+            BooleanSupplier answersQueries) {
+        this.installation = installation;
+        this.tracker = tracker;
         this.answersQueries = answersQueries;
     }
 
@@ -48,15 +55,16 @@ public final class HealthProbes {
     public void run(HealthProbe probe) {
         // Without the lock file, the data directory is being deleted and must get no new file.
         Optional<PostmasterFile> server =
-                instance.postmaster().flatMap(any -> PostmasterFile.read(instance.dataPath()));
+                tracker.postmaster()
+                        .flatMap(any -> PostmasterFile.read(installation.get().dataPath()));
         if (server.isEmpty()) {
             return;
         }
         try {
             switch (probe) {
                 case CONNECTION -> connect(server.get());
-                case DATA_DISK -> write(instance.dataPath());
-                case WAL_DISK -> write(instance.dataPath().resolve("pg_wal"));
+                case DATA_DISK -> write(installation.get().dataPath());
+                case WAL_DISK -> write(installation.get().dataPath().resolve("pg_wal"));
                 default -> throw new IllegalArgumentException(probe.key() + " needs no request");
             }
             erring.remove(probe);
@@ -74,11 +82,12 @@ public final class HealthProbes {
      * When a stopped server last ran, by its last disk probe or checkpoint. Empty if it runs or has
      * no data. Reads the disk.
      */
-    public static Optional<Instant> stoppedSince(Instance instance) {
+    public static Optional<Instant> stoppedSince(
+            Installation installation, PostmasterTracker tracker) {
         return Stream.of(FILE, "global/pg_control")
-                .map(name -> instance.dataPath().resolve(name).toFile().lastModified())
+                .map(name -> installation.dataPath().resolve(name).toFile().lastModified())
                 .max(Long::compare)
-                .filter(millis -> millis > 0 && instance.postmaster().isEmpty())
+                .filter(millis -> millis > 0 && tracker.postmaster().isEmpty())
                 .map(Instant::ofEpochMilli);
     }
 
@@ -87,14 +96,15 @@ public final class HealthProbes {
         if (!server.ready()) {
             return;
         }
-        ConnectionProbe probe = new ConnectionProbe(server, instance.config().useUnixSocket());
+        ConnectionProbe probe =
+                new ConnectionProbe(server, installation.get().config().useUnixSocket());
         if (answersQueries.getAsBoolean()) {
             probe.connect();
         } else {
-            String user = instance.config().superuser().values().get("username");
+            String user = installation.get().config().superuser().values().get("username");
             probe.beginLogin(
                     user == null ? System.getProperty("user.name") : user,
-                    instance.config().database());
+                    installation.get().config().database());
         }
     }
 

@@ -2,7 +2,8 @@ package io.matriarch.postgres.monitor;
 
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.postgres.server.ControlFile;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.DcsCache;
+import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.sql.Addresses;
 import io.matriarch.postgres.sql.Sql;
 import io.matriarch.postgres.wal.WalDirectory;
@@ -16,6 +17,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,10 +30,12 @@ public final class Heartbeat {
     /** How long a WAL sender is used before a regular connection is tried again. */
     private static final Duration WAL_SENDER_LIMIT = Duration.ofSeconds(1);
 
-    private final Instance instance;
-    private final CommitWaitMonitor commitWaits;
+    private final Supplier<Installation> installation;
+    private final DcsCache dcs;
+
     private volatile Optional<StatusQuery> query = Optional.empty();
     private Map<String, String> connectedWith = Map.of();
+    private Optional<String> fallback = Optional.empty();
     private long connectedAt;
     private boolean usedWalSender;
     private Lsn timelineAt = Lsn.ZERO;
@@ -39,9 +43,9 @@ public final class Heartbeat {
     private volatile Optional<Activity> activity = Optional.empty();
     private volatile Optional<SQLException> loginError = Optional.empty();
 
-    public Heartbeat(Instance instance, CommitWaitMonitor commitWaits) {
-        this.commitWaits = commitWaits;
-        this.instance = instance;
+    public Heartbeat(Supplier<Installation> installation, DcsCache dcs) {
+        this.installation = installation;
+        this.dcs = dcs;
     }
 
     /** From the last status query that succeeded. Any thread may call this. */
@@ -52,6 +56,15 @@ public final class Heartbeat {
     /** Why the last login has failed, if it has. Any thread may call this. */
     public Optional<SQLException> loginError() {
         return loginError;
+    }
+
+    /**
+     * The database that was used since the last call, because the configured one does not exist.
+     */
+    public Optional<String> takeFallbackDatabase() {
+        Optional<String> taken = fallback;
+        fallback = Optional.empty();
+        return taken;
     }
 
     /** A broken connection is opened once more; a server that hangs is not asked twice. */
@@ -74,12 +87,9 @@ public final class Heartbeat {
 
     private StatusQuery.Answer askOnce() throws SQLException {
         StatusQuery open = open();
-        Optional<CommitWaitMonitor.Subject> confirmed = commitWaits.confirmed();
+
         StatusQuery.Answer answer = open.ask(members());
-        boolean consumersWait = instance.failoverSlots().confirm(answer.status());
-        if (commitWaits.isEnforced(answer.status(), confirmed) && consumersWait) {
-            answer = answer.with(answer.status().withEnforcedStandbys());
-        }
+
         activity = Optional.of(answer.activity());
         boolean walSender = open.usesWalSender();
         if (walSender && !usedWalSender) {
@@ -96,12 +106,11 @@ public final class Heartbeat {
     }
 
     private Set<String> members() {
-        return instance.view().map(view -> view.members().keySet()).orElse(Set.of());
+        return dcs.view().map(view -> view.members().keySet()).orElse(Set.of());
     }
 
     private StatusQuery open() throws SQLException {
-        Map<String, String> keys =
-                Addresses.local(instance.config(), instance.config().superuser());
+        Map<String, String> keys = installation.get().login();
         if (query.isPresent() && !keys.equals(connectedWith)) {
             close();
         }
@@ -129,7 +138,7 @@ public final class Heartbeat {
                 throw e;
             }
             log.warn("{}; connecting to database \"{}\" instead", e.getMessage(), ALWAYS_THERE);
-            instance.use(ALWAYS_THERE);
+            fallback = Optional.of(ALWAYS_THERE);
             keys.put("dbname", ALWAYS_THERE);
             return Sql.monitor(keys);
         }
@@ -167,14 +176,16 @@ public final class Heartbeat {
      * file of a later timeline than pg_control.
      */
     private int replayTimeline() {
-        int checkpoint = ControlFile.head(instance).map(ControlFile.Head::timeline).orElse(0);
+        int checkpoint =
+                ControlFile.head(installation.get()).map(ControlFile.Head::timeline).orElse(0);
         return checkpoint > 0 && isNewest(checkpoint) ? checkpoint : identify().orElse(checkpoint);
     }
 
     /** Recovery cannot reach a later timeline without its history file. */
     private boolean isNewest(int number) {
         try {
-            return WalDirectory.timelines(WalDirectory.fileNames(instance.dataPath())).stream()
+            return WalDirectory.timelines(WalDirectory.fileNames(installation.get().dataPath()))
+                    .stream()
                     .noneMatch(other -> other > number);
         } catch (IOException e) {
             log.debug("could not list the history files: {}", ErrorText.of(e));
@@ -183,7 +194,7 @@ public final class Heartbeat {
     }
 
     private Optional<Integer> identify() {
-        var config = instance.config();
+        var config = installation.get().config();
         try (Connection replication = Sql.replication(Addresses.localReplication(config));
                 Statement statement = replication.createStatement();
                 ResultSet row = statement.executeQuery("IDENTIFY_SYSTEM")) {

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -38,6 +39,13 @@ public final class Observations {
         if (waiting.size() == 1) {
             lane.execute(this::round);
         }
+    }
+
+    /** The result completes on the observing thread, so what depends on it must not block. */
+    public CompletableFuture<LocalState> next() {
+        CompletableFuture<LocalState> result = new CompletableFuture<>();
+        ask(result::complete);
+        return result;
     }
 
     /** Whether the status query got a result in the last observation. */

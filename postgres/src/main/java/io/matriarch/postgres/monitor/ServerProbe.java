@@ -3,7 +3,7 @@ package io.matriarch.postgres.monitor;
 import io.matriarch.engine.config.PostgresConfig;
 import io.matriarch.engine.model.ServerState;
 import io.matriarch.postgres.server.ControlFile;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.sql.Addresses;
 import io.matriarch.postgres.sql.ConnInfo;
 import io.matriarch.postgres.sql.Sql;
@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,11 +35,11 @@ public final class ServerProbe {
      */
     private static final int CONNECT_MILLIS = 900;
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
     private final Executor threads;
 
-    public ServerProbe(Instance instance, Executor threads) {
-        this.instance = instance;
+    public ServerProbe(Supplier<Installation> installation, Executor threads) {
+        this.installation = installation;
         this.threads = threads;
     }
 
@@ -69,7 +70,7 @@ public final class ServerProbe {
     }
 
     private ServerState probeOne(String url) {
-        PostgresConfig config = instance.config();
+        PostgresConfig config = installation.get().config();
         Map<String, String> keys = Addresses.remote(config, url, config.replication());
         try {
             return Sql.primarySystemId(keys).map(this::stateOfPrimary).orElse(ServerState.STANDBY);
@@ -84,7 +85,7 @@ public final class ServerProbe {
 
     /** The address may belong to another cluster by now, whose primary must block no election. */
     private ServerState stateOfPrimary(String systemId) {
-        return ControlFile.head(instance)
+        return ControlFile.head(installation.get())
                         .filter(own -> !own.systemId().equals(systemId))
                         .isPresent()
                 ? ServerState.UNKNOWN

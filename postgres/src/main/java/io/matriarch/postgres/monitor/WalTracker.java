@@ -6,7 +6,8 @@ import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.WalPosition;
 import io.matriarch.engine.port.PostgresStatus;
 import io.matriarch.postgres.os.ServerProcess;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
+import io.matriarch.postgres.server.MemberFiles;
 import io.matriarch.postgres.wal.HistoryFile;
 import io.matriarch.postgres.wal.WalDirectory;
 import io.matriarch.postgres.wal.WalDirectory.Timeline;
@@ -24,6 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,7 +42,8 @@ public final class WalTracker {
     /** A longer backlog is scanned in the background. */
     private static final long INLINE_SCAN_BYTES = 1 << 20;
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
+    private final MemberFiles memberFiles;
     private final Executor background;
     private final Runnable scanned;
 
@@ -59,8 +62,13 @@ public final class WalTracker {
     /**
      * @param scanned runs when a background scan has found the end
      */
-    public WalTracker(Instance instance, Executor background, Runnable scanned) {
-        this.instance = instance;
+    public WalTracker(
+            Supplier<Installation> installation,
+            MemberFiles memberFiles,
+            Executor background,
+            Runnable scanned) {
+        this.installation = installation;
+        this.memberFiles = memberFiles;
         this.background = background;
         this.scanned = scanned;
     }
@@ -78,7 +86,7 @@ public final class WalTracker {
         try {
             return find(status)
                     .map(this::withBranch)
-                    .map(wal -> instance.walFetch().withCopied(postmaster, wal))
+                    .map(wal -> memberFiles.walFetch().withCopied(postmaster, wal))
                     .map(status::withWal)
                     .orElse(status);
         } catch (IOException | UncheckedIOException | IllegalArgumentException e) {
@@ -97,11 +105,11 @@ public final class WalTracker {
     Optional<Instant> writtenAt(WalPosition wal) {
         try {
             if (segments.isEmpty()) {
-                segments = Optional.of(WalDirectory.read(instance.dataPath()));
+                segments = Optional.of(WalDirectory.read(installation.get().dataPath()));
             }
             Timeline timeline = new Timeline(wal.branch().timeline(), List.of());
             String name = segments.get().segmentName(timeline, wal.end().bytes() - 1);
-            Path segment = WalDirectory.path(instance.dataPath()).resolve(name);
+            Path segment = WalDirectory.path(installation.get().dataPath()).resolve(name);
             return Optional.of(Files.getLastModifiedTime(segment).toInstant());
         } catch (IOException e) {
             log.debug("could not read the time of the last WAL segment: {}", ErrorText.of(e));
@@ -114,7 +122,7 @@ public final class WalTracker {
             log.warn(
                     "could not find the end of the WAL in {}: {}; this member takes no part in"
                             + " leader elections until the WAL can be read",
-                    WalDirectory.path(instance.dataPath()),
+                    WalDirectory.path(installation.get().dataPath()),
                     ErrorText.of(
                             failure instanceof UncheckedIOException
                                     ? failure.getCause()
@@ -176,7 +184,7 @@ public final class WalTracker {
 
     /** Follows the newest timeline that has WAL here, as recovery does. Uses no cache. */
     private Optional<Position> scanFrom(Position replayed, long maxBytes) throws IOException {
-        WalDirectory directory = WalDirectory.read(instance.dataPath());
+        WalDirectory directory = WalDirectory.read(installation.get().dataPath());
         for (Timeline later : directory.descendants(replayed.timeline())) {
             try (WalReader reader = directory.reader(later)) {
                 Optional<Lsn> end = reader.scan(replayed.end(), maxBytes).map(WalReader.End::valid);
@@ -192,7 +200,7 @@ public final class WalTracker {
     }
 
     private Position onReceivedTimeline(Position reported) throws IOException {
-        WalDirectory directory = WalDirectory.read(instance.dataPath());
+        WalDirectory directory = WalDirectory.read(installation.get().dataPath());
         for (Timeline later : directory.descendants(reported.timeline())) {
             try (WalReader reader = directory.reader(later)) {
                 if (isOn(later, reader, reported.end())) {
@@ -223,7 +231,8 @@ public final class WalTracker {
 
     private List<HistoryLine> history(int timeline) {
         try {
-            return HistoryFile.read(instance.dataPath(), timeline, instance.setup().memberName());
+            return HistoryFile.read(
+                    installation.get().dataPath(), timeline, installation.get().memberName());
         } catch (IOException | IllegalArgumentException e) {
             log.warn(
                     "could not read the history file of timeline {}: {}; this member's timeline is"

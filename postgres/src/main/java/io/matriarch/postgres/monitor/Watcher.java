@@ -5,8 +5,9 @@ import io.matriarch.postgres.os.Exits;
 import io.matriarch.postgres.os.OpenStat;
 import io.matriarch.postgres.os.ProcFs;
 import io.matriarch.postgres.os.ServerProcess;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.PostmasterFile;
+import io.matriarch.postgres.server.PostmasterTracker;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -19,6 +20,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,7 +40,8 @@ public final class Watcher {
     /** So much later its end is seen if whoever should tell of it hangs. */
     private static final Duration SELDOM = Duration.ofSeconds(5);
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
+    private final PostmasterTracker tracker;
     private final Exits exits;
     private final Consumer<String> changed;
     private final ScheduledExecutorService timer;
@@ -54,11 +57,13 @@ public final class Watcher {
      * @param timer does all of this on its one thread
      */
     public Watcher(
-            Instance instance,
+            Supplier<Installation> installation,
+            PostmasterTracker tracker,
             Exits exits,
             Consumer<String> changed,
             ScheduledExecutorService timer) {
-        this.instance = instance;
+        this.installation = installation;
+        this.tracker = tracker;
         this.exits = exits;
         this.changed = changed;
         this.timer = timer;
@@ -95,7 +100,7 @@ public final class Watcher {
         }
         round = (round + 1) % CHILDREN_EVERY;
         if (watched.isEmpty()) {
-            watched = instance.postmaster();
+            watched = tracker.postmaster();
             watched.ifPresent(this::hold);
             wasReady = false;
         } else if (told || round == 0) {
@@ -103,7 +108,7 @@ public final class Watcher {
         }
         if (watched.isPresent() && !wasReady && round % 2 == 0) {
             wasReady =
-                    PostmasterFile.read(instance.dataPath())
+                    PostmasterFile.read(installation.get().dataPath())
                             .filter(PostmasterFile::ready)
                             .isPresent();
             if (wasReady) {
@@ -153,13 +158,13 @@ public final class Watcher {
     /** A child that is known already is not looked up again: there may be a thousand. */
     private void rememberChildren(ServerProcess server) {
         Map<Long, ServerProcess> known = new HashMap<>();
-        instance.knownChildren().forEach(child -> known.put(child.pid(), child));
+        tracker.knownChildren().forEach(child -> known.put(child.pid(), child));
         Set<ServerProcess> children = new HashSet<>();
         for (long pid : ProcFs.children(server.pid())) {
             Optional.ofNullable(known.get(pid))
                     .or(() -> ServerProcess.of(pid))
                     .ifPresent(children::add);
         }
-        instance.remember(children);
+        tracker.remember(children);
     }
 }

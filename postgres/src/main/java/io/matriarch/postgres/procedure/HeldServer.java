@@ -9,12 +9,16 @@ import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.StopMode;
 import io.matriarch.postgres.conf.AwaitedStandbys;
+import io.matriarch.postgres.diagnostics.StandbyProbe;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.server.ControlFile;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.CurrentInstallation;
+import io.matriarch.postgres.server.LifecycleView;
+import io.matriarch.postgres.server.MemberFiles;
+import io.matriarch.postgres.server.ParameterOverrides;
 import io.matriarch.postgres.server.PostmasterFile;
+import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.postgres.slots.MissingSlots;
-import io.matriarch.postgres.sql.Addresses;
 import io.matriarch.postgres.sql.Sql;
 import java.io.IOException;
 import java.sql.Connection;
@@ -48,7 +52,11 @@ public final class HeldServer {
             BiFunction<PostgresAction, Cancellation, ActionResult> runner, Executor thread) {}
 
     private final String procedure;
-    private final Instance instance;
+    private final CurrentInstallation installation;
+    private final PostmasterTracker tracker;
+    private final LifecycleView lifecycle;
+    private final ParameterOverrides overrides;
+    private final MemberFiles memberFiles;
     private final Actions actions;
     private final Consumer<Settings> configure;
     private final Runnable reload;
@@ -61,14 +69,22 @@ public final class HeldServer {
      */
     public HeldServer(
             String procedure,
-            Instance instance,
+            CurrentInstallation installation,
+            PostmasterTracker tracker,
+            LifecycleView lifecycle,
+            ParameterOverrides overrides,
+            MemberFiles memberFiles,
             Actions actions,
             Consumer<Settings> configure,
             Runnable reload,
             AwaitedStandbys awaited,
             ProcedureCluster cluster) {
         this.procedure = procedure;
-        this.instance = instance;
+        this.installation = installation;
+        this.tracker = tracker;
+        this.lifecycle = lifecycle;
+        this.overrides = overrides;
+        this.memberFiles = memberFiles;
         this.actions = actions;
         this.configure = configure;
         this.reload = reload;
@@ -86,18 +102,33 @@ public final class HeldServer {
         }
     }
 
+    public StandbyProbe probeOf(String upstreamUrl) {
+        return new StandbyProbe(installation, tracker, upstreamUrl);
+    }
+
+    /** See {@link CurrentInstallation#useBinaries}. */
+    public void useBinaries(String directory) throws IOException {
+        installation.useBinaries(directory);
+    }
+
+    /** As last seen. Reads no disk. */
+    public boolean wasRunning() {
+        return tracker.lastSeen().isPresent();
+    }
+
     public boolean isRunning() {
-        return instance.postmaster().isPresent();
+        return tracker.postmaster().isPresent();
     }
 
     public boolean acceptsConnections() {
-        return PostmasterFile.read(instance.dataPath()).filter(PostmasterFile::ready).isPresent()
+        return PostmasterFile.read(installation.get().dataPath())
+                        .filter(PostmasterFile::ready)
+                        .isPresent()
                 && isRunning();
     }
 
     public Connection connect() throws SQLException {
-        return PatientLogin.connect(
-                Addresses.local(instance.config(), instance.config().superuser()), List.of());
+        return PatientLogin.connect(installation.get().login(), List.of());
     }
 
     public ActionResult attempt(PostgresAction action, Cancellation cancellation) {
@@ -134,18 +165,18 @@ public final class HeldServer {
     }
 
     public void holdAutovacuum() {
-        instance.holdAutovacuum(true);
+        overrides.holdAutovacuum(true);
     }
 
     public void releaseAutovacuum() {
-        instance.holdAutovacuum(false);
+        overrides.holdAutovacuum(false);
         reload.run();
     }
 
     /** Ends a shutdown that has stalled, so that the server can be started again. */
     public void completeShutdown(Cancellation cancellation) throws IOException {
         if (isRunning()
-                && PostmasterFile.read(instance.dataPath())
+                && PostmasterFile.read(installation.get().dataPath())
                         .filter(file -> file.status().equals("stopping"))
                         .isPresent()) {
             stopSoon(cancellation);
@@ -178,7 +209,12 @@ public final class HeldServer {
         while (true) {
             try (Connection server = connect()) {
                 Set<String> missing =
-                        MissingSlots.of(instance, server, cluster.settings(), cluster.read());
+                        MissingSlots.of(
+                                installation.get(),
+                                lifecycle,
+                                server,
+                                cluster.settings(),
+                                cluster.read());
                 missing.removeIf(isExpected.negate());
                 if (missing.isEmpty()) {
                     return;
@@ -205,7 +241,7 @@ public final class HeldServer {
 
     /** Starts or promotes the server, after the DCS has been prepared for it. */
     public void becomePrimary(Duration startLimit, Cancellation cancellation) throws IOException {
-        boolean standby = instance.directory().standbyConfigured();
+        boolean standby = installation.get().directory().standbyConfigured();
         if (isRunning() && !standby) {
             return;
         }
@@ -229,15 +265,16 @@ public final class HeldServer {
 
     /** Call this before the member is released. */
     public void awaitHaLoop() throws IOException {
-        cluster.awaitHaLoop(ControlFile.head(instance).map(ControlFile.Head::systemId));
+        cluster.awaitHaLoop(ControlFile.head(installation.get()).map(ControlFile.Head::systemId));
     }
 
     public ControlFile.Head control() throws IOException {
-        return ControlFile.head(instance)
+        return ControlFile.head(installation.get())
                 .orElseThrow(
                         () ->
                                 new IOException(
-                                        "could not read pg_control in " + instance.dataPath()));
+                                        "could not read pg_control in "
+                                                + installation.get().dataPath()));
     }
 
     /**
@@ -277,7 +314,7 @@ public final class HeldServer {
                                 .filter(
                                         leader ->
                                                 !leader.name()
-                                                        .equals(instance.setup().memberName()))
+                                                        .equals(installation.get().memberName()))
                                 .filter(
                                         leader ->
                                                 leader.isRunning()
@@ -288,6 +325,6 @@ public final class HeldServer {
             throw new IOException(
                     "cannot delete the data directory: the cluster has no primary to take a base backup from");
         }
-        instance.unfinished().clear();
+        memberFiles.unfinished().clear();
     }
 }

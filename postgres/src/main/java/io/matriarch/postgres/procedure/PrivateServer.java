@@ -63,7 +63,8 @@ public record PrivateServer(ProgramRunner programs, Path data, Path work, String
         all.put("LC_ALL", "C");
         all.putAll(environment);
         Process process =
-                programs.instance()
+                programs.installation()
+                        .get()
                         .commands()
                         .builder(words, all)
                         .directory(data.toFile())
@@ -88,7 +89,7 @@ public record PrivateServer(ProgramRunner programs, Path data, Path work, String
 
     public boolean signal(String name) {
         return postmaster()
-                .filter(file -> programs.instance().commands().signal(name, file.pid()))
+                .filter(file -> programs.installation().get().commands().signal(name, file.pid()))
                 .isPresent();
     }
 

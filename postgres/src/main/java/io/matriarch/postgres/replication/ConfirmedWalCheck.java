@@ -5,7 +5,9 @@ import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.postgres.conf.RestoreCommand;
 import io.matriarch.postgres.server.ControlFile;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
+import io.matriarch.postgres.server.MemberFiles;
+import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.postgres.wal.WalDirectory;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
@@ -14,6 +16,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,7 +28,9 @@ import org.slf4j.LoggerFactory;
 public final class ConfirmedWalCheck {
     private static final Logger log = LoggerFactory.getLogger(ConfirmedWalCheck.class);
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
+    private final PostmasterTracker tracker;
+    private final MemberFiles memberFiles;
     private final Executor background;
     private final Runnable idChanged;
 
@@ -37,8 +42,15 @@ public final class ConfirmedWalCheck {
     /**
      * @param idChanged runs when the member has taken a new ID
      */
-    public ConfirmedWalCheck(Instance instance, Executor background, Runnable idChanged) {
-        this.instance = instance;
+    public ConfirmedWalCheck(
+            Supplier<Installation> installation,
+            PostmasterTracker tracker,
+            MemberFiles memberFiles,
+            Executor background,
+            Runnable idChanged) {
+        this.installation = installation;
+        this.tracker = tracker;
+        this.memberFiles = memberFiles;
         this.background = background;
         this.idChanged = idChanged;
     }
@@ -54,13 +66,13 @@ public final class ConfirmedWalCheck {
     /** Runs the check if the action needs it. Returns a failure if the action must not run. */
     public Optional<ActionResult> before(PostgresAction action) {
         return action.addsWalSource() && isForStandby(action)
-                ? check(instance.postmaster().isEmpty()).map(ActionResult.Failed::new)
+                ? check(tracker.postmaster().isEmpty()).map(ActionResult.Failed::new)
                 : Optional.empty();
     }
 
     private boolean isForStandby(PostgresAction action) {
         return action instanceof PostgresAction.StartStandby
-                || instance.directory().standbyConfigured();
+                || installation.get().directory().standbyConfigured();
     }
 
     /**
@@ -76,9 +88,9 @@ public final class ConfirmedWalCheck {
                 Files.deleteIfExists(pauseFile());
                 paused = false;
             } else if (starting) {
-                instance.files().write(pauseFile(), "");
+                installation.get().files().write(pauseFile(), "");
                 paused = true;
-                if (RestoreCommand.restricted(instance.config()).isPresent()) {
+                if (RestoreCommand.restricted(installation.get().config()).isPresent()) {
                     log.info("this standby does not read the WAL archive until the DCS responds");
                 }
             }
@@ -97,9 +109,9 @@ public final class ConfirmedWalCheck {
         if (end.isEmpty()) {
             return;
         }
-        instance.termFile().renewId();
+        memberFiles.termFile().renewId();
         idChanged.run();
-        if (!instance.termFile().write()) {
+        if (!memberFiles.termFile().write()) {
             throw new IOException("the new member ID was not saved");
         }
         log.warn(
@@ -115,7 +127,7 @@ public final class ConfirmedWalCheck {
         Lsn checkpoint = head.checkpoint();
         // A restored backup may have no WAL at all.
         boolean hasWal =
-                WalDirectory.fileNames(instance.dataPath()).stream()
+                WalDirectory.fileNames(installation.get().dataPath()).stream()
                         .anyMatch(WalDirectory::isSegment);
         if (!hasWal || !position.after(checkpoint)) {
             return Optional.of(checkpoint).filter(position::after);
@@ -123,7 +135,7 @@ public final class ConfirmedWalCheck {
         Optional<Lsn> end;
         try {
             end =
-                    WalDirectory.read(instance.dataPath())
+                    WalDirectory.read(installation.get().dataPath())
                             .endBefore(position, head.timeline(), checkpoint);
         } catch (IllegalArgumentException e) {
             throw new IOException("a timeline history file is damaged", e);
@@ -133,11 +145,11 @@ public final class ConfirmedWalCheck {
     }
 
     private ControlFile.Head head() throws IOException {
-        return ControlFile.head(instance)
+        return ControlFile.head(installation.get())
                 .orElseThrow(() -> new IOException("pg_control is not readable"));
     }
 
     private Path pauseFile() {
-        return instance.dataPath().resolve(RestoreCommand.PAUSE_FILE);
+        return installation.get().dataPath().resolve(RestoreCommand.PAUSE_FILE);
     }
 }

@@ -1,6 +1,5 @@
 package io.matriarch.postgres.replication;
 
-import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.model.PostgresFeature;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.port.ActionResult;
@@ -17,12 +16,17 @@ import io.matriarch.postgres.lifecycle.Starter;
 import io.matriarch.postgres.lifecycle.Stopper;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.server.Callbacks;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.DcsCache;
+import io.matriarch.postgres.server.Installation;
+import io.matriarch.postgres.server.MemberFiles;
+import io.matriarch.postgres.server.PostmasterTracker;
+import io.matriarch.postgres.server.ServerLifecycle;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,7 +34,10 @@ import org.slf4j.LoggerFactory;
 public final class Follower {
     private static final Logger log = LoggerFactory.getLogger(Follower.class);
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
+    private final PostmasterTracker tracker;
+    private final ServerLifecycle lifecycle;
+    private final DcsCache dcs;
     private final ConfigFiles files;
     private final Callbacks callbacks;
     private final Starter starter;
@@ -40,20 +47,35 @@ public final class Follower {
     private final HistoryRestorer history;
 
     public Follower(
-            Instance instance,
+            Supplier<Installation> installation,
+            PostmasterTracker tracker,
+            ServerLifecycle lifecycle,
+            DcsCache dcs,
+            MemberFiles memberFiles,
             ConfigFiles files,
             Callbacks callbacks,
             Starter starter,
             Stopper stopper,
             Reloader reloader) {
-        this.instance = instance;
+        this.installation = installation;
+        this.tracker = tracker;
+        this.lifecycle = lifecycle;
+        this.dcs = dcs;
         this.files = files;
         this.callbacks = callbacks;
         this.starter = starter;
         this.stopper = stopper;
         this.reloader = reloader;
-        this.shutdownSegment = new ShutdownSegment(instance, new StoppedSettings(instance, files));
-        this.history = new HistoryRestorer(instance, new WalArchive(instance, "start"));
+        this.shutdownSegment =
+                new ShutdownSegment(installation, dcs, new StoppedSettings(installation, files));
+        this.history =
+                new HistoryRestorer(
+                        installation,
+                        tracker,
+                        lifecycle,
+                        dcs,
+                        memberFiles,
+                        new WalArchive(installation, "start"));
     }
 
     /** By postgresql.conf. */
@@ -70,7 +92,7 @@ public final class Follower {
 
     public ActionResult startStandby(
             Optional<Upstream> upstream, Duration timeout, Cancellation cancellation) {
-        if (instance.postmaster().isPresent()) {
+        if (tracker.postmaster().isPresent()) {
             return follow(upstream, cancellation); // it runs, but perhaps as something else
         }
         Role role = role(upstream);
@@ -79,17 +101,17 @@ public final class Follower {
     }
 
     public ActionResult follow(Optional<Upstream> upstream, Cancellation cancellation) {
-        Duration timeout = instance.config().pgCtlTimeout();
-        if (instance.postmaster().isEmpty()) {
+        Duration timeout = installation.get().config().pgCtlTimeout();
+        if (tracker.postmaster().isEmpty()) {
             return startStandby(upstream, timeout, cancellation);
         }
         boolean reload =
-                instance.directory().standbyConfigured()
-                        && instance.role() != Role.PRIMARY
-                        && instance.role() != Role.PROMOTED
+                installation.get().directory().standbyConfigured()
+                        && lifecycle.role() != Role.PRIMARY
+                        && lifecycle.role() != Role.PROMOTED
                         && PostgresFeature.RELOADABLE_PRIMARY_CONNINFO.isIn(
-                                instance.directory().major())
-                        && files.readInstead().isEmpty();
+                                installation.get().directory().major())
+                        && files.paths().readInstead().isEmpty();
         return reload ? reload(upstream) : restart(upstream, timeout, cancellation);
     }
 
@@ -99,7 +121,7 @@ public final class Follower {
             Callbacks.Event event = event(Callbacks.Event.ON_RELOAD, role);
             files.write(role, Recovery.standbyOf(upstream));
             boolean signalled = reloader.signal();
-            instance.become(role);
+            lifecycle.reportUpstream(role);
             ActionResult result =
                     signalled
                             ? new ActionResult.Succeeded()
@@ -117,7 +139,7 @@ public final class Follower {
             Optional<Upstream> upstream, Duration timeout, Cancellation cancellation) {
         Role role = role(upstream);
         Callbacks.Event event = event(Callbacks.Event.ON_RESTART, role);
-        instance.enter(MemberState.RESTARTING);
+        lifecycle.report(ServerLifecycle.Event.RESTART_BEGUN);
         ActionResult stopped =
                 stopper.stop(StopMode.FAST, false, Optional.empty(), p -> {}, cancellation);
         if (!stopped.succeeded()) {
@@ -165,15 +187,14 @@ public final class Follower {
      */
     private boolean isDemotedWithItsCluster(Role next) {
         boolean leads = next == Role.STANDBY_LEADER;
-        if (!leads && instance.config().site().isEmpty()) {
+        if (!leads && installation.get().config().site().isEmpty()) {
             return false;
         }
         boolean wasPrimaryHere =
                 callbacks.called()
                         && Set.of(Role.PRIMARY, Role.PROMOTED, Role.DEMOTED)
-                                .contains(instance.role());
-        boolean published =
-                instance.view().filter(view -> !view.status().optime().isZero()).isPresent();
+                                .contains(lifecycle.role());
+        boolean published = dcs.view().filter(view -> !view.status().optime().isZero()).isPresent();
         return wasPrimaryHere || (leads && published);
     }
 
@@ -181,9 +202,9 @@ public final class Follower {
     private Callbacks.Event event(Callbacks.Event plain, Role next) {
         boolean change =
                 callbacks.called()
-                        && switch (instance.role()) {
+                        && switch (lifecycle.role()) {
                             case PRIMARY, PROMOTED, DEMOTED -> true;
-                            case REPLICA, STANDBY_LEADER -> instance.role() != next;
+                            case REPLICA, STANDBY_LEADER -> lifecycle.role() != next;
                             case UNINITIALIZED -> false;
                         };
         return change ? Callbacks.Event.ON_ROLE_CHANGE : plain;

@@ -1,12 +1,12 @@
 package io.matriarch.postgres.replication;
 
 import io.matriarch.engine.model.PostgresFeature;
-import io.matriarch.postgres.server.Instance;
-import io.matriarch.postgres.sql.Addresses;
+import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.sql.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,22 +17,21 @@ import org.slf4j.LoggerFactory;
 final class PausedReplay {
     private static final Logger log = LoggerFactory.getLogger(PausedReplay.class);
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
 
-    PausedReplay(Instance instance) {
-        this.instance = instance;
+    PausedReplay(Supplier<Installation> installation) {
+        this.installation = installation;
     }
 
     void beforePromotion() {
-        if (!PostgresFeature.PROMOTION_RESUMES_REPLAY.isIn(instance.directory().major())) {
+        if (!PostgresFeature.PROMOTION_RESUMES_REPLAY.isIn(
+                installation.get().directory().major())) {
             resume();
         }
     }
 
     void resume() {
-        try (Connection connection =
-                        Sql.monitor(
-                                Addresses.local(instance.config(), instance.config().superuser()));
+        try (Connection connection = Sql.monitor(installation.get().login());
                 Statement statement = connection.createStatement()) {
             statement.execute("SELECT pg_catalog.pg_wal_replay_resume()");
         } catch (SQLException e) {

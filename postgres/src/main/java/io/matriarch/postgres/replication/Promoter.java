@@ -14,8 +14,12 @@ import io.matriarch.postgres.os.Commands;
 import io.matriarch.postgres.os.ServerProcess;
 import io.matriarch.postgres.os.ShellWords;
 import io.matriarch.postgres.server.Callbacks;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.DcsCache;
+import io.matriarch.postgres.server.Installation;
+import io.matriarch.postgres.server.ParameterOverrides;
+import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.postgres.server.PromoteRequest;
+import io.matriarch.postgres.server.ServerLifecycle;
 import io.matriarch.postgres.server.TimelinePlaceholders;
 import io.matriarch.postgres.slots.Headway;
 import io.matriarch.spi.ErrorText;
@@ -24,6 +28,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,7 +43,10 @@ public final class Promoter {
     /** For the end of a server whose promotion is given up; most of it is for an orderly one. */
     private static final Duration END = Duration.ofSeconds(1);
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
+    private final PostmasterTracker tracker;
+    private final ServerLifecycle lifecycle;
+    private final ParameterOverrides overrides;
     private final Callbacks callbacks;
     private final Stopper stopper;
     private final Guardian guardian;
@@ -52,22 +60,29 @@ public final class Promoter {
      * promoted.
      */
     public Promoter(
-            Instance instance,
+            Supplier<Installation> installation,
+            PostmasterTracker tracker,
+            ServerLifecycle lifecycle,
+            DcsCache dcs,
+            ParameterOverrides overrides,
             Callbacks callbacks,
             Stopper stopper,
             Guardian guardian,
             Reloader reloader) {
-        this.instance = instance;
+        this.installation = installation;
+        this.tracker = tracker;
+        this.lifecycle = lifecycle;
+        this.overrides = overrides;
         this.callbacks = callbacks;
         this.stopper = stopper;
         this.guardian = guardian;
-        this.request = new PromoteRequest(instance);
-        this.headway = new Headway(instance, reloader);
-        this.placeholders = new TimelinePlaceholders(instance);
-        this.skipper = new TimelineSkipper(instance, placeholders);
+        this.request = new PromoteRequest(installation, tracker);
+        this.headway = new Headway(installation, tracker, dcs, overrides, reloader);
+        this.placeholders = new TimelinePlaceholders(installation);
+        this.skipper = new TimelineSkipper(installation, placeholders);
         request.withdraw();
         if (request.concernsRunningServer() && !request.isDone()) {
-            instance.become(Role.PROMOTED);
+            lifecycle.report(ServerLifecycle.Event.PROMOTION_BEGUN);
         } else {
             request.forget();
             placeholders.removeUnused();
@@ -76,12 +91,12 @@ public final class Promoter {
 
     public ActionResult promote(
             int highestTimeline, Consumer<ActionProgress> progress, Cancellation cancellation) {
-        if (instance.role() == Role.PRIMARY) {
+        if (lifecycle.role() == Role.PRIMARY) {
             return new ActionResult.Succeeded();
         }
         // For an earlier daemon's promotion the script has run.
         Optional<String> objection =
-                instance.role() == Role.PROMOTED ? Optional.empty() : prePromote(cancellation);
+                lifecycle.role() == Role.PROMOTED ? Optional.empty() : prePromote(cancellation);
         if (cancellation.cancelled()) {
             return new ActionResult.Cancelled();
         }
@@ -97,7 +112,7 @@ public final class Promoter {
         }
         headway.hold();
         // From here on the server may open at any moment: for every fence it counts as a primary.
-        instance.become(Role.PROMOTED);
+        lifecycle.report(ServerLifecycle.Event.PROMOTION_BEGUN);
         ActionResult result = request(highestTimeline, progress, cancellation);
         if (!result.succeeded()) {
             giveUp(result);
@@ -111,16 +126,16 @@ public final class Promoter {
 
     private ActionResult request(
             int highestTimeline, Consumer<ActionProgress> progress, Cancellation cancellation) {
-        Optional<ServerProcess> postmaster = instance.postmaster();
+        Optional<ServerProcess> postmaster = tracker.postmaster();
         if (postmaster.isEmpty()) {
             return new ActionResult.Failed("cannot promote: PostgreSQL is not running");
         }
         try {
             if (!request.isDone()) {
-                new PausedReplay(instance).beforePromotion();
+                new PausedReplay(installation).beforePromotion();
                 skipper.skipUsed(highestTimeline, cancellation);
-                if (ArchiveBackfill.isConfigured(instance.config())) {
-                    new BackfillFiles(instance).linkSegments();
+                if (ArchiveBackfill.isConfigured(installation.get().config())) {
+                    new BackfillFiles(installation).linkSegments();
                 }
                 if (cancellation.cancelled()) {
                     return new ActionResult.Cancelled();
@@ -144,8 +159,8 @@ public final class Promoter {
      */
     private void giveUp(ActionResult result) {
         request.withdraw();
-        instance.holdWrites(false);
-        if (instance.postmaster().isPresent()) {
+        overrides.holdWrites(false);
+        if (tracker.postmaster().isPresent()) {
             log.warn(
                     "promotion aborted ({}); stopping PostgreSQL because it may already be"
                             + " promoting",
@@ -156,14 +171,17 @@ public final class Promoter {
     }
 
     private Optional<String> prePromote(Cancellation cancellation) {
-        if (instance.config().prePromote().isEmpty()) {
+        if (installation.get().config().prePromote().isEmpty()) {
             return Optional.empty();
         }
         try {
             Commands.Result result =
-                    instance.commands()
+                    installation
+                            .get()
+                            .commands()
                             .run(
-                                    ShellWords.split(instance.config().prePromote().get()),
+                                    ShellWords.split(
+                                            installation.get().config().prePromote().get()),
                                     Map.of(),
                                     SCRIPT_LIMIT,
                                     cancellation);
@@ -180,7 +198,7 @@ public final class Promoter {
         boolean told = alreadyTold;
         while (true) {
             if (request.isDone()) {
-                instance.become(Role.PRIMARY);
+                lifecycle.report(ServerLifecycle.Event.PRIMARY_READY);
                 headway.gain(cancellation);
                 return new ActionResult.Succeeded();
             }
@@ -188,7 +206,7 @@ public final class Promoter {
                 return new ActionResult.Failed("PostgreSQL exited during promotion");
             }
             told = told || request.tell(postmaster);
-            instance.failoverSlots().stopWorker(postmaster);
+            overrides.failoverSlots().stopWorker(postmaster);
             if (!cancellation.tick()) {
                 return new ActionResult.Cancelled();
             }

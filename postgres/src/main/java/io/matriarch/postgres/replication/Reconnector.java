@@ -7,7 +7,8 @@ import io.matriarch.engine.port.Upstream;
 import io.matriarch.postgres.os.Exits;
 import io.matriarch.postgres.os.ProcFs;
 import io.matriarch.postgres.os.ServerProcess;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
+import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.spi.ErrorText;
 import java.time.Duration;
 import java.util.List;
@@ -55,7 +56,8 @@ public final class Reconnector {
     /** A pause is this part of the time that was waited already. */
     private static final int PART = 20;
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
+    private final PostmasterTracker tracker;
     private final Exits exits;
     private final Executor lane;
     private final Supplier<Optional<Upstream>> upstream;
@@ -77,12 +79,14 @@ public final class Reconnector {
      * @param streams hears that the standby has found its upstream, a moment after that
      */
     public Reconnector(
-            Instance instance,
+            Supplier<Installation> installation,
+            PostmasterTracker tracker,
             Exits exits,
             Executor lane,
             Supplier<Optional<Upstream>> upstream,
             Runnable streams) {
-        this.instance = instance;
+        this.installation = installation;
+        this.tracker = tracker;
         this.exits = exits;
         this.lane = lane;
         this.upstream = upstream;
@@ -118,13 +122,13 @@ public final class Reconnector {
     }
 
     private void look() {
-        Optional<ServerProcess> postmaster = instance.postmaster();
-        if (postmaster.isEmpty() || !instance.directory().standbyConfigured()) {
+        Optional<ServerProcess> postmaster = tracker.postmaster();
+        if (postmaster.isEmpty() || !installation.get().directory().standbyConfigured()) {
             waitingSince = OptionalLong.empty();
             return;
         }
         if (receiver.filter(ServerProcess::alive).isEmpty()) {
-            receiver.ifPresent(exited -> instance.receiverExited());
+            receiver.ifPresent(exited -> tracker.receiverExited());
             List<Long> children = ProcFs.children(postmaster.get().pid());
             receiver = find(RECEIVER, children).flatMap(ServerProcess::of);
             if (receiver.isEmpty()) {
@@ -197,7 +201,7 @@ public final class Reconnector {
         }
         long pause = Math.max(FIRST_PAUSE.toNanos(), (now - waitingSince.getAsLong()) / PART);
         if (pause <= LAST_PAUSE.toNanos()) {
-            instance.commands().signal("HUP", startup.get());
+            installation.get().commands().signal("HUP", startup.get());
             lookAgainAfter(pause);
         }
     }

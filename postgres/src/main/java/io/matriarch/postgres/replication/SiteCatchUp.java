@@ -7,7 +7,7 @@ import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.Upstream;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.rewind.LeaderProbe;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.sql.Addresses;
 import io.matriarch.postgres.sql.ConnInfo;
 import io.matriarch.postgres.sql.Sql;
@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -38,15 +39,15 @@ public final class SiteCatchUp {
 
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
     private final Follower follower;
     private final Executor threads;
 
     /**
      * @param threads on which all are asked at one time
      */
-    public SiteCatchUp(Instance instance, Follower follower, Executor threads) {
-        this.instance = instance;
+    public SiteCatchUp(Supplier<Installation> installation, Follower follower, Executor threads) {
+        this.installation = installation;
         this.follower = follower;
         this.threads = threads;
     }
@@ -66,7 +67,10 @@ public final class SiteCatchUp {
 
     public ActionResult run(Upstream site, Cancellation cancellation) {
         Optional<Answer> mine =
-                ask("the local server", Addresses.localReplication(instance.config()), Level.INFO);
+                ask(
+                        "the local server",
+                        Addresses.localReplication(installation.get().config()),
+                        Level.INFO);
         if (mine.isEmpty()) {
             return new ActionResult.NotYet("could not query the WAL position of the local server");
         }
@@ -124,7 +128,8 @@ public final class SiteCatchUp {
 
     private List<HistoryLine> history(Answer of) {
         try {
-            return new LeaderProbe(instance.config(), Upstream.otherSite(of.url()).asPrimary())
+            return new LeaderProbe(
+                            installation.get().config(), Upstream.otherSite(of.url()).asPrimary())
                     .timelines(of.timeline())
                     .history();
         } catch (SQLException | IllegalArgumentException e) {
@@ -148,7 +153,7 @@ public final class SiteCatchUp {
 
     /** All at one time: one that is gone costs the whole time for an answer. */
     private List<Answer> ask(Answer mine, List<String> urls, Level failures) {
-        PostgresConfig config = instance.config();
+        PostgresConfig config = installation.get().config();
         List<CompletableFuture<Optional<Answer>>> asked =
                 urls.stream()
                         .map(

@@ -6,8 +6,7 @@ import io.matriarch.postgres.conf.StandbyMinimums;
 import io.matriarch.postgres.os.ProcFs;
 import io.matriarch.postgres.os.ServerProcess;
 import io.matriarch.postgres.os.Sockets;
-import io.matriarch.postgres.server.Instance;
-import io.matriarch.postgres.sql.Addresses;
+import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.sql.Sql;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -17,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,11 +25,11 @@ import org.slf4j.LoggerFactory;
 public final class StandbyRepair {
     private static final Logger LOG = LoggerFactory.getLogger(StandbyRepair.class);
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
     private StalledStandby decision = StalledStandby.INITIAL;
 
-    public StandbyRepair(Instance instance) {
-        this.instance = instance;
+    public StandbyRepair(Supplier<Installation> installation) {
+        this.installation = installation;
     }
 
     /**
@@ -60,7 +60,7 @@ public final class StandbyRepair {
                 LOG.warn(
                         "the WAL receiver has received no response to its login for {} s; restarting it",
                         timeout.toSeconds());
-                instance.commands().signal("TERM", receiver.orElseThrow().pid());
+                installation.get().commands().signal("TERM", receiver.orElseThrow().pid());
             }
             if (decision.repairs().contains(StalledStandby.Repair.RESUME_REPLAY)) {
                 LOG.warn(
@@ -82,12 +82,11 @@ public final class StandbyRepair {
                         .stream()
                         .map(row -> row.split("=", 2))
                         .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1]));
-        return StandbyMinimums.larger(current, instance.control());
+        return StandbyMinimums.larger(current, installation.get().control());
     }
 
     private List<String> query(String sql) throws SQLException {
-        try (Connection connection =
-                Sql.monitor(Addresses.local(instance.config(), instance.config().superuser()))) {
+        try (Connection connection = Sql.monitor(installation.get().login())) {
             return Sql.column(connection, sql);
         }
     }

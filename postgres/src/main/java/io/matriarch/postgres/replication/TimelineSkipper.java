@@ -5,13 +5,14 @@ import io.matriarch.postgres.archive.WalArchive;
 import io.matriarch.postgres.conf.RestoreCommand;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.server.ControlFile;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.TimelinePlaceholders;
 import io.matriarch.postgres.wal.HistoryFile;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,14 +20,14 @@ import org.slf4j.LoggerFactory;
 final class TimelineSkipper {
     private static final Logger log = LoggerFactory.getLogger(TimelineSkipper.class);
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
     private final TimelinePlaceholders placeholders;
     private final WalArchive archive;
 
-    TimelineSkipper(Instance instance, TimelinePlaceholders placeholders) {
-        this.instance = instance;
+    TimelineSkipper(Supplier<Installation> installation, TimelinePlaceholders placeholders) {
+        this.installation = installation;
         this.placeholders = placeholders;
-        this.archive = new WalArchive(instance, "promotion");
+        this.archive = new WalArchive(installation, "promotion");
     }
 
     /**
@@ -35,8 +36,8 @@ final class TimelineSkipper {
      * early. A failure is logged, and does not prevent the promotion.
      */
     void skipUsed(int highestOfMembers, Cancellation cancellation) {
-        Optional<String> command = RestoreCommand.of(instance.config());
-        if (command.isEmpty() || ArchiveBackfill.isConfigured(instance.config())) {
+        Optional<String> command = RestoreCommand.of(installation.get().config());
+        if (command.isEmpty() || ArchiveBackfill.isConfigured(installation.get().config())) {
             placeholders.skipThrough(highestOfMembers);
         }
         if (command.isEmpty()) {
@@ -54,11 +55,11 @@ final class TimelineSkipper {
 
     private void skipArchived(String command, Cancellation cancellation) throws IOException {
         int current =
-                ControlFile.head(instance)
+                ControlFile.head(installation.get())
                         .orElseThrow(() -> new IOException("could not read pg_control"))
                         .timeline();
         for (int timeline = current + 1; ; timeline++) {
-            if (!Files.exists(HistoryFile.of(instance.dataPath(), timeline))) {
+            if (!Files.exists(HistoryFile.of(installation.get().dataPath(), timeline))) {
                 if (archive.history(command, timeline, cancellation).isEmpty()) {
                     return;
                 }

@@ -3,7 +3,8 @@ package io.matriarch.postgres.replication;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.WalPosition;
 import io.matriarch.postgres.conf.ArchiveCommand;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
+import io.matriarch.postgres.server.MemberFiles;
 import io.matriarch.postgres.wal.HistoryFile;
 import io.matriarch.postgres.wal.WalDirectory;
 import io.matriarch.postgres.wal.WalDirectory.Timeline;
@@ -23,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * Copies the WAL between two positions from another server's pg_wal. The files are downloaded under
@@ -36,7 +38,8 @@ final class WalDownload {
     /** The smallest segment size, so it divides every segment. */
     private static final int CHUNK = 1 << 20;
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
+    private final MemberFiles memberFiles;
     private final WalPosition from;
     private final WalPosition target;
     private final WalDirectory directory;
@@ -48,13 +51,19 @@ final class WalDownload {
     private final Timeline timeline;
 
     /** Downloads the history files, which determine the names of the segments. */
-    WalDownload(Instance instance, Connection source, WalPosition from, WalPosition target)
+    WalDownload(
+            Supplier<Installation> installation,
+            MemberFiles memberFiles,
+            Connection source,
+            WalPosition from,
+            WalPosition target)
             throws IOException, SQLException {
-        this.instance = instance;
+        this.installation = installation;
+        this.memberFiles = memberFiles;
         this.from = from;
         this.target = target;
-        this.directory = WalDirectory.read(instance.dataPath());
-        instance.walFetch().removeTemporaryFiles();
+        this.directory = WalDirectory.read(installation.get().dataPath());
+        memberFiles.walFetch().removeTemporaryFiles();
         this.timeline = downloadHistory(source);
         long size = directory.segmentSize();
         long end = target.end().bytes();
@@ -167,15 +176,15 @@ final class WalDownload {
                 Files.delete(temporary(name));
             } else {
                 markReceived(name);
-                instance.files().moveDurably(temporary(name), installed(name));
+                installation.get().files().moveDurably(temporary(name), installed(name));
             }
         }
     }
 
     /** As a WAL receiver does. A primary would otherwise archive the file again, or incomplete. */
     private void markReceived(String name) throws IOException {
-        if (!ArchiveCommand.runsOnStandbys(instance.config().parameters())) {
-            instance.files().write(WalDirectory.status(installed(name), "done"), "");
+        if (!ArchiveCommand.runsOnStandbys(installation.get().config().parameters())) {
+            installation.get().files().write(WalDirectory.status(installed(name), "done"), "");
         }
     }
 
@@ -189,10 +198,10 @@ final class WalDownload {
     }
 
     private Path temporary(String name) {
-        return instance.walFetch().temporaryFile(name);
+        return memberFiles.walFetch().temporaryFile(name);
     }
 
     private Path installed(String name) {
-        return WalDirectory.path(instance.dataPath()).resolve(name);
+        return WalDirectory.path(installation.get().dataPath()).resolve(name);
     }
 }

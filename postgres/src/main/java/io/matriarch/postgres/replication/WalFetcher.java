@@ -9,7 +9,8 @@ import io.matriarch.engine.port.PostgresStatus;
 import io.matriarch.engine.port.Upstream;
 import io.matriarch.postgres.conf.ConfigFiles;
 import io.matriarch.postgres.os.Cancellation;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
+import io.matriarch.postgres.server.MemberFiles;
 import io.matriarch.postgres.sql.Addresses;
 import io.matriarch.postgres.sql.ConnInfo;
 import io.matriarch.postgres.sql.Sql;
@@ -37,7 +38,8 @@ public final class WalFetcher {
     private static final Logger log = LoggerFactory.getLogger(WalFetcher.class);
     private static final Duration STEP = Duration.ofSeconds(2);
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
+    private final MemberFiles memberFiles;
     private final ConfigFiles files;
     private final Follower follower;
     private final WalInstaller installer;
@@ -48,12 +50,14 @@ public final class WalFetcher {
      * @param observer returns the current status of the local server
      */
     public WalFetcher(
-            Instance instance,
+            Supplier<Installation> installation,
+            MemberFiles memberFiles,
             ConfigFiles files,
             Follower follower,
             WalInstaller installer,
             Supplier<Optional<PostgresStatus>> observer) {
-        this.instance = instance;
+        this.installation = installation;
+        this.memberFiles = memberFiles;
         this.files = files;
         this.follower = follower;
         this.installer = installer;
@@ -66,7 +70,7 @@ public final class WalFetcher {
             remark = step(source, target, cancellation);
         } catch (IOException | SQLException | IllegalArgumentException e) {
             download = Optional.empty();
-            instance.walFetch().discardDownload();
+            memberFiles.walFetch().discardDownload();
             remark = "could not copy WAL from " + source.name() + ": " + ErrorText.of(e);
         }
         if (cancellation.cancelled()) {
@@ -107,7 +111,8 @@ public final class WalFetcher {
         }
         boolean copying = download.filter(begun -> begun.matches(local, target)).isPresent();
         if (!copying
-                && PostgresFeature.RELOADABLE_PRIMARY_CONNINFO.isIn(instance.directory().major())) {
+                && PostgresFeature.RELOADABLE_PRIMARY_CONNINFO.isIn(
+                        installation.get().directory().major())) {
             ActionResult pointed = streamFrom(source, cancellation);
             if (!pointed.succeeded()) {
                 return pointed.describe();
@@ -124,7 +129,7 @@ public final class WalFetcher {
         String url = source.connUrl().orElseThrow();
         Map<String, String> wanted = ConnInfo.ofUrl(url, "");
         Map<String, String> configured = ConnInfo.read(files.configuredConnInfo().orElse(""));
-        instance.walFetch().beginStreaming();
+        memberFiles.walFetch().beginStreaming();
         if (wanted.get("host").equals(configured.get("host"))
                 && wanted.get("port").equals(configured.get("port"))
                 && files.written("primary_slot_name").isEmpty()) {
@@ -141,7 +146,10 @@ public final class WalFetcher {
         }
         try (Connection connection = connect(source.connUrl().orElseThrow())) {
             if (download.filter(begun -> begun.matches(local, target)).isEmpty()) {
-                download = Optional.of(new WalDownload(instance, connection, local, target));
+                download =
+                        Optional.of(
+                                new WalDownload(
+                                        installation, memberFiles, connection, local, target));
             }
             long deadline = System.nanoTime() + STEP.toNanos();
             if (!download.get()
@@ -169,7 +177,7 @@ public final class WalFetcher {
 
     /** Both roles may read files, but pg_hba.conf may admit only one of them from other hosts. */
     private Connection connect(String url) throws SQLException {
-        PostgresConfig config = instance.config();
+        PostgresConfig config = installation.get().config();
         try {
             return Sql.monitor(Addresses.remote(config, url, Addresses.rewind(config)));
         } catch (SQLException e) {

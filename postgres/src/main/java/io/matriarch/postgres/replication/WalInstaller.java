@@ -1,7 +1,6 @@
 package io.matriarch.postgres.replication;
 
 import io.matriarch.engine.model.Lsn;
-import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.WalPosition;
 import io.matriarch.engine.port.ActionResult;
@@ -12,8 +11,10 @@ import io.matriarch.postgres.lifecycle.Starter;
 import io.matriarch.postgres.lifecycle.Stopper;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.server.Callbacks;
-import io.matriarch.postgres.server.Instance;
-import io.matriarch.postgres.sql.Addresses;
+import io.matriarch.postgres.server.Installation;
+import io.matriarch.postgres.server.MemberFiles;
+import io.matriarch.postgres.server.PostmasterTracker;
+import io.matriarch.postgres.server.ServerLifecycle;
 import io.matriarch.postgres.sql.Sql;
 import io.matriarch.postgres.wal.WalDirectory;
 import io.matriarch.postgres.wal.WalReader;
@@ -25,6 +26,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,19 +49,28 @@ public final class WalInstaller {
                     + " (SELECT FROM pg_stat_activity WHERE backend_type = 'walreceiver')"
                     + " THEN pg_last_wal_replay_lsn()::text END";
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
+    private final PostmasterTracker tracker;
+    private final ServerLifecycle lifecycle;
+    private final MemberFiles memberFiles;
     private final Follower follower;
     private final Starter starter;
     private final Stopper stopper;
     private final Callbacks callbacks;
 
     public WalInstaller(
-            Instance instance,
+            Supplier<Installation> installation,
+            PostmasterTracker tracker,
+            ServerLifecycle lifecycle,
+            MemberFiles memberFiles,
             Follower follower,
             Starter starter,
             Stopper stopper,
             Callbacks callbacks) {
-        this.instance = instance;
+        this.installation = installation;
+        this.tracker = tracker;
+        this.lifecycle = lifecycle;
+        this.memberFiles = memberFiles;
         this.follower = follower;
         this.starter = starter;
         this.stopper = stopper;
@@ -71,7 +82,7 @@ public final class WalInstaller {
             WalDownload download, WalPosition local, WalPosition target, Cancellation cancellation)
             throws IOException, SQLException {
         Optional<Upstream> upstream = follower.configuredUpstream();
-        if (instance.walFetch().streaming() && local.branch().equals(target.branch())) {
+        if (memberFiles.walFetch().streaming() && local.branch().equals(target.branch())) {
             try {
                 if (follower.follow(Optional.empty(), cancellation).succeeded()
                         && isIdle(local.branch().timeline(), cancellation)) {
@@ -96,9 +107,7 @@ public final class WalInstaller {
     private boolean isIdle(int timeline, Cancellation cancellation)
             throws IOException, SQLException {
         long deadline = System.nanoTime() + RECEIVER_LIMIT.toNanos();
-        try (Connection connection =
-                        Sql.monitor(
-                                Addresses.local(instance.config(), instance.config().superuser()));
+        try (Connection connection = Sql.monitor(installation.get().login());
                 Statement statement = connection.createStatement()) {
             do {
                 try (ResultSet row = statement.executeQuery(REPLAYED_WITHOUT_RECEIVER)) {
@@ -113,7 +122,7 @@ public final class WalInstaller {
 
     private boolean isEndOfWal(int timeline, Lsn position) throws IOException {
         try (WalReader reader =
-                WalDirectory.read(instance.dataPath())
+                WalDirectory.read(installation.get().dataPath())
                         .reader(new WalDirectory.Timeline(timeline, List.of()))) {
             return reader.scan(position, 0).isPresent();
         }
@@ -126,8 +135,8 @@ public final class WalInstaller {
             Cancellation cancellation)
             throws IOException {
         log.info("restarting PostgreSQL, so that its recovery reads the copied WAL");
-        Role role = instance.role();
-        instance.enter(MemberState.RESTARTING);
+        Role role = lifecycle.role();
+        lifecycle.report(ServerLifecycle.Event.RESTART_BEGUN);
         ActionResult stopped =
                 stopper.stop(
                         StopMode.FAST, false, Optional.of(RESTART_LIMIT), step -> {}, cancellation);
@@ -149,6 +158,7 @@ public final class WalInstaller {
     }
 
     private void recordEnd(WalPosition end) {
-        instance.postmaster().ifPresent(postmaster -> instance.walFetch().copied(postmaster, end));
+        tracker.postmaster()
+                .ifPresent(postmaster -> memberFiles.walFetch().copied(postmaster, end));
     }
 }

@@ -53,7 +53,7 @@ record BackupFetch(
     }
 
     private String version() throws IOException {
-        return programs.query(List.of(programs.instance().tool("postgres"), "--version"));
+        return programs.query(List.of(programs.installation().get().tool("postgres"), "--version"));
     }
 
     private int major() throws IOException {
@@ -110,8 +110,9 @@ record BackupFetch(
                 homes.put(FileTree.name(link), DataSwitch.target(link));
             }
         }
-        if (programs.instance().vacant()) {
-            programs.instance()
+        if (directory.live().unfinished().vacant()) {
+            directory
+                    .live()
                     .unfinished()
                     .external()
                     .intendedWal()
@@ -168,7 +169,7 @@ record BackupFetch(
             }
         }
         source = withTimelineOfCopy(source, target);
-        SideTimelines.install(programs.instance(), copy(), source);
+        SideTimelines.install(programs.installation().get(), copy(), source);
         new RestoredCopy(
                         source.backup().map(Backup::label),
                         source.timeline(),
@@ -238,7 +239,7 @@ record BackupFetch(
         verify(target);
         Files.setPosixFilePermissions(
                 copy(),
-                programs.instance().vacant()
+                directory.live().unfinished().vacant()
                         ? PosixFilePermissions.fromString("rwx------")
                         : Files.getPosixFilePermissions(directory.data()));
         files().isolate(homes);

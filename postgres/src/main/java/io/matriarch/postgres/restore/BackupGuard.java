@@ -4,7 +4,9 @@ import io.matriarch.engine.config.RestoreConfig;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Role;
 import io.matriarch.postgres.os.Cancellation;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.DcsCache;
+import io.matriarch.postgres.server.Installation;
+import io.matriarch.postgres.server.LifecycleView;
 import io.matriarch.postgres.server.ProgramRunner;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
@@ -21,7 +23,9 @@ import java.util.function.Supplier;
 public final class BackupGuard {
     private static final Duration INTERVAL = Duration.ofSeconds(30);
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
+    private final LifecycleView lifecycle;
+    private final DcsCache dcs;
     private final Supplier<Optional<RestoreConfig>> config;
     private final Executor threads;
     private volatile Optional<String> objection =
@@ -30,8 +34,14 @@ public final class BackupGuard {
     private volatile long nextCheck = System.nanoTime();
 
     public BackupGuard(
-            Instance instance, Supplier<Optional<RestoreConfig>> config, Executor threads) {
-        this.instance = instance;
+            Supplier<Installation> installation,
+            LifecycleView lifecycle,
+            DcsCache dcs,
+            Supplier<Optional<RestoreConfig>> config,
+            Executor threads) {
+        this.installation = installation;
+        this.lifecycle = lifecycle;
+        this.dcs = dcs;
         this.config = config;
         this.threads = threads;
     }
@@ -41,8 +51,8 @@ public final class BackupGuard {
         Optional<RestoreConfig> tool = config.get();
         if (tool.isPresent()
                 && !checking
-                && instance.role() == Role.UNINITIALIZED
-                && instance.view().flatMap(ClusterView::systemId).isEmpty()
+                && lifecycle.role() == Role.UNINITIALIZED
+                && dcs.view().flatMap(ClusterView::systemId).isEmpty()
                 && System.nanoTime() - nextCheck >= 0) {
             checking = true;
             threads.execute(() -> check(tool.get()));
@@ -56,7 +66,7 @@ public final class BackupGuard {
                     BackupTool.of(
                                     tool,
                                     ProgramRunner.ofRestore(
-                                            instance,
+                                            installation,
                                             UUID.randomUUID().toString(),
                                             new Cancellation()))
                             .labels()
@@ -64,7 +74,7 @@ public final class BackupGuard {
                             .map(
                                     any ->
                                             "the repository has backups (to restore them, run: matriarchctl restore "
-                                                    + instance.setup().scope()
+                                                    + installation.get().setup().scope()
                                                     + " --to-end --promote)");
         } catch (IOException | IllegalArgumentException e) {
             objection =

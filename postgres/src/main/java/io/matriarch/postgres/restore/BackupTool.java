@@ -57,7 +57,7 @@ interface BackupTool {
     Optional<String> history(Optional<Backup> backup, int timeline) throws IOException;
 
     static BackupTool of(RestoreConfig config, ProgramRunner programs) {
-        String name = config.name().orElse(programs.instance().setup().scope());
+        String name = config.name().orElse(programs.installation().get().setup().scope());
         return switch (config.tool()) {
             case PGBACKREST -> new PgBackRest(config, name, programs);
             case BARMAN -> new Barman(config, name, programs);

@@ -49,7 +49,7 @@ record CustomTool(RestoreConfig config, ProgramRunner programs) implements Backu
 
     private String walCommand() throws IOException {
         return config.restoreCommand()
-                .or(() -> RestoreCommand.of(programs.instance().configured()))
+                .or(() -> RestoreCommand.of(programs.installation().get().configured()))
                 .orElseThrow(
                         () ->
                                 new IOException(

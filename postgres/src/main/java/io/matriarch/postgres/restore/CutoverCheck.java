@@ -58,7 +58,7 @@ record CutoverCheck(SideServer incoming) {
                 PostgresParameters.forVersion(
                                 config,
                                 incoming.major(),
-                                incoming.programs().instance().setup().scope(),
+                                incoming.programs().installation().get().setup().scope(),
                                 Role.PRIMARY)
                         .getOrDefault("max_prepared_transactions", "0");
         if (limit.matches("\\d{1,9}") && Integer.parseInt(limit) < prepared.size()) {

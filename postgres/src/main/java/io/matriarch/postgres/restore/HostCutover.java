@@ -4,13 +4,13 @@ import io.matriarch.engine.codec.MaintenanceRunCodec;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.restore.DataSet;
 import io.matriarch.engine.restore.RestoreTarget;
-import io.matriarch.postgres.conf.ConfigFiles;
+import io.matriarch.postgres.conf.ConfigPaths;
 import io.matriarch.postgres.procedure.FileTree;
 import io.matriarch.postgres.procedure.OperatorFiles;
 import io.matriarch.postgres.server.ControlFile;
 import io.matriarch.postgres.server.DataDirectory;
 import io.matriarch.postgres.server.DynamicCache;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.TimelinePlaceholders;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,8 +29,8 @@ record HostCutover(PointInTimeRecovery recovery, SideServer incoming, RestoreClu
         return incoming.directory();
     }
 
-    private Instance instance() {
-        return incoming.programs().instance();
+    private Installation installation() {
+        return incoming.programs().installation().get();
     }
 
     /**
@@ -43,7 +43,7 @@ record HostCutover(PointInTimeRecovery recovery, SideServer incoming, RestoreClu
             if (Files.notExists(incoming.data().resolve("global/pg_control"))) {
                 throw new IOException("this member has no " + incoming.set().text() + " data");
             }
-            if (instance().vacant() && !directories.hasMoved()) {
+            if (directory().live().unfinished().vacant() && !directories.hasMoved()) {
                 emptyWalDirectory();
             }
             directories.rehearse(incoming.set());
@@ -81,14 +81,15 @@ record HostCutover(PointInTimeRecovery recovery, SideServer incoming, RestoreClu
         return new CutoverCheck(incoming)
                 .run(
                         isOtherCluster()
-                                ? instance().setup().effective().apply(settingsOfIncoming())
-                                : instance().configured());
+                                ? installation().setup().effective().apply(settingsOfIncoming())
+                                : installation().configured());
     }
 
     private void emptyWalDirectory() throws IOException {
         Path link = incoming.data().resolve(RestoredFiles.WAL);
         if (Files.isSymbolicLink(link)) {
-            instance()
+            directory()
+                    .live()
                     .unfinished()
                     .external()
                     .emptyWal(
@@ -127,7 +128,7 @@ record HostCutover(PointInTimeRecovery recovery, SideServer incoming, RestoreClu
     /** The member's own server must be stopped. Returns the new timeline. */
     int switchOver(int highestTimeline) throws IOException, SQLException {
         DataSwitch directories = new DataSwitch(directory());
-        instance().termFile().suspend();
+        directory().live().termFile().suspend();
         Optional<DataSet> active = directories.settle().filter(set -> set != incoming.set());
         if (active.isPresent()) {
             directory().write(serviceFile(active.get()), Map.of("until", Instant.now().toString()));
@@ -152,9 +153,9 @@ record HostCutover(PointInTimeRecovery recovery, SideServer incoming, RestoreClu
         }
         FileTree.sync(incoming.data());
         directories.activate(incoming.set());
-        new ConfigFiles(instance()).restoreBackups();
-        instance().unfinished().external().claim();
-        instance().termFile().restore();
+        new ConfigPaths(installation()).restoreBackups();
+        directory().live().unfinished().external().claim();
+        directory().live().termFile().restore();
         return SideTimelines.newest(directory().data());
     }
 

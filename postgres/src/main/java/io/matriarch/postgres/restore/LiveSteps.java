@@ -7,7 +7,7 @@ import io.matriarch.engine.restore.RestoreState;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.procedure.HeldServer;
 import io.matriarch.postgres.server.ControlFile;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.sql.Sql;
 import io.matriarch.postgres.sql.SqlErrors;
 import java.io.IOException;
@@ -17,11 +17,12 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** The steps of a cutover on the server in the member's data directory. */
 record LiveSteps(
-        Instance instance,
+        Supplier<Installation> installation,
         RestoreDirectory directory,
         HeldServer server,
         RestoreCluster cluster,
@@ -29,7 +30,7 @@ record LiveSteps(
     /** Fails while the primary still serves if {@link #stop} would wait for its WAL in vain. */
     void requireReplay(RestoreOrder order) throws IOException, SQLException {
         if (order.needsAllCommits()
-                && instance.directory().standbyConfigured()
+                && installation.get().directory().standbyConfigured()
                 && server.acceptsConnections()) {
             try (Connection connection = server.connect()) {
                 Optional<String> obstacle = HeldServer.replayObstacle(connection);
@@ -43,7 +44,7 @@ record LiveSteps(
     void hold() throws IOException, SQLException {
         directory.update(state -> state.holding(false));
         server.awaitActions(cancellation);
-        boolean primary = server.isRunning() && !instance.directory().standbyConfigured();
+        boolean primary = server.isRunning() && !installation.get().directory().standbyConfigured();
         int timeline = SideTimelines.newest(directory.data());
         directory.update(
                 state -> state.holding(primary).withTimeline(Math.max(timeline, state.timeline())));
@@ -84,7 +85,7 @@ record LiveSteps(
     void saveRoles(Path incoming, List<String> warnings) throws IOException {
         if (server.acceptsConnections()
                 && ControlFile.beginsWith(incoming, server.control().systemId())) {
-            PostgresConfig config = instance.configured();
+            PostgresConfig config = installation.get().configured();
             List<String> names =
                     Stream.of(
                                     config.superuser().username(),

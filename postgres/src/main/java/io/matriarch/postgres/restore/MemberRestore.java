@@ -10,7 +10,7 @@ import io.matriarch.engine.restore.RestoreTarget;
 import io.matriarch.engine.restore.RestoreTask;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.procedure.HeldServer;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.ProgramRunner;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
@@ -26,7 +26,7 @@ import java.util.function.Supplier;
  * operator. Only {@link #run} must be called from one thread at a time.
  */
 public final class MemberRestore {
-    private final Instance instance;
+    private final Supplier<Installation> installation;
     private final RestoreDirectory directory;
     private final HeldServer server;
     private final RestoreCluster cluster;
@@ -34,12 +34,12 @@ public final class MemberRestore {
     private volatile Cancellation cancellation = new Cancellation();
 
     public MemberRestore(
-            Instance instance,
+            Supplier<Installation> installation,
             RestoreDirectory directory,
             HeldServer server,
             RestoreCluster cluster,
             Supplier<Optional<RestoreConfig>> config) {
-        this.instance = instance;
+        this.installation = installation;
         this.directory = directory;
         this.server = server;
         this.cluster = cluster;
@@ -58,7 +58,7 @@ public final class MemberRestore {
 
     /** As last seen. Reads no disk. */
     public boolean serverRuns() {
-        return instance.lastSeen().isPresent();
+        return server.wasRunning();
     }
 
     /** Changes while a rewind or a base backup makes progress. */
@@ -87,17 +87,18 @@ public final class MemberRestore {
 
     /** A request can run beside a step. */
     private ProgramRunner programsOfRequest() {
-        return ProgramRunner.ofRestore(instance, UUID.randomUUID().toString(), new Cancellation());
+        return ProgramRunner.ofRestore(
+                installation, UUID.randomUUID().toString(), new Cancellation());
     }
 
     /** See {@link PrimaryRequests#archiveWal}. */
     public Lsn archiveWal() throws IOException, SQLException {
-        return new PrimaryRequests(instance, server).archiveWal();
+        return new PrimaryRequests(installation, server).archiveWal();
     }
 
     /** See {@link PrimaryRequests#commitsSince}. */
     public String commitsSince(int timeline) throws IOException {
-        return new PrimaryRequests(instance, server).commitsSince(timeline);
+        return new PrimaryRequests(installation, server).commitsSince(timeline);
     }
 
     /** Runs a step, except for its part on the poolers, and records its success. */
@@ -107,7 +108,7 @@ public final class MemberRestore {
         RestoreOrder order = task.order();
         directory.begin(order);
         RestoreState state = state().orElseThrow();
-        LiveSteps live = new LiveSteps(instance, directory, server, cluster, cancellation);
+        LiveSteps live = new LiveSteps(installation, directory, server, cluster, cancellation);
         if ((step == RestoreStep.REPLAY || step == RestoreStep.PREPARE) && !server.isRunning()) {
             server.configure(); // The operator may have changed a setting for the restored data.
         }
@@ -140,7 +141,7 @@ public final class MemberRestore {
                     new StandbyRejoin(programs(), directory, server, cluster, warnings)
                             .run(task.leader().orElseThrow());
             case VERIFY ->
-                    new PrimaryRequests(instance, server)
+                    new PrimaryRequests(installation, server)
                             .verifyArchiving(this::absenceInArchive, warnings);
             case RELEASE -> {
                 new DataSwitch(directory).settle();
@@ -172,7 +173,7 @@ public final class MemberRestore {
     }
 
     private ProgramRunner programs() {
-        return ProgramRunner.ofRestore(instance, directory.work().toString(), cancellation);
+        return ProgramRunner.ofRestore(installation, directory.work().toString(), cancellation);
     }
 
     private BackupFetch backups(ProgramRunner programs) throws IOException {

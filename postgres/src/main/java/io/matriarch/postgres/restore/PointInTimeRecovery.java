@@ -85,7 +85,7 @@ record PointInTimeRecovery(
     private String howToConnect() {
         return "To read from it, run on %s as user %s:\n  psql %s"
                 .formatted(
-                        server.programs().instance().setup().memberName(),
+                        server.programs().installation().get().setup().memberName(),
                         System.getProperty("user.name"),
                         server.clientOptions());
     }
@@ -114,7 +114,7 @@ record PointInTimeRecovery(
     private WalReplay replayer() throws IOException {
         // With a leader, the HA loop would clone into the same tablespace locations.
         boolean alone =
-                server.programs().instance().vacant()
+                server.directory().live().unfinished().vacant()
                         && FileTree.entries(directory().aside(DataSet.PREVIOUS)).isEmpty()
                         && cluster.read().isUnlocked();
         DataSwitch.allowTablespaceChanges(server.data(), alone);

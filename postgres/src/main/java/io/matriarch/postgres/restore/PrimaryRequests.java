@@ -4,7 +4,7 @@ import io.matriarch.engine.model.Lsn;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.procedure.FileTree;
 import io.matriarch.postgres.procedure.HeldServer;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.sql.Sql;
 import io.matriarch.postgres.wal.CommitScanner;
 import io.matriarch.postgres.wal.CommitSummary;
@@ -18,9 +18,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** What a restore asks of the running primary. */
-record PrimaryRequests(Instance instance, HeldServer server) {
+record PrimaryRequests(Supplier<Installation> installation, HeldServer server) {
     private static final Duration ARCHIVE_LIMIT = Duration.ofMinutes(1);
     private static final String READY = ".ready";
     private static final Duration SCAN_LIMIT = Duration.ofSeconds(15);
@@ -54,7 +55,7 @@ record PrimaryRequests(Instance instance, HeldServer server) {
 
     /** The limit applies to each file, because the archiver can have a backlog. */
     private void awaitArchiver(String segment) throws IOException {
-        Path status = WalDirectory.path(instance.dataPath()).resolve("archive_status");
+        Path status = WalDirectory.path(installation.get().dataPath()).resolve("archive_status");
         List<Path> backlog =
                 FileTree.entries(status).stream()
                         .filter(
@@ -102,7 +103,7 @@ record PrimaryRequests(Instance instance, HeldServer server) {
 
     /** Describes the commits since this timeline began. */
     String commitsSince(int timeline) throws IOException {
-        Path data = instance.dataPath();
+        Path data = installation.get().dataPath();
         CommitSummary commits =
                 CommitScanner.scan(
                         data,

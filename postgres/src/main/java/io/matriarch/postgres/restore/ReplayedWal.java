@@ -44,7 +44,7 @@ record ReplayedWal(SideServer server, int timeline, Lsn position) {
                                 "-c",
                                 "{ \"$@\" || echo 'desc: COMMIT'; } | grep -E -m 20000 \"$0\"; true",
                                 "desc: (" + description + ")",
-                                server.programs().instance().tool("pg_waldump"),
+                                server.programs().installation().get().tool("pg_waldump"),
                                 "--path=" + WalDirectory.path(server.data()),
                                 "--timeline=" + Integer.parseInt(owner(), 16),
                                 "--rmgr=" + manager,

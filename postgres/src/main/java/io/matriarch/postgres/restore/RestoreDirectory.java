@@ -8,7 +8,8 @@ import io.matriarch.engine.restore.RestoreState;
 import io.matriarch.postgres.os.ShellWords;
 import io.matriarch.postgres.procedure.FileTree;
 import io.matriarch.postgres.server.DataDirectory;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
+import io.matriarch.postgres.server.MemberFiles;
 import io.matriarch.postgres.server.ServerFiles;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
@@ -16,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,15 +31,17 @@ public final class RestoreDirectory {
     static final String SUFFIX = ".restore";
     private static final String STATE = "state.json";
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
+    private final MemberFiles live;
     private final Path data;
     private final Optional<String> damage;
     private volatile Optional<RestoreState> state = Optional.empty();
 
     /** Reads the state that an earlier daemon has left. */
-    public RestoreDirectory(Instance instance) {
-        this.instance = instance;
-        this.data = instance.directory().realPath();
+    public RestoreDirectory(Supplier<Installation> installation, MemberFiles live) {
+        this.live = live;
+        this.installation = installation;
+        this.data = installation.get().directory().realPath();
         this.damage = load();
         damage.ifPresent(log::error);
     }
@@ -114,7 +118,7 @@ public final class RestoreDirectory {
     }
 
     void write(String name, Map<String, Object> json) throws IOException {
-        instance.files().writeDurably(file(name), Json.spaced(json) + "\n");
+        installation.get().files().writeDurably(file(name), Json.spaced(json) + "\n");
     }
 
     /** The data directory, without symbolic links. */
@@ -186,5 +190,10 @@ public final class RestoreDirectory {
             FileTree.sync(directory.getParent());
         }
         return directory;
+    }
+
+    /** The daemon's files for the data that is in service. */
+    MemberFiles live() {
+        return live;
     }
 }

@@ -2,7 +2,7 @@ package io.matriarch.postgres.restore;
 
 import io.matriarch.postgres.bootstrap.RestoredRoles;
 import io.matriarch.postgres.procedure.FileTree;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.sql.Sql;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,15 +18,15 @@ record SidePromotion(SideServer server, List<String> warnings) {
      * @param highestTimeline the new timeline gets a higher number
      */
     void run(int highestTimeline, Optional<CutoverMark> mark) throws IOException, SQLException {
-        Instance instance = server.programs().instance();
-        SideTimelines.skipThrough(instance, server.data(), highestTimeline);
+        Installation installation = server.programs().installation().get();
+        SideTimelines.skipThrough(installation, server.data(), highestTimeline);
         server.gate().allowPromotion();
         server.requestPromotion();
         server.await("its promotion", server.process()::isOpen);
         try (Connection connection = server.connect()) {
             server.await("its promotion", () -> hasLeftRecovery(connection));
             new MemberRoles(server.directory()).apply(connection, warnings);
-            RestoredRoles.renew(connection, instance.configured());
+            RestoredRoles.renew(connection, installation.configured());
             StartupEffects.disableSubscriptions(connection).ifPresent(warnings::add);
         }
         server.process().stop();
@@ -34,9 +34,9 @@ record SidePromotion(SideServer server, List<String> warnings) {
             throw server.failure();
         }
         Files.deleteIfExists(server.data().resolve("promote"));
-        SideTimelines.correctParents(instance, server.data());
+        SideTimelines.correctParents(installation, server.data());
         if (mark.isPresent()) {
-            SideTimelines.mark(instance, server.data(), mark.get());
+            SideTimelines.mark(installation, server.data(), mark.get());
         }
         DataSwitch.allowTablespaceChanges(server.data(), true);
         for (Path link : DataSwitch.links(server.data())) {

@@ -9,7 +9,7 @@ import io.matriarch.postgres.procedure.LoginTriggers;
 import io.matriarch.postgres.procedure.PatientLogin;
 import io.matriarch.postgres.procedure.PrivateServer;
 import io.matriarch.postgres.server.DataDirectory;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.ProgramRunner;
 import io.matriarch.postgres.sql.Sql;
 import java.io.IOException;
@@ -97,9 +97,11 @@ record SideServer(RestoreDirectory directory, ProgramRunner programs, DataSet se
             FileTree.rename(data().resolve(AUTO_CONF), data().resolve(SAVED_AUTO_CONF));
         }
         Files.deleteIfExists(data().resolve(AUTO_CONF));
-        Instance instance = programs.instance();
-        instance.files().writeDurably(data().resolve("standby.signal"), "");
-        Map<String, String> settings = SideSettings.of(instance, data(), control());
+        Installation installation = programs.installation().get();
+        installation.files().writeDurably(data().resolve("standby.signal"), "");
+        Map<String, String> settings =
+                SideSettings.of(
+                        installation, directory.live().unfinished().vacant(), data(), control());
         settings.putAll(recovery);
         Path file =
                 Files.writeString(
@@ -107,7 +109,7 @@ record SideServer(RestoreDirectory directory, ProgramRunner programs, DataSet se
                         settings.entrySet().stream()
                                 .map(it -> ConfigLine.write(it.getKey(), it.getValue()))
                                 .collect(Collectors.joining()));
-        process().start(instance.tool("postgres"), List.of("--config-file=" + file), Map.of());
+        process().start(installation.tool("postgres"), List.of("--config-file=" + file), Map.of());
         return settings;
     }
 
@@ -149,7 +151,8 @@ record SideServer(RestoreDirectory directory, ProgramRunner programs, DataSet se
     }
 
     private String superuser() {
-        return programs.instance()
+        return programs.installation()
+                .get()
                 .configured()
                 .superuser()
                 .username()
@@ -157,7 +160,7 @@ record SideServer(RestoreDirectory directory, ProgramRunner programs, DataSet se
     }
 
     private String database() {
-        return programs.instance().configured().database();
+        return programs.installation().get().configured().database();
     }
 
     /** A transaction that is open at the target never releases its locks. No trigger may fire. */

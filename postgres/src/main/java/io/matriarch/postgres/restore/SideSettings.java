@@ -5,14 +5,14 @@ import io.matriarch.engine.config.guc.PostgresParameters;
 import io.matriarch.engine.model.PostgresFeature;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.restore.DataSet;
-import io.matriarch.postgres.conf.ConfigFiles;
+import io.matriarch.postgres.conf.ConfigPaths;
 import io.matriarch.postgres.conf.ConfigReader;
 import io.matriarch.postgres.conf.SlotMinimums;
 import io.matriarch.postgres.conf.StandbyMinimums;
 import io.matriarch.postgres.server.ControlFile;
 import io.matriarch.postgres.server.DataDirectory;
 import io.matriarch.postgres.server.DynamicCache;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.ProgramRunner;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -60,18 +60,19 @@ final class SideSettings {
 
     private SideSettings() {}
 
-    static Map<String, String> of(Instance instance, Path data, Map<String, String> control)
+    static Map<String, String> of(
+            Installation installation, boolean vacant, Path data, Map<String, String> control)
             throws IOException {
         int major = new DataDirectory(data).major();
         Map<String, String> values =
-                ofCluster(instance, data, control.get(ProgramRunner.SYSTEM_ID));
+                ofCluster(installation, vacant, data, control.get(ProgramRunner.SYSTEM_ID));
         values.keySet().removeIf(HARMFUL.asMatchPredicate());
         Map<String, String> limits =
                 new TreeMap<>(
                         PostgresParameters.forVersion(
-                                instance.setup().effective().apply(DynamicCache.read(data)),
+                                installation.setup().effective().apply(DynamicCache.read(data)),
                                 major,
-                                instance.setup().scope(),
+                                installation.setup().scope(),
                                 Role.REPLICA));
         limits.keySet().removeIf(LIMITS.asMatchPredicate().negate());
         limits.forEach(values::putIfAbsent);
@@ -109,17 +110,18 @@ final class SideSettings {
     }
 
     /** A dump is loaded into the running cluster, so its settings count, if there is one. */
-    private static Map<String, String> ofCluster(Instance instance, Path data, String systemId)
+    private static Map<String, String> ofCluster(
+            Installation installation, boolean vacant, Path data, String systemId)
             throws IOException {
-        PostgresConfig config = instance.configured();
+        PostgresConfig config = installation.configured();
         Map<String, String> values = storedIn(data, config);
         // A cutover that is repeated after a crash finds the cluster's data beside the restored
         // one.
         Path previous = data.resolveSibling(DataSet.PREVIOUS.text());
-        if (!instance.vacant() && ControlFile.beginsWith(instance.dataPath(), systemId)) {
+        if (!vacant && ControlFile.beginsWith(installation.dataPath(), systemId)) {
             values.keySet().removeIf(OF_EXTENSIONS.asMatchPredicate().negate());
-            values.putAll(ConfigReader.read(new ConfigFiles(instance).main()));
-            values.putAll(ConfigReader.read(instance.dataPath().resolve(SideServer.AUTO_CONF)));
+            values.putAll(ConfigReader.read(new ConfigPaths(installation).main()));
+            values.putAll(ConfigReader.read(installation.dataPath().resolve(SideServer.AUTO_CONF)));
         } else if (Files.exists(previous.resolve("global/pg_control"))
                 && ControlFile.beginsWith(previous, systemId)) {
             values.keySet().removeIf(OF_EXTENSIONS.asMatchPredicate().negate());

@@ -1,7 +1,7 @@
 package io.matriarch.postgres.restore;
 
 import io.matriarch.engine.model.HistoryLine;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.TimelinePlaceholders;
 import io.matriarch.postgres.wal.HistoryFile;
 import io.matriarch.postgres.wal.WalDirectory;
@@ -20,7 +20,8 @@ import java.util.stream.Collectors;
 final class SideTimelines {
     private SideTimelines() {}
 
-    static void install(Instance instance, Path data, RestoreSource source) throws IOException {
+    static void install(Installation installation, Path data, RestoreSource source)
+            throws IOException {
         for (int number : WalDirectory.timelines(WalDirectory.fileNames(data))) {
             if (number > source.timeline()) {
                 Files.delete(HistoryFile.of(data, number));
@@ -28,7 +29,7 @@ final class SideTimelines {
         }
         if (source.timeline() > 1) {
             TimelinePlaceholders.installHistory(
-                    instance.files(), data, 1, source.timeline(), source.history());
+                    installation.files(), data, 1, source.timeline(), source.history());
         }
     }
 
@@ -38,9 +39,9 @@ final class SideTimelines {
     }
 
     /** Makes the next promotion take a higher number than this one. */
-    static void skipThrough(Instance instance, Path data, int highest) throws IOException {
+    static void skipThrough(Installation installation, Path data, int highest) throws IOException {
         for (int number = newest(data) + 1; number <= highest; number++) {
-            TimelinePlaceholders.write(instance.files(), data, number);
+            TimelinePlaceholders.write(installation.files(), data, number);
         }
     }
 
@@ -48,23 +49,24 @@ final class SideTimelines {
      * PostgreSQL names the target timeline as the parent of the new one, even if recovery has
      * stopped on an ancestor. This corrects the history files that are still to be archived.
      */
-    static void correctParents(Instance instance, Path data) throws IOException {
+    static void correctParents(Installation installation, Path data) throws IOException {
         for (int number : WalDirectory.timelines(WalDirectory.fileNames(data))) {
             Path file = HistoryFile.of(data, number);
             if (Files.exists(WalDirectory.status(file, "ready"))) {
                 String text = HistoryFile.text(file);
                 String corrected = withoutUnreachedTimelines(text);
                 if (!corrected.equals(text)) {
-                    instance.files().writeDurably(file, corrected);
+                    installation.files().writeDurably(file, corrected);
                 }
             }
         }
     }
 
     /** Adds the mark to the history file of a promotion, before that file is archived. */
-    static void mark(Instance instance, Path data, CutoverMark mark) throws IOException {
+    static void mark(Installation installation, Path data, CutoverMark mark) throws IOException {
         Path file = HistoryFile.of(data, newest(data));
-        instance.files()
+        installation
+                .files()
                 .writeDurably(file, HistoryFile.text(file).stripTrailing() + mark.text() + "\n");
     }
 

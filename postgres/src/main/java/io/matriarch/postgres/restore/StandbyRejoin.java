@@ -14,7 +14,7 @@ import io.matriarch.postgres.os.ProcFs;
 import io.matriarch.postgres.procedure.HeldServer;
 import io.matriarch.postgres.rewind.DiscardedWal;
 import io.matriarch.postgres.server.ControlFile;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.ProgramRunner;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -68,8 +68,8 @@ record StandbyRejoin(
                 .sum();
     }
 
-    private Instance instance() {
-        return programs.instance();
+    private Installation installation() {
+        return programs.installation().get();
     }
 
     void run(String leaderName) throws IOException {
@@ -87,7 +87,7 @@ record StandbyRejoin(
         new DataSwitch(directory).settle();
         server.configure();
         boolean hasData =
-                !instance().vacant()
+                !directory.live().unfinished().vacant()
                         && view.systemId()
                                 .filter(id -> ControlFile.beginsWith(directory.data(), id))
                                 .isPresent();
@@ -100,14 +100,14 @@ record StandbyRejoin(
             warn("has taken a new base backup because " + reason.get());
             directory.report("takes a base backup");
             Files.writeString(cloneMarker(), "");
-            instance().termFile().renewId();
+            directory.live().termFile().renewId();
             // A backup in the repository may be from the time that is being given up.
             server.run(
                     "reinitialize",
                     new PostgresAction.Reinitialize(leader, true, upstream, "restore"),
                     programs.cancellation());
         }
-        new DiscardedWal(instance())
+        new DiscardedWal(programs.installation())
                 .markReviewedSince(Files.getLastModifiedTime(began).toInstant());
         Files.delete(began);
         directory.report("");
@@ -115,7 +115,7 @@ record StandbyRejoin(
     }
 
     private void warn(String text) {
-        warnings.add(instance().setup().memberName() + " " + text);
+        warnings.add(installation().setup().memberName() + " " + text);
     }
 
     /** Returns why the member needs a base backup instead. */
@@ -125,10 +125,10 @@ record StandbyRejoin(
                 .equals(patiently(new PostgresAction.CheckDivergence(leader)))) {
             return Optional.empty();
         }
-        if (!instance().configured().usePgRewind()) {
+        if (!installation().configured().usePgRewind()) {
             return Optional.of("use_pg_rewind is off");
         }
-        if (RestoreCommand.of(instance().configured()).isEmpty()) {
+        if (RestoreCommand.of(installation().configured()).isEmpty()) {
             return Optional.of("a rewind needs a restore_command for the WAL back to the target");
         }
         ActionResult result = patiently(new PostgresAction.Rewind(leader));
@@ -184,7 +184,7 @@ record StandbyRejoin(
 
     /** A base backup would not repair a connection or a login, so those are left to the HA loop. */
     private Optional<String> watchReplay(Upstream upstream) throws IOException {
-        StandbyProbe probe = new StandbyProbe(instance(), upstream.connUrl());
+        StandbyProbe probe = server.probeOf(upstream.connUrl());
         ProgressReport report = new ProgressReport(directory);
         Lsn reached = Lsn.ZERO;
         long movedAt = System.nanoTime();
@@ -223,7 +223,7 @@ record StandbyRejoin(
 
     private boolean isInArchive(ReplicationFailure removed) throws IOException {
         Matcher segment = SEGMENT.matcher(removed.error());
-        Optional<String> command = RestoreCommand.of(instance().configured());
+        Optional<String> command = RestoreCommand.of(installation().configured());
         if (!segment.find() || command.isEmpty()) {
             return false;
         }

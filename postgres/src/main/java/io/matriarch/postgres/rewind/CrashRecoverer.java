@@ -9,7 +9,8 @@ import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.Commands;
 import io.matriarch.postgres.server.ControlFile;
 import io.matriarch.postgres.server.DataDirectory;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
+import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.postgres.server.ServerFiles;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,12 +32,18 @@ public final class CrashRecoverer {
     private static final Logger log = LoggerFactory.getLogger(CrashRecoverer.class);
     private static final Duration LIMIT = Duration.ofDays(7);
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
+    private final PostmasterTracker tracker;
     private final Starter starter;
     private final ReadyWal readyWal;
 
-    public CrashRecoverer(Instance instance, Starter starter, ReadyWal readyWal) {
-        this.instance = instance;
+    public CrashRecoverer(
+            Supplier<Installation> installation,
+            PostmasterTracker tracker,
+            Starter starter,
+            ReadyWal readyWal) {
+        this.installation = installation;
+        this.tracker = tracker;
         this.starter = starter;
         this.readyWal = readyWal;
     }
@@ -44,15 +52,15 @@ public final class CrashRecoverer {
      * @param floor nothing is done if the WAL ends before this position
      */
     public ActionResult recover(Lsn floor, Cancellation cancellation) {
-        if (instance.postmaster().isPresent()) {
+        if (tracker.postmaster().isPresent()) {
             return new ActionResult.Failed("cannot run crash recovery: PostgreSQL is running");
         }
         Optional<String> refusal = starter.refusal();
         if (refusal.isPresent()) {
             return new ActionResult.Failed(refusal.get());
         }
-        DataDirectory directory = instance.directory();
-        if (ControlFile.is(instance, ControlFile.State.SHUT_DOWN)) {
+        DataDirectory directory = installation.get().directory();
+        if (ControlFile.is(installation.get(), ControlFile.State.SHUT_DOWN)) {
             return new ActionResult.Succeeded(); // taking it over was enough
         }
         if (directory.restoredCopy()) {
@@ -61,7 +69,7 @@ public final class CrashRecoverer {
                             + " a base backup that needs a normal start");
         }
         try {
-            Optional<Lsn> end = new CrashedWal(instance).endBefore(floor);
+            Optional<Lsn> end = new CrashedWal(installation).endBefore(floor);
             if (end.isPresent()) {
                 return new ActionResult.Failed(
                         "skipped, because the local WAL ends at %s and the cluster has confirmed WAL up to %s"
@@ -71,14 +79,17 @@ public final class CrashRecoverer {
             return new ActionResult.Failed("could not find the end of the WAL: " + ErrorText.of(e));
         }
         log.info("pg_controldata:");
-        instance.control().forEach((name, value) -> log.info("  {}: {}", name, value));
+        installation.get().control().forEach((name, value) -> log.info("  {}: {}", name, value));
         readyWal.archive(cancellation);
         try {
             emptyArchiveStatus();
-            List<String> words = singleUser(instance, options(instance));
+            List<String> words = singleUser(installation.get(), options(installation.get()));
             directory.removeRecoverySignals();
             Commands.Result result =
-                    instance.commands().run(words, instance.staleOwner(), LIMIT, cancellation);
+                    installation
+                            .get()
+                            .commands()
+                            .run(words, tracker.staleOwner(), LIMIT, cancellation);
             if (cancellation.cancelled()) {
                 return new ActionResult.Cancelled();
             }
@@ -94,7 +105,7 @@ public final class CrashRecoverer {
     }
 
     private void emptyArchiveStatus() throws IOException {
-        Path status = instance.dataPath().resolve("pg_wal/archive_status");
+        Path status = installation.get().dataPath().resolve("pg_wal/archive_status");
         if (!Files.isDirectory(status)) {
             return;
         }
@@ -105,12 +116,12 @@ public final class CrashRecoverer {
         }
     }
 
-    static List<String> singleUser(Instance instance, Map<String, String> options) {
+    static List<String> singleUser(Installation installation, Map<String, String> options) {
         List<String> words = new ArrayList<>();
-        words.add(instance.tool("postgres"));
+        words.add(installation.tool("postgres"));
         words.add("--single");
         words.add("-D");
-        words.add(instance.config().dataDir());
+        words.add(installation.config().dataDir());
         options.forEach(
                 (name, value) -> {
                     words.add("-c");
@@ -120,8 +131,9 @@ public final class CrashRecoverer {
         return words;
     }
 
-    static Map<String, String> options(Instance instance) throws IOException {
-        return options(ServerFiles.read(instance.dataPath().resolve("postmaster.opts")).orElse(""));
+    static Map<String, String> options(Installation installation) throws IOException {
+        return options(
+                ServerFiles.read(installation.dataPath().resolve("postmaster.opts")).orElse(""));
     }
 
     /** What the last start was given; archiving on but failing keeps all WAL where it is. */

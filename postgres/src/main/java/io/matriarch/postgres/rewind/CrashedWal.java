@@ -3,7 +3,7 @@ package io.matriarch.postgres.rewind;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.postgres.lifecycle.ShutdownCheckpoint;
 import io.matriarch.postgres.os.Commands;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.wal.WalDirectory;
 import io.matriarch.postgres.wal.WalReader;
 import java.io.IOException;
@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
@@ -30,10 +31,10 @@ final class CrashedWal {
     /** Where a page's header has the position at which the page begins. */
     private static final int PAGE_ADDRESS = 8;
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
 
-    CrashedWal(Instance instance) {
-        this.instance = instance;
+    CrashedWal(Supplier<Installation> installation) {
+        this.installation = installation;
     }
 
     /**
@@ -71,7 +72,7 @@ final class CrashedWal {
      */
     boolean goesOn(int timeline, Lsn at) throws IOException {
         long size = segmentSize();
-        Path directory = instance.dataPath().resolve("pg_wal");
+        Path directory = installation.get().dataPath().resolve("pg_wal");
         long segment = at.bytes() / size;
         String file = name(timeline, segment, size);
         if (!begun(directory.resolve(file), segment * size)) {
@@ -87,7 +88,7 @@ final class CrashedWal {
         if (begun(directory.resolve(next), (segment + 1) * size)) {
             words.add(next);
         }
-        Commands.Result result = instance.runTool("pg_waldump", words);
+        Commands.Result result = installation.get().runTool("pg_waldump", words);
         if (ShutdownCheckpoint.Record.parse(result.output()).isPresent()) {
             return true;
         }
@@ -102,8 +103,9 @@ final class CrashedWal {
         if (!hasSegment(timeline, record)) {
             return Optional.empty();
         }
-        WalDirectory wal = WalDirectory.read(instance.dataPath());
-        try (WalReader reader = wal.reader(WalDirectory.timeline(instance.dataPath(), timeline))) {
+        WalDirectory wal = WalDirectory.read(installation.get().dataPath());
+        try (WalReader reader =
+                wal.reader(WalDirectory.timeline(installation.get().dataPath(), timeline))) {
             return reader.scan(record, 0)
                     .map(WalReader.End::partial)
                     .filter(end -> end.after(record) && end.bytes() % wal.segmentSize() == 0);
@@ -113,11 +115,11 @@ final class CrashedWal {
     /** The end of a crashed primary's WAL, if that is before the position. */
     Optional<Lsn> endBefore(Lsn position) throws IOException {
         Optional<Start> start =
-                start(instance.control()).filter(it -> position.after(it.checkpoint()));
+                start(installation.get().control()).filter(it -> position.after(it.checkpoint()));
         if (start.isEmpty()) {
             return Optional.empty();
         }
-        return WalDirectory.read(instance.dataPath())
+        return WalDirectory.read(installation.get().dataPath())
                 .endBefore(position, start.get().timeline(), start.get().checkpoint());
     }
 
@@ -125,12 +127,17 @@ final class CrashedWal {
     boolean hasSegment(int timeline, Lsn at) throws IOException {
         long size = segmentSize();
         long segment = at.bytes() / size;
-        Path file = instance.dataPath().resolve("pg_wal").resolve(name(timeline, segment, size));
+        Path file =
+                installation
+                        .get()
+                        .dataPath()
+                        .resolve("pg_wal")
+                        .resolve(name(timeline, segment, size));
         return begun(file, segment * size);
     }
 
     private long segmentSize() throws IOException {
-        String size = instance.control().getOrDefault("Bytes per WAL segment", "");
+        String size = installation.get().control().getOrDefault("Bytes per WAL segment", "");
         try {
             return Long.parseLong(size);
         } catch (NumberFormatException e) {

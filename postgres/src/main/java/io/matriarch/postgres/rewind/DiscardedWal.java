@@ -7,7 +7,7 @@ import io.matriarch.engine.model.Lsn;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.server.ControlFile;
 import io.matriarch.postgres.server.DataDirectory;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.ServerFiles;
 import io.matriarch.postgres.sql.Addresses;
 import io.matriarch.postgres.wal.CommitScanner;
@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -58,7 +59,7 @@ public final class DiscardedWal {
     private static final int MAX_RECORDS = 5;
     private static final int MAX_RELATIONS = 200;
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
 
     /** The records that could not be written, by directory. */
     private final Map<Path, DiscardedCommits> unsaved = new ConcurrentHashMap<>();
@@ -66,18 +67,19 @@ public final class DiscardedWal {
     private final Set<Path> undeletable = new HashSet<>();
     private final Set<String> lookupFailed = new HashSet<>();
 
-    public DiscardedWal(Instance instance) {
-        this.instance = instance;
+    public DiscardedWal(Supplier<Installation> installation) {
+        this.installation = installation;
     }
 
     private Path root() {
-        Path data = instance.dataPath().toAbsolutePath().normalize();
+        Path data = installation.get().dataPath().toAbsolutePath().normalize();
         return data.resolveSibling(data.getFileName() + ".discarded");
     }
 
     /** Records the commits of the stopped server past the fork, if there are any. */
     public void keep(int timeline, Lsn fork, Cancellation cancellation) {
-        String system = ControlFile.head(instance).map(ControlFile.Head::systemId).orElse("0");
+        String system =
+                ControlFile.head(installation.get()).map(ControlFile.Head::systemId).orElse("0");
         Path directory = root().resolve("%s-%08X-%016X".formatted(system, timeline, fork.bytes()));
         // The crash recovery of a failed pg_rewind may have recycled WAL since the first count.
         if (unsaved.containsKey(directory) || Files.exists(directory.resolve(RECORD))) {
@@ -87,7 +89,7 @@ public final class DiscardedWal {
         if (summary.count() == 0 && summary.incomplete().isEmpty()) {
             return;
         }
-        WalCopy copy = new WalCopy(instance, MAX_BYTES, TIME_LIMIT);
+        WalCopy copy = new WalCopy(installation, MAX_BYTES, TIME_LIMIT);
         Optional<String> notKept;
         try {
             create(directory);
@@ -124,7 +126,7 @@ public final class DiscardedWal {
     private CommitSummary scan(int timeline, Lsn fork, Cancellation cancellation) {
         try {
             return CommitScanner.scan(
-                    instance.dataPath(), timeline, fork, TIME_LIMIT, cancellation);
+                    installation.get().dataPath(), timeline, fork, TIME_LIMIT, cancellation);
         } catch (IOException | RuntimeException e) {
             // A later major version may have records that the scanner does not understand.
             return new CommitSummary(
@@ -139,8 +141,8 @@ public final class DiscardedWal {
 
     private void create(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
-            instance.files().createDirectory(root());
-            instance.files().createDirectory(directory);
+            installation.get().files().createDirectory(root());
+            installation.get().files().createDirectory(directory);
         }
         // The WAL contains the rows of all databases.
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
@@ -150,7 +152,9 @@ public final class DiscardedWal {
         Path directory = Path.of(commits.directory());
         try {
             create(directory);
-            instance.files()
+            installation
+                    .get()
+                    .files()
                     .writeDurably(directory.resolve(RECORD), DiscardedCommitsCodec.text(commits));
             unsaved.remove(directory);
         } catch (IOException e) {
@@ -247,7 +251,7 @@ public final class DiscardedWal {
     }
 
     private DiscardedCommits withNames(DiscardedCommits commits) {
-        PostgresConfig config = instance.config();
+        PostgresConfig config = installation.get().config();
         try {
             DiscardedCommits named =
                     commits.withNames(

@@ -4,8 +4,11 @@ import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Member;
 import io.matriarch.postgres.os.Cancellation;
+import io.matriarch.postgres.server.DcsCache;
 import io.matriarch.postgres.server.HalfRewound;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
+import io.matriarch.postgres.server.MemberFiles;
+import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.postgres.wal.WalDirectory;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
@@ -14,6 +17,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,11 +28,22 @@ import org.slf4j.LoggerFactory;
 public final class DivergedWal {
     private static final Logger log = LoggerFactory.getLogger(DivergedWal.class);
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
+    private final PostmasterTracker tracker;
+    private final DcsCache dcs;
+    private final MemberFiles memberFiles;
     private final DiscardedWal discarded;
 
-    public DivergedWal(Instance instance, DiscardedWal discarded) {
-        this.instance = instance;
+    public DivergedWal(
+            Supplier<Installation> installation,
+            PostmasterTracker tracker,
+            DcsCache dcs,
+            MemberFiles memberFiles,
+            DiscardedWal discarded) {
+        this.installation = installation;
+        this.tracker = tracker;
+        this.dcs = dcs;
+        this.memberFiles = memberFiles;
         this.discarded = discarded;
     }
 
@@ -36,7 +51,7 @@ public final class DivergedWal {
     public void keepBeforeClone(Member source, Cancellation cancellation) {
         // The source may be a replica that has not reached the leader's timeline.
         Member leader =
-                instance.view()
+                dcs.view()
                         .flatMap(view -> view.leader().map(view.members()::get))
                         .filter(member -> member.connUrl().isPresent())
                         .orElse(source);
@@ -50,12 +65,12 @@ public final class DivergedWal {
     /** Fails only if the leader does not respond. Nothing else may keep a member from rejoining. */
     void keep(Member leader, Cancellation cancellation) throws SQLException {
         // After an unfinished rewind or clone, the WAL is no longer this member's own.
-        if (instance.vacant() || new HalfRewound(instance).present()) {
+        if (memberFiles.unfinished().vacant() || new HalfRewound(installation).present()) {
             return;
         }
         try {
             Divergence.Position position =
-                    new Divergence(instance)
+                    new Divergence(installation, tracker)
                             .stopped()
                             .orElseThrow(() -> new IOException("could not read pg_control"));
             WalDirectory.Timeline local = newestTimeline(position);
@@ -74,7 +89,7 @@ public final class DivergedWal {
     }
 
     private WalDirectory.Timeline timelineOf(Member leader, int local) throws SQLException {
-        LeaderProbe probe = new LeaderProbe(instance.config(), leader);
+        LeaderProbe probe = new LeaderProbe(installation.get().config(), leader);
         LeaderProbe.Timelines there = probe.timelines(local);
         if (there.timeline() < local) {
             there = probe.timelines(there.timeline()); // The first call has left out the history.
@@ -85,7 +100,7 @@ public final class DivergedWal {
     /** A standby can have WAL of a later timeline than pg_control shows. */
     private WalDirectory.Timeline newestTimeline(Divergence.Position position) throws IOException {
         try {
-            WalDirectory wal = WalDirectory.read(instance.dataPath());
+            WalDirectory wal = WalDirectory.read(installation.get().dataPath());
             for (WalDirectory.Timeline later : wal.descendants(position.timeline())) {
                 if (!position.lsn().after(later.begin())
                         && !wal.segments(later, later.begin()).isEmpty()) {
@@ -96,7 +111,7 @@ public final class DivergedWal {
             log.warn(
                     "could not read pg_wal: {}; using the timeline in pg_control", ErrorText.of(e));
         }
-        return WalDirectory.timeline(instance.dataPath(), position.timeline());
+        return WalDirectory.timeline(installation.get().dataPath(), position.timeline());
     }
 
     /** A timeline within a history. Two promotions can give one number to different timelines. */

@@ -10,7 +10,8 @@ import io.matriarch.postgres.lifecycle.ShutdownCheckpoint;
 import io.matriarch.postgres.server.BackupLabel;
 import io.matriarch.postgres.server.ControlFile;
 import io.matriarch.postgres.server.HalfRewound;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
+import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.postgres.sql.Addresses;
 import io.matriarch.postgres.sql.Sql;
 import io.matriarch.postgres.wal.HistoryFile;
@@ -42,14 +43,16 @@ public final class Divergence {
     /** pgBackRest 2.51 and later write this to the pg_control of a restored backup. */
     private static final Lsn INVALID_CHECKPOINT = new Lsn(0xDEAD);
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
+    private final PostmasterTracker tracker;
     private final ShutdownCheckpoint checkpoint;
     private final CrashedWal crashedWal;
 
-    public Divergence(Instance instance) {
-        this.instance = instance;
-        this.checkpoint = new ShutdownCheckpoint(instance);
-        this.crashedWal = new CrashedWal(instance);
+    public Divergence(Supplier<Installation> installation, PostmasterTracker tracker) {
+        this.installation = installation;
+        this.tracker = tracker;
+        this.checkpoint = new ShutdownCheckpoint(installation);
+        this.crashedWal = new CrashedWal(installation);
     }
 
     /**
@@ -66,7 +69,7 @@ public final class Divergence {
             return new ActionResult.NotYet(
                     leader.name() + " has not published the primary role and its conn_url yet");
         }
-        if (new HalfRewound(instance).present()) {
+        if (new HalfRewound(installation).present()) {
             return new ActionResult.Divergence(true); // whatever its control file says by now
         }
         Optional<Position> running = running();
@@ -75,7 +78,7 @@ public final class Divergence {
             return new ActionResult.NotYet("could not determine the end of the local WAL");
         }
         try {
-            LeaderProbe probe = new LeaderProbe(instance.config(), leader);
+            LeaderProbe probe = new LeaderProbe(installation.get().config(), leader);
             if (!probe.isPrimary()) {
                 return new ActionResult.NotYet(leader.name() + " is still in recovery");
             }
@@ -128,7 +131,7 @@ public final class Divergence {
         // Before version 16, pg_rewind takes the timeline from the last checkpoint.
         boolean visible =
                 local.timeline() != there.timeline()
-                        && ControlFile.head(instance)
+                        && ControlFile.head(installation.get())
                                 .filter(head -> CLEAN.contains(head.state()))
                                 .filter(head -> head.timeline() == local.timeline())
                                 .isPresent();
@@ -176,7 +179,7 @@ public final class Divergence {
 
     private int newestTimeline(int current) {
         int newest = current;
-        while (Files.exists(HistoryFile.of(instance.dataPath(), newest + 1))) {
+        while (Files.exists(HistoryFile.of(installation.get().dataPath(), newest + 1))) {
             newest++;
         }
         return newest;
@@ -214,9 +217,11 @@ public final class Divergence {
 
     /** Otherwise a diverged server stays stopped, although this one can follow a busier leader. */
     private boolean canBeRepaired() {
-        return instance.config().removeOnDivergedTimelines()
-                || instance.config().usePgRewind()
-                        && instance.controlData()
+        return installation.get().config().removeOnDivergedTimelines()
+                || installation.get().config().usePgRewind()
+                        && installation
+                                .get()
+                                .controlCache()
                                 .data()
                                 .filter(ControlData::rewindable)
                                 .isPresent();
@@ -242,7 +247,7 @@ public final class Divergence {
     }
 
     private boolean isNamesake(int timeline, List<HistoryLine> theirs) throws IOException {
-        Path file = HistoryFile.of(instance.dataPath(), timeline);
+        Path file = HistoryFile.of(installation.get().dataPath(), timeline);
         return Files.exists(file)
                 && isNamesake(timeline, HistoryFile.parse(Files.readString(file)), theirs);
     }
@@ -289,10 +294,10 @@ public final class Divergence {
     }
 
     private Optional<Position> running() {
-        if (instance.postmaster().isEmpty()) {
+        if (tracker.postmaster().isEmpty()) {
             return Optional.empty();
         }
-        var config = instance.config();
+        var config = installation.get().config();
         try (Connection sql = Sql.monitor(Addresses.local(config, config.superuser()));
                 Connection replication = Sql.replication(Addresses.localReplication(config))) {
             Optional<String> replayed =
@@ -327,7 +332,7 @@ public final class Divergence {
 
     private Position inBackupLabel(Position fallback) {
         try {
-            return BackupLabel.read(instance.dataPath())
+            return BackupLabel.read(installation.get().dataPath())
                     .map(label -> new Position(label.timeline(), label.start(), true))
                     .orElse(fallback);
         } catch (IOException e) {
@@ -337,9 +342,9 @@ public final class Divergence {
     }
 
     private Optional<Position> inControlFile() {
-        Map<String, String> control = instance.control();
+        Map<String, String> control = installation.get().control();
         Optional<Position> known = position(control);
-        return known.isPresent() || instance.postmaster().isPresent()
+        return known.isPresent() || tracker.postmaster().isPresent()
                 ? known
                 : CrashedWal.start(control)
                         .map(start -> new Position(start.timeline(), start.checkpoint(), true));

@@ -3,10 +3,11 @@ package io.matriarch.postgres.rewind;
 import io.matriarch.postgres.archive.WalArchive;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.Commands;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -21,10 +22,10 @@ final class MissingWal {
     /** PostgreSQL fetches under this name, too, and removes what it finds. */
     private static final String FETCHED = "RECOVERYXLOG";
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
 
-    MissingWal(Instance instance) {
-        this.instance = instance;
+    MissingWal(Supplier<Installation> installation) {
+        this.installation = installation;
     }
 
     /**
@@ -38,7 +39,7 @@ final class MissingWal {
             return false;
         }
         String name = matcher.group(1);
-        Path wal = instance.dataPath().resolve("pg_wal");
+        Path wal = installation.get().dataPath().resolve("pg_wal");
         Path file = wal.resolve(name);
         if (Files.exists(file)) {
             return false; // it is there and cannot be read: another copy would not help
@@ -47,7 +48,7 @@ final class MissingWal {
         Path fetched = wal.resolve(FETCHED);
         Files.deleteIfExists(fetched);
         Commands.Result result =
-                new WalArchive(instance, "rewind")
+                new WalArchive(installation, "rewind")
                         .restore(restoreCommand, name, fetched, cancellation);
         if (!result.ok() || !Files.exists(fetched)) {
             Files.deleteIfExists(fetched);

@@ -9,7 +9,9 @@ import io.matriarch.postgres.conf.StoppedSettings;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.Commands;
 import io.matriarch.postgres.server.HalfRewound;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
+import io.matriarch.postgres.server.MemberFiles;
+import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.postgres.sql.Addresses;
 import io.matriarch.postgres.sql.ConnInfo;
 import io.matriarch.postgres.sql.SessionSettings;
@@ -20,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,7 +36,9 @@ final class PgRewind {
     private static final Pattern PROGRESS =
             Pattern.compile("(?m)^ *\\d+/\\d+ kB \\(\\d+%\\) copied\\R?");
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
+    private final PostmasterTracker tracker;
+    private final MemberFiles memberFiles;
     private final ConfigFiles files;
     private final StoppedSettings settings;
     private final HalfRewound halfRewound;
@@ -41,30 +46,35 @@ final class PgRewind {
     private final MissingWal missingWal;
 
     PgRewind(
-            Instance instance,
+            Supplier<Installation> installation,
+            PostmasterTracker tracker,
+            MemberFiles memberFiles,
             ConfigFiles files,
             StoppedSettings settings,
             HalfRewound halfRewound,
             PrivateTimeline privateTimeline) {
-        this.instance = instance;
+        this.installation = installation;
+        this.tracker = tracker;
+        this.memberFiles = memberFiles;
         this.files = files;
         this.settings = settings;
         this.halfRewound = halfRewound;
         this.privateTimeline = privateTimeline;
-        this.missingWal = new MissingWal(instance);
+        this.missingWal = new MissingWal(installation);
     }
 
     Commands.Result run(Member leader, Credentials login, Cancellation cancellation)
             throws IOException {
-        PostgresConfig config = instance.config();
+        PostgresConfig config = installation.get().config();
         Map<String, String> keys =
-                instance.passwords()
+                memberFiles
+                        .passwords()
                         .forCommandLine(
                                 Addresses.remote(config, leader.connUrl().orElseThrow(), login));
         keys.put("target_session_attrs", "read-write");
-        keys.put("options", SessionSettings.forVersion(instance.directory().major()));
-        Map<String, String> environment = new HashMap<>(instance.staleOwner());
-        environment.putAll(instance.passwords().environment(keys));
+        keys.put("options", SessionSettings.forVersion(installation.get().directory().major()));
+        Map<String, String> environment = new HashMap<>(tracker.staleOwner());
+        environment.putAll(memberFiles.passwords().environment(keys));
         environment.putAll(halfRewound.environment());
         environment.put("LANG", "C");
         environment.put("LC_ALL", "C");
@@ -88,7 +98,8 @@ final class PgRewind {
         boolean again = halfRewound.present();
         boolean prepared = privateTimeline.isMarked();
         halfRewound.begin();
-        Commands.Result result = instance.commands().run(words, environment, LIMIT, cancellation);
+        Commands.Result result =
+                installation.get().commands().run(words, environment, LIMIT, cancellation);
         if (result.code() < 0) {
             halfRewound.end(); // the shell does not pass on that it was cancelled
         } else if (prepared && !result.output().contains(HalfRewound.POINT_OF_NO_RETURN)) {
@@ -101,25 +112,25 @@ final class PgRewind {
 
     /** pg_rewind can fetch missing WAL from the archive, if it finds the configuration. */
     private boolean fetchesItself() {
-        int major = instance.directory().major();
+        int major = installation.get().directory().major();
         return PostgresFeature.REWIND_CONFIG_FILE.isIn(major)
                 || (PostgresFeature.REWIND_RESTORES_WAL.isIn(major) && usualFile());
     }
 
     private boolean usualFile() {
-        return files.main().equals(instance.dataPath().resolve("postgresql.conf"));
+        return files.main().equals(installation.get().dataPath().resolve("postgresql.conf"));
     }
 
     private List<String> words(PostgresConfig config, Map<String, String> keys, boolean fetches) {
-        int major = instance.directory().major();
-        String data = instance.dataPath().toAbsolutePath().toString();
+        int major = installation.get().directory().major();
+        String data = installation.get().dataPath().toAbsolutePath().toString();
         List<String> words = new ArrayList<>();
         // The shell takes the mark away also when this daemon does not live to see the end.
         words.addAll(List.of("/bin/sh", "-c", "cd \"$1\" && shift && \"$@\" && rm -f \"$0\""));
         words.add(halfRewound.file().toString());
         // There PostgreSQL runs restore_command, which may name places relative to it.
         words.add(data);
-        words.add(instance.tool("pg_rewind"));
+        words.add(installation.get().tool("pg_rewind"));
         if (fetches) {
             words.add("--restore-target-wal");
         }

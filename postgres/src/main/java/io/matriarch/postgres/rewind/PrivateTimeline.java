@@ -6,7 +6,8 @@ import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.Commands;
 import io.matriarch.postgres.server.ControlFile;
 import io.matriarch.postgres.server.HalfRewound;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
+import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.postgres.server.ServerFiles;
 import io.matriarch.postgres.wal.HistoryFile;
 import java.io.IOException;
@@ -18,6 +19,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,12 +43,18 @@ final class PrivateTimeline {
             "# The data directory is being prepared for pg_rewind, and must not be started.\n"
                     + "# Remove this file if you have replaced the data directory.\n";
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
+    private final PostmasterTracker tracker;
     private final ConfigFiles files;
     private final HalfRewound halfRewound;
 
-    PrivateTimeline(Instance instance, ConfigFiles files, HalfRewound halfRewound) {
-        this.instance = instance;
+    PrivateTimeline(
+            Supplier<Installation> installation,
+            PostmasterTracker tracker,
+            ConfigFiles files,
+            HalfRewound halfRewound) {
+        this.installation = installation;
+        this.tracker = tracker;
         this.files = files;
         this.halfRewound = halfRewound;
     }
@@ -58,7 +66,7 @@ final class PrivateTimeline {
 
     /** Durably blocks every start of the server until a rewind has succeeded. */
     void mark() throws IOException {
-        instance.files().writePrivate(halfRewound.file(), MARKER);
+        installation.get().files().writePrivate(halfRewound.file(), MARKER);
         try (FileChannel parent =
                 FileChannel.open(halfRewound.file().getParent(), StandardOpenOption.READ)) {
             parent.force(true);
@@ -72,18 +80,24 @@ final class PrivateTimeline {
      * @return the reason if it failed or was cancelled
      */
     Optional<String> moveAbove(int leaderTimeline, Cancellation cancellation) throws IOException {
-        if (isShutDownAbove(leaderTimeline) && !instance.directory().recoveryConfigured()) {
+        if (isShutDownAbove(leaderTimeline)
+                && !installation.get().directory().recoveryConfigured()) {
             return Optional.empty();
         }
         reserveNumbersUpTo(leaderTimeline);
-        instance.directory().removeRecoverySignals();
-        instance.files().write(instance.dataPath().resolve("recovery.signal"), "");
-        Map<String, String> environment = new HashMap<>(instance.staleOwner());
+        installation.get().directory().removeRecoverySignals();
+        installation
+                .get()
+                .files()
+                .write(installation.get().dataPath().resolve("recovery.signal"), "");
+        Map<String, String> environment = new HashMap<>(tracker.staleOwner());
         environment.putAll(halfRewound.environment());
         Commands.Result result =
-                instance.commands()
+                installation
+                        .get()
+                        .commands()
                         .run(
-                                CrashRecoverer.singleUser(instance, options()),
+                                CrashRecoverer.singleUser(installation.get(), options()),
                                 environment,
                                 LIMIT,
                                 cancellation);
@@ -96,7 +110,7 @@ final class PrivateTimeline {
     }
 
     private boolean isShutDownAbove(int timeline) {
-        return ControlFile.head(instance)
+        return ControlFile.head(installation.get())
                 .filter(head -> head.state() == ControlFile.State.SHUT_DOWN)
                 .filter(head -> head.timeline() > timeline)
                 .isPresent();
@@ -108,20 +122,20 @@ final class PrivateTimeline {
      */
     private void reserveNumbersUpTo(int last) throws IOException {
         int current =
-                new Divergence(instance)
+                new Divergence(installation, tracker)
                         .stopped()
                         .map(Divergence.Position::timeline)
                         .orElseThrow(() -> new IOException("could not read pg_control"));
         for (int timeline = current + 1; timeline <= last; timeline++) {
-            Path file = HistoryFile.of(instance.dataPath(), timeline);
+            Path file = HistoryFile.of(installation.get().dataPath(), timeline);
             if (!Files.exists(file)) {
-                instance.files().write(file, "");
+                installation.get().files().write(file, "");
             }
         }
     }
 
     private Map<String, String> options() throws IOException {
-        Map<String, String> options = CrashRecoverer.options(instance);
+        Map<String, String> options = CrashRecoverer.options(installation.get());
         options.put("config_file", files.main().toAbsolutePath().toString());
         // Only the local WAL of the timeline in pg_control is replayed, without a delay.
         options.put("restore_command", "false");
@@ -134,7 +148,7 @@ final class PrivateTimeline {
         options.put("recovery_end_command", "");
         // pg_rewind reads the WAL that the two checkpoints would otherwise remove.
         options.put(
-                PostgresFeature.WAL_KEEP_SIZE.isIn(instance.directory().major())
+                PostgresFeature.WAL_KEEP_SIZE.isIn(installation.get().directory().major())
                         ? "wal_keep_size"
                         : "wal_keep_segments",
                 Integer.toString(Integer.MAX_VALUE));

@@ -15,7 +15,9 @@ import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.Commands;
 import io.matriarch.postgres.server.ExternalDirectories;
 import io.matriarch.postgres.server.HalfRewound;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
+import io.matriarch.postgres.server.MemberFiles;
+import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -23,6 +25,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,7 +45,9 @@ public final class Rewinder {
                     "(?m)^pg_rewind: (error|fatal): (connection to server|could not connect to server"
                             + "|FATAL: )");
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
+    private final PostmasterTracker tracker;
+    private final MemberFiles memberFiles;
     private final ConfigFiles files;
     private final Stopper stopper;
     private final ReadyWal readyWal;
@@ -52,20 +57,32 @@ public final class Rewinder {
     private final PgRewind pgRewind;
 
     public Rewinder(
-            Instance instance,
+            Supplier<Installation> installation,
+            PostmasterTracker tracker,
+            MemberFiles memberFiles,
             ConfigFiles files,
             Stopper stopper,
             ReadyWal readyWal,
             DivergedWal diverged,
             StoppedSettings settings) {
-        this.instance = instance;
+        this.installation = installation;
+        this.tracker = tracker;
+        this.memberFiles = memberFiles;
         this.files = files;
         this.stopper = stopper;
         this.readyWal = readyWal;
         this.diverged = diverged;
-        this.halfRewound = new HalfRewound(instance);
-        this.privateTimeline = new PrivateTimeline(instance, files, halfRewound);
-        this.pgRewind = new PgRewind(instance, files, settings, halfRewound, privateTimeline);
+        this.halfRewound = new HalfRewound(installation);
+        this.privateTimeline = new PrivateTimeline(installation, tracker, files, halfRewound);
+        this.pgRewind =
+                new PgRewind(
+                        installation,
+                        tracker,
+                        memberFiles,
+                        files,
+                        settings,
+                        halfRewound,
+                        privateTimeline);
     }
 
     public ActionResult rewind(Member leader, Cancellation cancellation) {
@@ -85,7 +102,7 @@ public final class Rewinder {
         }
         try {
             LeaderProbe.Readiness readiness =
-                    new LeaderProbe(instance.config(), leader).readiness();
+                    new LeaderProbe(installation.get().config(), leader).readiness();
             // Before its checkpoint a new primary's control file still shows the old timeline.
             if (!readiness.writable() || !readiness.checkpointed()) {
                 return postponed("Waiting for checkpoint on " + leader.name() + " before rewind");
@@ -134,7 +151,7 @@ public final class Rewinder {
     private Commands.Result run(
             Member leader, LeaderProbe.Readiness readiness, Cancellation cancellation)
             throws IOException {
-        ExternalDirectories external = instance.unfinished().external();
+        ExternalDirectories external = memberFiles.unfinished().external();
         List<String> lost = new ArrayList<>(external.unarchivedSegments());
         Commands.Result result = pgRewind.run(leader, readiness.login(), cancellation);
         lost.removeAll(external.unarchivedSegments());
@@ -152,9 +169,10 @@ public final class Rewinder {
         if (halfRewound.present() && !privateTimeline.isMarked()) {
             return Optional.empty(); // An earlier pg_rewind may have changed files.
         }
-        Divergence divergence = new Divergence(instance);
+        Divergence divergence = new Divergence(installation, tracker);
         int local = divergence.stopped().map(Divergence.Position::timeline).orElse(0);
-        LeaderProbe.Timelines there = new LeaderProbe(instance.config(), leader).timelines(local);
+        LeaderProbe.Timelines there =
+                new LeaderProbe(installation.get().config(), leader).timelines(local);
         if (!halfRewound.present()) {
             if (!divergence.needsPrivateTimeline(there)) {
                 return Optional.empty();
@@ -207,7 +225,7 @@ public final class Rewinder {
 
     private ActionResult failure(Member leader, String reason) {
         try {
-            if (new LeaderProbe(instance.config(), leader).readiness().writable()) {
+            if (new LeaderProbe(installation.get().config(), leader).readiness().writable()) {
                 return new ActionResult.Failed(
                         "Failed to rewind from healthy primary: " + leader.name() + ": " + reason);
             }
@@ -216,7 +234,8 @@ public final class Rewinder {
         }
         String why = "Failed to rewind because primary " + leader.name() + " become unreachable";
         log.error("{}: {}", why, reason);
-        boolean damaged = instance.controlData().data().filter(ControlData::rewindable).isEmpty();
+        boolean damaged =
+                installation.get().controlCache().data().filter(ControlData::rewindable).isEmpty();
         return damaged ? new ActionResult.Failed(why) : new ActionResult.NotYet(why);
     }
 }

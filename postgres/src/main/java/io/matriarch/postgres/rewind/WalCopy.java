@@ -2,7 +2,7 @@ package io.matriarch.postgres.rewind;
 
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.postgres.os.Cancellation;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.wal.HistoryFile;
 import io.matriarch.postgres.wal.WalDirectory;
 import java.io.IOException;
@@ -11,19 +11,20 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** One copy of the WAL segments past a fork, from the oldest on, until a limit is reached. */
 final class WalCopy {
     /** pg_rewind or the base backup needs the rest of the free space. */
     private static final int FREE_SPACE_DIVISOR = 10;
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
     private final long maxBytes;
     private final Duration maxTime;
     private int files;
 
-    WalCopy(Instance instance, long maxBytes, Duration maxTime) {
-        this.instance = instance;
+    WalCopy(Supplier<Installation> installation, long maxBytes, Duration maxTime) {
+        this.installation = installation;
         this.maxBytes = maxBytes;
         this.maxTime = maxTime;
     }
@@ -42,13 +43,14 @@ final class WalCopy {
     Optional<String> run(int number, Lsn fork, Path directory, Cancellation cancellation)
             throws IOException {
         long deadline = System.nanoTime() + maxTime.toNanos();
-        WalDirectory wal = WalDirectory.read(instance.dataPath());
-        WalDirectory.Timeline timeline = WalDirectory.timeline(instance.dataPath(), number);
+        WalDirectory wal = WalDirectory.read(installation.get().dataPath());
+        WalDirectory.Timeline timeline =
+                WalDirectory.timeline(installation.get().dataPath(), number);
         Path target = WalDirectory.path(directory);
-        instance.files().createDirectory(target);
+        installation.get().files().createDirectory(target);
         long room = Files.getFileStore(target).getUsableSpace() / FREE_SPACE_DIVISOR;
         if (!timeline.history().isEmpty()) {
-            copy(HistoryFile.of(instance.dataPath(), number), target);
+            copy(HistoryFile.of(installation.get().dataPath(), number), target);
         }
         for (Lsn segment : wal.segments(timeline, fork)) {
             long bytes = (files + 1L) * wal.segmentSize();
@@ -62,7 +64,7 @@ final class WalCopy {
                 return Optional.of("there was not enough time to copy it");
             }
             copy(
-                    WalDirectory.path(instance.dataPath())
+                    WalDirectory.path(installation.get().dataPath())
                             .resolve(wal.segmentName(timeline, segment.bytes())),
                     target);
             files++;
@@ -74,7 +76,10 @@ final class WalCopy {
         Path temporary = directory.resolve("copy.tmp");
         try {
             Files.copy(file, temporary, StandardCopyOption.REPLACE_EXISTING);
-            instance.files().moveDurably(temporary, directory.resolve(file.getFileName()));
+            installation
+                    .get()
+                    .files()
+                    .moveDurably(temporary, directory.resolve(file.getFileName()));
         } finally {
             Files.deleteIfExists(temporary);
         }

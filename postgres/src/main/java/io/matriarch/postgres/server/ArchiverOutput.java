@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Captures the output of a failing {@code archive_command} if the daemon cannot read PostgreSQL's
@@ -26,13 +27,13 @@ public final class ArchiverOutput {
     /** The archiver makes three attempts in this time. */
     private static final Duration INTERVAL = Duration.ofMinutes(1);
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
     private volatile boolean capturing;
     private long requestedAt;
     private Optional<String> last = Optional.empty();
 
-    ArchiverOutput(Instance instance) {
-        this.instance = instance;
+    ArchiverOutput(Supplier<Installation> installation) {
+        this.installation = installation;
     }
 
     public boolean isCapturing() {
@@ -64,6 +65,6 @@ public final class ArchiverOutput {
     }
 
     private Path file(String name) {
-        return instance.dataPath().resolve(name);
+        return installation.get().dataPath().resolve(name);
     }
 }

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -14,16 +15,16 @@ import org.slf4j.LoggerFactory;
  * of the binaries to use, and its second line is the {@code postgresql.bin_dir} that this replaces.
  * It has no effect once the operator has changed that setting.
  */
-public final class BinDirOverride {
+final class BinDirOverride {
     private static final Logger log = LoggerFactory.getLogger(BinDirOverride.class);
 
     private record Entry(String directory, String replaces) {}
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
     private volatile Optional<Entry> entry = Optional.empty();
 
-    BinDirOverride(Instance instance) {
-        this.instance = instance;
+    BinDirOverride(Supplier<Installation> installation) {
+        this.installation = installation;
         try {
             List<String> lines = ServerFiles.read(file()).orElse("").lines().toList();
             if (lines.size() == 2) {
@@ -36,36 +37,36 @@ public final class BinDirOverride {
     }
 
     private Path file() {
-        Path data = instance.directory().realPath();
+        Path data = installation.get().directory().realPath();
         return data.resolveSibling(data.getFileName() + ".bin_dir");
     }
 
     /** The directory of the binaries in effect; empty text for the PATH. Reads no disk. */
-    public String directory() {
-        String configured = instance.config().binDir();
+    String directory(String configured) {
         return entry.filter(it -> it.replaces().equals(configured))
                 .map(Entry::directory)
                 .orElse(configured);
     }
 
     /** Uses these binaries from now on, also after a restart of the daemon. */
-    public void use(String directory) throws IOException {
-        String configured = instance.config().binDir();
+    void use(String directory) throws IOException {
+        String configured = installation.get().config().binDir();
         if (directory.equals(configured)) {
             Files.deleteIfExists(file());
             entry = Optional.empty();
-        } else if (!directory.equals(directory())) {
-            instance.files().writeDurably(file(), directory + "\n" + configured + "\n");
+        } else if (!directory.equals(directory(configured))) {
+            installation.get().files().writeDurably(file(), directory + "\n" + configured + "\n");
             entry = Optional.of(new Entry(directory, configured));
             logIfInEffect();
         }
     }
 
     private void logIfInEffect() {
-        if (!directory().equals(instance.config().binDir())) {
+        String configured = installation.get().config().binDir();
+        if (!directory(configured).equals(configured)) {
             log.warn(
                     "using the PostgreSQL binaries in \"{}\" because of a major upgrade; set postgresql.bin_dir to that directory",
-                    directory());
+                    directory(configured));
         }
     }
 }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,7 +36,7 @@ public final class Callbacks {
         }
     }
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
     private final Executor lane;
     private Optional<Process> running = Optional.empty();
     private Optional<Process> reloading = Optional.empty();
@@ -44,8 +45,8 @@ public final class Callbacks {
     /**
      * @param lane runs one task after the other
      */
-    public Callbacks(Instance instance, Executor lane) {
-        this.instance = instance;
+    public Callbacks(Supplier<Installation> installation, Executor lane) {
+        this.installation = installation;
         this.lane = lane;
     }
 
@@ -57,7 +58,7 @@ public final class Callbacks {
     public synchronized void call(Event event, Role role) {
         called |= event != Event.ON_RELOAD;
         Optional<String> command =
-                Optional.ofNullable(instance.config().callbacks().get(event.text));
+                Optional.ofNullable(installation.get().config().callbacks().get(event.text));
         if (command.isEmpty() || command.get().isBlank()) {
             return;
         }
@@ -65,7 +66,7 @@ public final class Callbacks {
             List<String> words = new ArrayList<>(ShellWords.split(command.get()));
             words.add(event.text);
             words.add(role.callbackText());
-            words.add(instance.setup().scope());
+            words.add(installation.get().setup().scope());
             lane.execute(() -> run(event, words));
         } catch (IllegalArgumentException e) {
             log.error("could not run callback {}: {}", event.text, e.getMessage());
@@ -76,7 +77,7 @@ public final class Callbacks {
         boolean reload = event == Event.ON_RELOAD;
         (reload ? reloading : running).ifPresent(old -> replace(old, words));
         try {
-            ProcessBuilder builder = instance.commands().builder(words, Map.of());
+            ProcessBuilder builder = installation.get().commands().builder(words, Map.of());
             builder.inheritIO();
             builder.redirectInput(ProcessBuilder.Redirect.from(new java.io.File("/dev/null")));
             Optional<Process> started = Optional.of(builder.start());
@@ -93,7 +94,7 @@ public final class Callbacks {
 
     private void replace(Process old, List<String> words) {
         if (old.isAlive()) {
-            instance.commands().killTree(old.toHandle());
+            installation.get().commands().killTree(old.toHandle());
             log.warn(
                     "killed the previous callback (PID {}) because it was still running when \"{}\""
                             + " was due",

@@ -10,6 +10,7 @@ import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,12 +20,12 @@ public final class ControlDataCache {
 
     private record Known<T>(FileTime modified, T value) {}
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
     private Optional<Known<Map<String, String>>> output = Optional.empty();
     private volatile Optional<Known<ControlData>> shutdown = Optional.empty();
 
-    ControlDataCache(Instance instance) {
-        this.instance = instance;
+    ControlDataCache(Supplier<Installation> installation) {
+        this.installation = installation;
     }
 
     /** All fields by their labels; empty if they cannot be read. */
@@ -53,7 +54,8 @@ public final class ControlDataCache {
     public void updateAfterShutdown(ControlData before) {
         Optional<FileTime> modified = modified();
         Optional<ControlFile.Head> head =
-                ControlFile.head(instance).filter(it -> it.state() == ControlFile.State.SHUT_DOWN);
+                ControlFile.head(installation.get())
+                        .filter(it -> it.state() == ControlFile.State.SHUT_DOWN);
         if (modified.isPresent() && head.isPresent()) {
             ControlData after =
                     new ControlData(
@@ -72,7 +74,8 @@ public final class ControlDataCache {
     private Optional<FileTime> modified() {
         try {
             return Optional.of(
-                    Files.getLastModifiedTime(instance.dataPath().resolve("global/pg_control")));
+                    Files.getLastModifiedTime(
+                            installation.get().dataPath().resolve("global/pg_control")));
         } catch (NoSuchFileException e) {
             return Optional.empty();
         } catch (IOException e) {
@@ -84,7 +87,11 @@ public final class ControlDataCache {
     private Map<String, String> runTool() {
         try {
             Commands.Result result =
-                    instance.runTool("pg_controldata", List.of(instance.config().dataDir()));
+                    installation
+                            .get()
+                            .runTool(
+                                    "pg_controldata",
+                                    List.of(installation.get().config().dataDir()));
             if (result.ok()) {
                 return ControlFile.parse(result.output());
             }

@@ -61,13 +61,13 @@ public final class ControlFile {
      * Empty if there is no file, or if it cannot be read. An unknown format, of a newer version or
      * of a fork of PostgreSQL, is left to pg_controldata.
      */
-    public static Optional<Head> head(Instance instance) {
-        return firstBytes(instance.dataPath())
-                .flatMap(bytes -> parse(bytes).or(() -> headOf(instance.control())));
+    public static Optional<Head> head(Installation installation) {
+        return firstBytes(installation.dataPath())
+                .flatMap(bytes -> parse(bytes).or(() -> headOf(installation.control())));
     }
 
-    public static boolean is(Instance instance, State state) {
-        return head(instance).filter(head -> head.state() == state).isPresent();
+    public static boolean is(Installation installation, State state) {
+        return head(installation).filter(head -> head.state() == state).isPresent();
     }
 
     /** Whether the file begins with this system identifier, whatever its format and checksum. */

@@ -29,11 +29,11 @@ public final class DynamicCache {
     }
 
     /** False if it must be tried again. */
-    public static boolean write(Instance instance, Map<String, Object> document) {
-        Path directory = instance.dataPath();
+    public static boolean write(Installation installation, Map<String, Object> document) {
+        Path directory = installation.dataPath();
         try {
             if (Files.exists(directory.resolve("PG_VERSION"))) {
-                instance.files().update(directory.resolve(NAME), Json.compact(document));
+                installation.files().update(directory.resolve(NAME), Json.compact(document));
             }
             return true;
         } catch (IOException e) {

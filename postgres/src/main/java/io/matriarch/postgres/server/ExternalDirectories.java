@@ -14,6 +14,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,19 +36,21 @@ public final class ExternalDirectories {
     private static final String WAL = "wal=";
     private static final String TABLESPACE = "tablespace=";
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
+    private final DcsCache dcs;
 
     /** The lines of the list, if its file could not be written. */
     private volatile Optional<List<String>> unsaved = Optional.empty();
 
     private volatile String lastFailure = "";
 
-    ExternalDirectories(Instance instance) {
-        this.instance = instance;
+    ExternalDirectories(Supplier<Installation> installation, DcsCache dcs) {
+        this.installation = installation;
+        this.dcs = dcs;
     }
 
     private Path listFile() {
-        Path data = instance.dataPath().toAbsolutePath();
+        Path data = installation.get().dataPath().toAbsolutePath();
         return data.resolveSibling(data.getFileName() + ".external");
     }
 
@@ -72,7 +75,7 @@ public final class ExternalDirectories {
         if (lines.isEmpty()) {
             Files.deleteIfExists(listFile());
         } else {
-            instance.files().writeDurably(listFile(), String.join("\n", lines) + "\n");
+            installation.get().files().writeDurably(listFile(), String.join("\n", lines) + "\n");
         }
         unsaved = Optional.empty();
     }
@@ -82,14 +85,19 @@ public final class ExternalDirectories {
     }
 
     private List<ExternalDirectory> linked() throws IOException {
-        return instance.directory().outsideLinks().stream()
+        return installation.get().directory().outsideLinks().stream()
                 .map(
                         link ->
                                 new ExternalDirectory(
-                                        instance,
+                                        installation,
+                                        dcs,
                                         link.endsWith("pg_wal") ? Kind.WAL : Kind.TABLESPACE,
                                         link))
-                .filter(directory -> !directory.path().startsWith(instance.directory().realPath()))
+                .filter(
+                        directory ->
+                                !directory
+                                        .path()
+                                        .startsWith(installation.get().directory().realPath()))
                 .toList();
     }
 
@@ -101,7 +109,7 @@ public final class ExternalDirectories {
                 directory.claim();
             }
             // The links of a data directory that is being deleted say nothing.
-            if (Files.exists(WalDirectory.path(instance.dataPath()))) {
+            if (Files.exists(WalDirectory.path(installation.get().dataPath()))) {
                 save(linked.stream().map(ExternalDirectories::line).toList());
             }
         } catch (IOException e) {
@@ -141,15 +149,22 @@ public final class ExternalDirectories {
     /** The separate WAL directory that a base backup, or else initdb, would use on this member. */
     public Optional<Path> intendedWal() throws IOException {
         Optional<Path> former = formerWal();
-        return walOption(instance.configured().basebackupOptions())
+        return walOption(installation.get().configured().basebackupOptions())
                 .or(() -> former)
-                .or(() -> instance.setup().bootstrap().get().flatMap(it -> walOption(it.initdb())))
+                .or(
+                        () ->
+                                installation
+                                        .get()
+                                        .setup()
+                                        .bootstrap()
+                                        .get()
+                                        .flatMap(it -> walOption(it.initdb())))
                 .filter(Path::isAbsolute);
     }
 
     /** Moves aside the WAL that a lost data directory has left there. */
     public void emptyWal(Path directory) throws IOException {
-        new ExternalDirectory(instance, Kind.WAL, directory).makeEmpty();
+        new ExternalDirectory(installation, dcs, Kind.WAL, directory).makeEmpty();
     }
 
     /** Options for initdb or pg_basebackup that keep the WAL where it was, unless they move it. */
@@ -179,13 +194,16 @@ public final class ExternalDirectories {
         return Stream.concat(
                         wal.stream()
                                 .filter(Path::isAbsolute)
-                                .map(path -> new ExternalDirectory(instance, Kind.WAL, path)),
+                                .map(
+                                        path ->
+                                                new ExternalDirectory(
+                                                        installation, dcs, Kind.WAL, path)),
                         tablespaces.stream()
                                 .filter(Path::isAbsolute)
                                 .map(
                                         path ->
                                                 new ExternalDirectory(
-                                                        instance, Kind.TABLESPACE, path)))
+                                                        installation, dcs, Kind.TABLESPACE, path)))
                 .toList();
     }
 
@@ -234,7 +252,7 @@ public final class ExternalDirectories {
 
     /** The segments in {@link WalDirectory#UNARCHIVED} that are still not archived. */
     public List<String> unarchivedSegments() throws IOException {
-        Path wal = WalDirectory.path(instance.dataPath());
+        Path wal = WalDirectory.path(installation.get().dataPath());
         return new DataDirectory(wal.resolve(WalDirectory.UNARCHIVED))
                 .entries().stream()
                         .map(entry -> entry.getFileName().toString())
@@ -267,7 +285,7 @@ public final class ExternalDirectories {
 
     /** Moves the WAL that a custom method has put into the data directory back to its own disk. */
     public void restoreWalLink() throws IOException {
-        Path link = WalDirectory.path(instance.dataPath());
+        Path link = WalDirectory.path(installation.get().dataPath());
         Optional<Path> target = formerWal();
         if (target.isEmpty() || Files.isSymbolicLink(link)) {
             return;
@@ -276,9 +294,9 @@ public final class ExternalDirectories {
             log.warn("WAL stays in {} because {} is not empty", link, target.get());
             return;
         }
-        instance.files().createDirectory(target.get());
+        installation.get().files().createDirectory(target.get());
         // If the copy is interrupted, the owner file lets the next attempt move it aside.
-        new ExternalDirectory(instance, Kind.WAL, target.get()).claim();
+        new ExternalDirectory(installation, dcs, Kind.WAL, target.get()).claim();
         copyEntries(link, target.get());
         DataDirectory.deleteTree(link);
         Files.createSymbolicLink(link, target.get());

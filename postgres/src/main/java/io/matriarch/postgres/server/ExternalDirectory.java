@@ -15,6 +15,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -50,12 +51,14 @@ final class ExternalDirectory {
         TABLESPACE
     }
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
+    private final DcsCache dcs;
     private final Kind kind;
     private final Path path;
 
-    ExternalDirectory(Instance instance, Kind kind, Path path) {
-        this.instance = instance;
+    ExternalDirectory(Supplier<Installation> installation, DcsCache dcs, Kind kind, Path path) {
+        this.installation = installation;
+        this.dcs = dcs;
         this.kind = kind;
         this.path = new DataDirectory(path).realPath();
     }
@@ -85,7 +88,7 @@ final class ExternalDirectory {
 
     private String ownerText() {
         return "scope=%s\nname=%s\n"
-                .formatted(instance.setup().scope(), instance.setup().memberName());
+                .formatted(installation.get().setup().scope(), installation.get().memberName());
     }
 
     /** The major version that an entry of a tablespace location belongs to; otherwise 0. */
@@ -98,7 +101,10 @@ final class ExternalDirectory {
 
     /** Writes the owner file. Call this only if the local server uses the directory. */
     void claim() throws IOException {
-        instance.files().update(ownerFile(instance.directory().major()), ownerText());
+        installation
+                .get()
+                .files()
+                .update(ownerFile(installation.get().directory().major()), ownerText());
         // From now on the files are not those of a failed bootstrap, which may be deleted.
         Optional<Path> stale = link(failedBootstrap());
         if (stale.isPresent()) {
@@ -112,7 +118,7 @@ final class ExternalDirectory {
      * @return whether it is this member's
      */
     boolean claimIfUnowned() throws IOException {
-        int major = instance.directory().major();
+        int major = installation.get().directory().major();
         Optional<String> owner = ServerFiles.read(ownerFile(major));
         if (owner.isPresent()) {
             return owner.get().equals(ownerText());
@@ -147,14 +153,14 @@ final class ExternalDirectory {
         Optional<String> owner = ServerFiles.read(ownerFile(major));
         // An interrupted pg_rewind leaves the owner file of its source.
         boolean own =
-                owner.isEmpty() || new HalfRewound(instance).present() && isLinked(major)
+                owner.isEmpty() || new HalfRewound(installation).present() && isLinked(major)
                         ? isLinked(major)
                         : owner.get().equals(ownerText());
         return own && !isInUse(major);
     }
 
     private boolean isLinked(int major) {
-        return uses(instance.directory(), major);
+        return uses(installation.get().directory(), major);
     }
 
     private boolean uses(DataDirectory data, int major) {
@@ -174,7 +180,7 @@ final class ExternalDirectory {
 
     /** Whether a running server with another data directory uses it. */
     private boolean isInUse(int major) {
-        Path own = instance.directory().realPath();
+        Path own = installation.get().directory().realPath();
         return ProcFs.all().stream()
                 .filter(ExternalDirectory::isServerProcess)
                 .flatMap(pid -> ProcFs.directory(pid).stream())
@@ -229,7 +235,7 @@ final class ExternalDirectory {
             return false;
         }
         Optional<String> found = systemId();
-        return found.isEmpty() || found.equals(instance.view().flatMap(ClusterView::systemId));
+        return found.isEmpty() || found.equals(dcs.view().flatMap(ClusterView::systemId));
     }
 
     private Optional<String> systemId() throws IOException {
@@ -294,12 +300,12 @@ final class ExternalDirectory {
     }
 
     private DataDirectory failedBootstrap() {
-        return new DataDirectory(DataDirectory.failed(instance.directory().realPath()));
+        return new DataDirectory(DataDirectory.failed(installation.get().directory().realPath()));
     }
 
     /** The links of data directories next to this member's, such as one that was renamed. */
     private List<Path> linksOfCopies() throws IOException {
-        Path own = instance.directory().realPath();
+        Path own = installation.get().directory().realPath();
         return new DataDirectory(own.getParent())
                 .entries().stream()
                         .filter(other -> !other.equals(failedBootstrap().path()))
@@ -335,7 +341,9 @@ final class ExternalDirectory {
         }
         try {
             DataDirectory.deleteTree(DataDirectory.failed(path));
-            rename(DataDirectory.failed(path), link(instance.directory()).stream().toList());
+            rename(
+                    DataDirectory.failed(path),
+                    link(installation.get().directory()).stream().toList());
         } catch (FileSystemException e) {
             log.warn("could not rename {} {}: {}", title(), path, ErrorText.of(e));
         }

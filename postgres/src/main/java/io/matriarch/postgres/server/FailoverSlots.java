@@ -9,15 +9,18 @@ import io.matriarch.postgres.os.ServerProcess;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 
 /** What {@code manage_synchronized_standby_slots} means for the local server. Thread-safe. */
 public final class FailoverSlots {
-    private final Instance instance;
+    private final Supplier<Installation> installation;
+    private final ParameterOverrides overrides;
     private final AtomicBoolean mismatch = new AtomicBoolean();
     private volatile Settings settings = Settings.defaults();
 
-    FailoverSlots(Instance instance) {
-        this.instance = instance;
+    FailoverSlots(Supplier<Installation> installation, ParameterOverrides overrides) {
+        this.installation = installation;
+        this.overrides = overrides;
     }
 
     public void configure(Settings next) {
@@ -27,13 +30,13 @@ public final class FailoverSlots {
     /** Whether the standbys synchronize failover slots. May read the data directory. */
     public boolean isOn() {
         return settings.managesFailoverSlots()
-                && instance.config().useSlots()
-                && PostgresFeature.FAILOVER_SLOTS.isIn(instance.directory().major());
+                && installation.get().config().useSlots()
+                && PostgresFeature.FAILOVER_SLOTS.isIn(installation.get().directory().major());
     }
 
     /** The wanted {@code synchronized_standby_slots}; empty if the user's value applies. */
     public Optional<List<String>> list() {
-        return listFor(instance.awaited().orElse(StandbyNames.OFF));
+        return listFor(overrides.awaited().orElse(StandbyNames.OFF));
     }
 
     /** The same for a given {@code synchronous_standby_names}. */
@@ -55,7 +58,7 @@ public final class FailoverSlots {
         StandbyNames names = status.synchronous().names();
         Optional<List<String>> wanted = listFor(names);
         if (wanted.isPresent() && names.count() > 0) {
-            instance.adoptAwaited(names);
+            overrides.adoptAwaited(names);
         }
         boolean matches = wanted.map(status.logical().awaited()::equals).orElse(true);
         mismatch.set(!matches);
@@ -77,7 +80,7 @@ public final class FailoverSlots {
         if (isOn()) {
             ProcFs.children(postmaster.pid()).stream()
                     .filter(pid -> ProcFs.title(pid).strip().endsWith(": slotsync worker"))
-                    .forEach(pid -> instance.commands().signal("TERM", pid));
+                    .forEach(pid -> installation.get().commands().signal("TERM", pid));
         }
     }
 }

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,9 +39,10 @@ public final class FailsafeNotes {
      * @param lane runs one task after the other, those of {@link LeaseNote} too: what a lease rests
      *     on is noted before the lease
      */
-    public FailsafeNotes(Instance instance, Executor lane) {
-        this.agreement = instance.agreement();
-        this.members = new MemberNote(instance, MEMBERS);
+    public FailsafeNotes(
+            Supplier<Installation> installation, MemberFiles memberFiles, Executor lane) {
+        this.agreement = memberFiles.agreement();
+        this.members = new MemberNote(installation, MEMBERS);
         this.lane = lane;
         this.agreed = readAgreement();
         this.named = readMembers();

@@ -13,6 +13,7 @@ import java.nio.file.attribute.FileTime;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,7 +25,7 @@ import org.slf4j.LoggerFactory;
 public final class FormerMembersFile {
     private static final Logger log = LoggerFactory.getLogger(FormerMembersFile.class);
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
     private volatile FormerMembers current = FormerMembers.NONE;
 
     // Used by the thread that saves terms.
@@ -37,12 +38,12 @@ public final class FormerMembersFile {
     /** The time of an override that could not be removed. Touching it again is a new order. */
     private Optional<FileTime> usedOverride = Optional.empty();
 
-    public FormerMembersFile(Instance instance) {
-        this.instance = instance;
+    public FormerMembersFile(Supplier<Installation> installation) {
+        this.installation = installation;
     }
 
     private Path beside(String suffix) {
-        Path directory = instance.dataPath().toAbsolutePath().normalize();
+        Path directory = installation.get().dataPath().toAbsolutePath().normalize();
         return directory.resolveSibling(directory.getFileName() + suffix);
     }
 
@@ -63,12 +64,12 @@ public final class FormerMembersFile {
     public void save(Term term) {
         Map<String, Object> others = new TreeMap<>();
         term.members().forEach((name, member) -> others.put(name, member.apiUrl()));
-        others.remove(instance.setup().memberName());
+        others.remove(installation.get().memberName());
         if (saved.equals(Optional.of(others))) {
             return;
         }
         try {
-            instance.files().writeDurably(listFile(), Json.compact(others) + "\n");
+            installation.get().files().writeDurably(listFile(), Json.compact(others) + "\n");
             saved = Optional.of(others);
         } catch (IOException e) {
             if (!writeFailureLogged) {

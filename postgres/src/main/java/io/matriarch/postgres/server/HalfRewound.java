@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,19 +27,19 @@ public final class HalfRewound {
     /** With {@code --progress} it says this last before it changes anything. */
     public static final String POINT_OF_NO_RETURN = "need to copy";
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
 
-    public HalfRewound(Instance instance) {
-        this.instance = instance;
+    public HalfRewound(Supplier<Installation> installation) {
+        this.installation = installation;
     }
 
     public Path file() {
-        Path directory = instance.dataPath().toAbsolutePath();
+        Path directory = installation.get().dataPath().toAbsolutePath();
         return directory.resolveSibling(directory.getFileName() + ".rewinding");
     }
 
     private String sign() {
-        return instance.dataPath().toAbsolutePath().toString();
+        return installation.get().dataPath().toAbsolutePath().toString();
     }
 
     public Map<String, String> environment() {
@@ -71,23 +72,25 @@ public final class HalfRewound {
             return Optional.empty();
         }
         if (underWay()) {
-            return Optional.of("pg_rewind is still running on " + instance.dataPath());
+            return Optional.of("pg_rewind is still running on " + installation.get().dataPath());
         }
         return Optional.of(
                 "cannot start PostgreSQL: pg_rewind of %s did not finish and will be repeated"
-                                .formatted(instance.dataPath())
+                                .formatted(installation.get().dataPath())
                         + " when there is a leader; to reinitialize this member, run: matriarchctl"
                         + " reinit %s %s; if you have replaced the data directory, remove %s"
                                 .formatted(
-                                        instance.setup().scope(),
-                                        instance.setup().memberName(),
+                                        installation.get().setup().scope(),
+                                        installation.get().memberName(),
                                         file()));
     }
 
     /** Without the mark nothing may be changed. */
     public void begin() throws Unmarked {
         try {
-            instance.files()
+            installation
+                    .get()
+                    .files()
                     .writePrivate(
                             file(),
                             "# pg_rewind of "

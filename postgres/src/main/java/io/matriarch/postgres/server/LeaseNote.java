@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,8 +45,8 @@ public final class LeaseNote {
      *
      * @param lane runs one task after the other
      */
-    public LeaseNote(Instance instance, Executor lane) {
-        this.note = new MemberNote(instance, NAME);
+    public LeaseNote(Supplier<Installation> installation, Executor lane) {
+        this.note = new MemberNote(installation, NAME);
         this.lane = lane;
         this.inherited = read();
     }

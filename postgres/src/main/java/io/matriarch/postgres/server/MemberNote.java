@@ -6,20 +6,21 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * A file of the data directory that one daemon leaves to the next of the same member. The member's
  * name is its first line: a copy of the file in another member's directory says nothing.
  */
 public final class MemberNote {
-    private final Instance instance;
+    private final Supplier<Installation> installation;
     private final String name;
 
     /** What this process has read or written last. */
     private List<String> known = List.of();
 
-    MemberNote(Instance instance, String name) {
-        this.instance = instance;
+    MemberNote(Supplier<Installation> installation, String name) {
+        this.installation = installation;
         this.name = name;
     }
 
@@ -27,7 +28,7 @@ public final class MemberNote {
     synchronized List<String> read() throws IOException {
         Optional<String> text = ServerFiles.read(file());
         List<String> lines = text.map(t -> t.lines().toList()).orElse(List.of());
-        boolean mine = !lines.isEmpty() && lines.get(0).equals(instance.setup().memberName());
+        boolean mine = !lines.isEmpty() && lines.get(0).equals(installation.get().memberName());
         known = mine ? lines.subList(1, lines.size()) : List.of();
         return known;
     }
@@ -53,13 +54,13 @@ public final class MemberNote {
         if (!Files.exists(file.resolveSibling("PG_VERSION"))) {
             return Optional.empty();
         }
-        List<String> all = new ArrayList<>(List.of(instance.setup().memberName()));
+        List<String> all = new ArrayList<>(List.of(installation.get().memberName()));
         all.addAll(known);
-        instance.files().update(file, String.join("\n", all) + "\n");
+        installation.get().files().update(file, String.join("\n", all) + "\n");
         return Optional.of(file);
     }
 
     Path file() {
-        return instance.dataPath().resolve(name);
+        return installation.get().dataPath().resolve(name);
     }
 }

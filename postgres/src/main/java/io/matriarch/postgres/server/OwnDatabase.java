@@ -1,6 +1,5 @@
 package io.matriarch.postgres.server;
 
-import io.matriarch.postgres.sql.Addresses;
 import io.matriarch.postgres.sql.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -20,17 +19,17 @@ public final class OwnDatabase {
     /** It is not there, does not take connections, or the server's rules keep the user away. */
     private static final Set<String> REFUSALS = Set.of("3D", "28", "42", "55");
 
-    private final Instance instance;
+    private final CurrentInstallation installation;
     private Optional<String> refused = Optional.empty();
 
-    public OwnDatabase(Instance instance) {
-        this.instance = instance;
+    public OwnDatabase(CurrentInstallation installation) {
+        this.installation = installation;
     }
 
     /** Takes the configured one into use if that is possible. */
     public void follow() {
-        String wanted = instance.configured().database();
-        String used = instance.config().database();
+        String wanted = installation.get().configured().database();
+        String used = installation.get().config().database();
         if (wanted.equals(used)) {
             refused = Optional.empty();
             return;
@@ -40,7 +39,7 @@ public final class OwnDatabase {
         }
         try {
             connect(wanted).close();
-            instance.use(wanted);
+            installation.useDatabase(wanted);
         } catch (SQLException e) {
             if (refuses(e)) {
                 refused = Optional.of(wanted);
@@ -67,8 +66,7 @@ public final class OwnDatabase {
     }
 
     private Connection connect(String name) throws SQLException {
-        Map<String, String> keys =
-                Addresses.local(instance.config(), instance.config().superuser());
+        Map<String, String> keys = installation.get().login();
         keys.put("dbname", name);
         return Sql.monitor(keys);
     }

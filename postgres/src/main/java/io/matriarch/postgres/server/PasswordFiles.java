@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,7 +24,7 @@ public final class PasswordFiles {
     private static final Logger log = LoggerFactory.getLogger(PasswordFiles.class);
     private static final String SERVICE = "matriarch_sslpassword";
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
 
     /** The password file as it was last written. */
     private Optional<Saved> saved = Optional.empty();
@@ -32,23 +33,23 @@ public final class PasswordFiles {
 
     private record Saved(Path file, String content) {}
 
-    PasswordFiles(Instance instance) {
-        this.instance = instance;
+    PasswordFiles(Supplier<Installation> installation) {
+        this.installation = installation;
     }
 
     private Path passwordFile() {
-        return Path.of(instance.config().pgpass());
+        return Path.of(installation.get().config().pgpass());
     }
 
     private Path serviceFile() {
-        return Path.of(instance.config().pgpass() + ".service");
+        return Path.of(installation.get().config().pgpass() + ".service");
     }
 
     /** Saves the password, and returns the libpq keys for {@code primary_conninfo} without it. */
     public synchronized Map<String, String> forServer(Map<String, String> keys) throws IOException {
         Map<String, String> rest = withoutPassword(keys);
         if (keys.containsKey("password")) {
-            rest.put("passfile", instance.config().pgpass());
+            rest.put("passfile", installation.get().config().pgpass());
         }
         return rest;
     }
@@ -111,7 +112,7 @@ public final class PasswordFiles {
 
     /** The environment of the server, whose WAL receiver also uses libpq. */
     public Map<String, String> serverEnvironment() {
-        return withoutOverrides(instance.config().replication().password().isPresent());
+        return withoutOverrides(installation.get().config().replication().password().isPresent());
     }
 
     /**
@@ -155,8 +156,8 @@ public final class PasswordFiles {
 
     private void write(Path file, String content) throws IOException {
         if (!isUsable(file) || ServerFiles.read(file).filter(content::equals).isEmpty()) {
-            instance.files().createDirectory(file.toAbsolutePath().getParent());
-            instance.files().writePrivate(file, content);
+            installation.get().files().createDirectory(file.toAbsolutePath().getParent());
+            installation.get().files().writePrivate(file, content);
         }
     }
 

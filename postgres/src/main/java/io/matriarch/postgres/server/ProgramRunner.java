@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -31,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * @param variable is set to the signature, to find the processes that outlive a killed daemon
  */
 public record ProgramRunner(
-        Instance instance,
+        Supplier<Installation> installation,
         Path directory,
         String variable,
         String signature,
@@ -57,15 +58,15 @@ public record ProgramRunner(
     public record Output(Commands.Result result, String output) {}
 
     public static ProgramRunner ofRestore(
-            Instance instance, String signature, Cancellation cancellation) {
+            Supplier<Installation> installation, String signature, Cancellation cancellation) {
         return new ProgramRunner(
-                instance, Path.of("/"), "MATRIARCH_RESTORE", signature, cancellation);
+                installation, Path.of("/"), "MATRIARCH_RESTORE", signature, cancellation);
     }
 
     public static ProgramRunner ofUpgrade(
-            Instance instance, Path directory, Cancellation cancellation) {
+            Supplier<Installation> installation, Path directory, Cancellation cancellation) {
         return new ProgramRunner(
-                instance, directory, "MATRIARCH_UPGRADE", directory.toString(), cancellation);
+                installation, directory, "MATRIARCH_UPGRADE", directory.toString(), cancellation);
     }
 
     /** The environment by which {@link #processes} finds a program. */
@@ -93,7 +94,9 @@ public record ProgramRunner(
             throws IOException {
         Map<String, String> all = new HashMap<>(environment);
         all.putAll(marker());
-        return instance.commands()
+        return installation
+                .get()
+                .commands()
                 .run(
                         inShell("cd \"$0\" && exec \"$@\"", directory, words),
                         all,
@@ -170,13 +173,13 @@ public record ProgramRunner(
     /** Writes a data directory to disk, with its tablespaces and WAL. */
     public void sync(Path data) throws IOException {
         run(
-                List.of(instance.tool("initdb"), "--sync-only", "-D", data.toString()),
+                List.of(installation.get().tool("initdb"), "--sync-only", "-D", data.toString()),
                 Map.of(),
                 () -> {});
     }
 
     public Map<String, String> controlData(Path data) throws IOException {
-        return controlData(instance.tool("pg_controldata"), data);
+        return controlData(installation.get().tool("pg_controldata"), data);
     }
 
     public Map<String, String> controlData(String program, Path data) throws IOException {

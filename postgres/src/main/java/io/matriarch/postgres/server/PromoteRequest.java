@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,12 +29,14 @@ public final class PromoteRequest {
 
     private static final String NOTE = "matriarch.promotion";
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
+    private final PostmasterTracker tracker;
     private final MemberNote note;
 
-    public PromoteRequest(Instance instance) {
-        this.instance = instance;
-        this.note = new MemberNote(instance, NOTE);
+    public PromoteRequest(Supplier<Installation> installation, PostmasterTracker tracker) {
+        this.installation = installation;
+        this.tracker = tracker;
+        this.note = new MemberNote(installation, NOTE);
     }
 
     /**
@@ -43,7 +46,8 @@ public final class PromoteRequest {
      */
     public void make(ServerProcess postmaster) throws IOException {
         note.write(identity(postmaster));
-        Files.write(instance.dataPath().resolve(FILE), new byte[0]); // its existence is all
+        Files.write(
+                installation.get().dataPath().resolve(FILE), new byte[0]); // its existence is all
     }
 
     /**
@@ -52,12 +56,12 @@ public final class PromoteRequest {
      * @return false if that is not certain, as on a machine that hardly starts a process
      */
     public boolean tell(ServerProcess postmaster) {
-        return instance.commands().signal("USR1", postmaster.pid());
+        return installation.get().commands().signal("USR1", postmaster.pid());
     }
 
     /** The server that runs was asked, by whichever daemon. In doubt it was. */
     public boolean concernsRunningServer() {
-        Optional<ServerProcess> postmaster = instance.postmaster();
+        Optional<ServerProcess> postmaster = tracker.postmaster();
         if (postmaster.isEmpty()) {
             return false;
         }
@@ -74,7 +78,7 @@ public final class PromoteRequest {
 
     /** The server is open for writes. */
     public boolean isDone() {
-        return ControlFile.head(instance)
+        return ControlFile.head(installation.get())
                 .filter(head -> head.state() == ControlFile.State.IN_PRODUCTION)
                 .isPresent();
     }
@@ -96,7 +100,7 @@ public final class PromoteRequest {
     /** Nothing asks for a promotion any more, whoever began it: a daemon may be killed halfway. */
     public void withdraw() {
         for (String name : FILES) {
-            Path file = instance.dataPath().resolve(name);
+            Path file = installation.get().dataPath().resolve(name);
             try {
                 if (Files.deleteIfExists(file)) {
                     log.warn("removed {}, which was left by an aborted promotion", file);

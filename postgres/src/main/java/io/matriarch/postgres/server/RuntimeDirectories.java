@@ -17,20 +17,20 @@ public final class RuntimeDirectories {
     private RuntimeDirectories() {}
 
     /** Call before a start. A failure is only logged: PostgreSQL decides whether it can run. */
-    public static void create(Instance instance) {
-        Map<String, String> parameters = instance.configured().parameters();
+    public static void create(Installation installation) {
+        Map<String, String> parameters = installation.configured().parameters();
         for (String entry : parameters.getOrDefault(SOCKETS, "").split(",")) {
-            create(instance, SOCKETS, entry.strip().replaceAll("^\"|\"$", ""));
+            create(installation, SOCKETS, entry.strip().replaceAll("^\"|\"$", ""));
         }
-        if (PostgresFeature.STATS_TEMP_DIRECTORY.isIn(instance.directory().major())) {
-            create(instance, STATISTICS, parameters.getOrDefault(STATISTICS, ""));
+        if (PostgresFeature.STATS_TEMP_DIRECTORY.isIn(installation.directory().major())) {
+            create(installation, STATISTICS, parameters.getOrDefault(STATISTICS, ""));
         }
     }
 
-    private static void create(Instance instance, String parameter, String directory) {
+    private static void create(Installation installation, String parameter, String directory) {
         try {
             if (directory.startsWith("/")) {
-                instance.files().createDirectory(Path.of(directory));
+                installation.files().createDirectory(Path.of(directory));
             }
         } catch (IOException e) {
             log.warn(

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,7 +32,7 @@ public final class TermFile {
     private static final String NAME = "matriarch.term";
     private static final Pattern ID = Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
     private volatile String memberId;
     private final Optional<Term> inherited;
     private Optional<Term> term;
@@ -41,12 +42,13 @@ public final class TermFile {
     private boolean failed;
 
     /** Reads what an earlier daemon has saved. */
-    TermFile(Instance instance) {
-        this.instance = instance;
+    TermFile(Supplier<Installation> installation) {
+        this.installation = installation;
         List<String> lines = read();
         boolean hasId = lines.size() >= 2 && ID.matcher(lines.get(1)).matches();
         boolean own = hasId && lines.get(0).equals(owner());
-        this.memberId = own && !instance.directory().restoredCopy() ? lines.get(1) : newId();
+        this.memberId =
+                own && !installation.get().directory().restoredCopy() ? lines.get(1) : newId();
         Optional<Term> saved = lines.size() >= 3 ? TermCodec.parse(lines.get(2)) : Optional.empty();
         this.inherited = saved.filter(any -> own);
         this.term = inherited;
@@ -78,11 +80,11 @@ public final class TermFile {
     }
 
     private String owner() {
-        return instance.setup().scope() + "/" + instance.setup().memberName();
+        return installation.get().setup().scope() + "/" + installation.get().memberName();
     }
 
     private Path file() {
-        return instance.dataPath().resolve(NAME);
+        return installation.get().dataPath().resolve(NAME);
     }
 
     public String memberId() {
@@ -137,7 +139,7 @@ public final class TermFile {
                         + term.map(known -> TermCodec.text(known) + "\n").orElse("");
         try {
             if (failed || !Files.isReadable(file()) || !contents().equals(text)) {
-                instance.files().writeDurably(file(), text);
+                installation.get().files().writeDurably(file(), text);
             }
             failed = false;
             if (!hasData()) {
@@ -156,6 +158,6 @@ public final class TermFile {
     }
 
     private boolean hasData() {
-        return Files.exists(instance.dataPath().resolve("global/pg_control"));
+        return Files.exists(installation.get().dataPath().resolve("global/pg_control"));
     }
 }

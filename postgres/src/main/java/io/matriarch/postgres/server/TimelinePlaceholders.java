@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,10 +33,10 @@ public final class TimelinePlaceholders {
     /** A larger gap comes from a wrong value in the DCS. */
     private static final int MAX_GAP = 100;
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
 
-    public TimelinePlaceholders(Instance instance) {
-        this.instance = instance;
+    public TimelinePlaceholders(Supplier<Installation> installation) {
+        this.installation = installation;
     }
 
     /**
@@ -43,7 +44,10 @@ public final class TimelinePlaceholders {
      * prevent the promotion: members also tell timelines apart by their switchpoints.
      */
     public void skipThrough(int highest) {
-        int current = ControlFile.head(instance).map(ControlFile.Head::timeline).orElse(highest);
+        int current =
+                ControlFile.head(installation.get())
+                        .map(ControlFile.Head::timeline)
+                        .orElse(highest);
         if (highest <= current) {
             return;
         }
@@ -72,7 +76,7 @@ public final class TimelinePlaceholders {
 
     /** Writes one placeholder. Returns false if that number has a history file already. */
     public boolean write(int timeline) throws IOException {
-        return write(instance.files(), instance.dataPath(), timeline);
+        return write(installation.get().files(), installation.get().dataPath(), timeline);
     }
 
     /** The same in any data directory. */
@@ -91,7 +95,7 @@ public final class TimelinePlaceholders {
      * for the latest timeline, and fail to start.
      */
     public void removeUnused() {
-        removeUnused(instance.dataPath());
+        removeUnused(installation.get().dataPath());
     }
 
     /** The same in any data directory. */

@@ -2,6 +2,7 @@ package io.matriarch.postgres.server;
 
 import io.matriarch.engine.codec.FileErrors;
 import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.CopyProgress;
 import io.matriarch.postgres.os.ProcFs;
 import io.matriarch.postgres.os.SignedProcesses;
 import io.matriarch.spi.ErrorText;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -50,19 +52,39 @@ public final class UnfinishedCopy {
 
     private static final String KEPT = "kept=true";
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
+    private final PostmasterTracker tracker;
+    private final DcsCache dcs;
     private final ExternalDirectories external;
     private volatile Optional<Mark> current = Optional.empty();
+    private volatile Optional<CopyMeter> meter = Optional.empty();
     private boolean told;
 
-    UnfinishedCopy(Instance instance) {
-        this.instance = instance;
-        this.external = new ExternalDirectories(instance);
+    UnfinishedCopy(Supplier<Installation> installation, PostmasterTracker tracker, DcsCache dcs) {
+        this.installation = installation;
+        this.tracker = tracker;
+        this.dcs = dcs;
+        this.external = new ExternalDirectories(installation, dcs);
     }
 
     /** The WAL directory and the tablespace locations. */
     public ExternalDirectories external() {
         return external;
+    }
+
+    /** Whether the data directory is empty, or has only an unfinished copy of this member. */
+    public boolean vacant() {
+        return installation.get().directory().empty()
+                || leftBehind() && tracker.postmaster().isEmpty();
+    }
+
+    /** Empty unless a copy is running. */
+    public Optional<CopyProgress> progress() {
+        return meter.flatMap(CopyMeter::progress);
+    }
+
+    public void measureWith(Optional<CopyMeter> next) {
+        meter = next;
     }
 
     /** What is being made. */
@@ -129,12 +151,12 @@ public final class UnfinishedCopy {
     }
 
     private Path file() {
-        Path directory = instance.dataPath().toAbsolutePath();
+        Path directory = installation.get().dataPath().toAbsolutePath();
         return directory.resolveSibling(directory.getFileName() + ".unfinished");
     }
 
     private Path token(Mark mark) {
-        return instance.dataPath().resolve(DataDirectory.TOKEN + mark.number());
+        return installation.get().dataPath().resolve(DataDirectory.TOKEN + mark.number());
     }
 
     private Optional<Mark> recognised() {
@@ -147,16 +169,16 @@ public final class UnfinishedCopy {
     }
 
     private boolean reliedOn(Mark mark) {
-        Optional<ClusterView> view = instance.view();
+        Optional<ClusterView> view = dcs.view();
         return mark.work() == Work.BOOTSTRAP
-                && (view.filter(v -> v.isLeader(instance.setup().memberName())).isPresent()
+                && (view.filter(v -> v.isLeader(installation.get().memberName())).isPresent()
                         || view.flatMap(ClusterView::systemId)
                                 .filter(id -> ownSystemId().filter(id::equals).isPresent())
                                 .isPresent());
     }
 
     private Optional<String> ownSystemId() {
-        return ControlFile.head(instance).map(ControlFile.Head::systemId);
+        return ControlFile.head(installation.get()).map(ControlFile.Head::systemId);
     }
 
     /**
@@ -176,7 +198,7 @@ public final class UnfinishedCopy {
             finished();
             log.info(
                     "{} is in use, so it is no longer marked as an incomplete {}",
-                    instance.dataPath(),
+                    installation.get().dataPath(),
                     mark.get().work().text);
         } catch (IOException e) {
             log.warn("could not remove {}: {}; will retry", file(), FileErrors.reason(e));
@@ -186,7 +208,7 @@ public final class UnfinishedCopy {
     /** Says once what was found when nothing is under way. */
     public synchronized void tell() {
         boolean beside = Files.exists(file());
-        if (told || !(beside || instance.directory().hasToken())) {
+        if (told || !(beside || installation.get().directory().hasToken())) {
             return;
         }
         told = true;
@@ -194,7 +216,7 @@ public final class UnfinishedCopy {
         if (mark.isPresent()) {
             log.warn(
                     "data directory {} contains an incomplete {}; {} at the next attempt",
-                    instance.dataPath(),
+                    installation.get().dataPath(),
                     mark.get().work().text,
                     mark.get().kept()
                             ? "keep_data determines whether it is removed"
@@ -204,15 +226,15 @@ public final class UnfinishedCopy {
                     "{} contains the marker file of an incomplete base backup, but {} does not"
                             + " exist; the data directory is left unchanged; reinitialize this member"
                             + " if it does not start",
-                    instance.dataPath(),
+                    installation.get().dataPath(),
                     file());
-        } else if (!instance.directory().empty()) {
+        } else if (!installation.get().directory().empty()) {
             log.warn(
                     "{} indicates an incomplete base backup, but {} has no matching marker file and"
                             + " is left unchanged; reinitialize this member if it does not start,"
                             + " otherwise remove the .unfinished file",
                     file(),
-                    instance.dataPath());
+                    installation.get().dataPath());
         }
     }
 
@@ -232,7 +254,8 @@ public final class UnfinishedCopy {
         if (before.isPresent()) {
             endCopiers(before.get());
         }
-        boolean kept = before.map(Mark::kept).orElseGet(() -> !instance.directory().empty());
+        boolean kept =
+                before.map(Mark::kept).orElseGet(() -> !installation.get().directory().empty());
         begin(Work.COPY, kept);
         return kept;
     }
@@ -279,8 +302,11 @@ public final class UnfinishedCopy {
 
     private void mark(Mark mark) {
         try {
-            instance.files().createDirectory(file().getParent());
-            instance.files().writePrivate(file(), mark.text(instance.dataPath()));
+            installation.get().files().createDirectory(file().getParent());
+            installation
+                    .get()
+                    .files()
+                    .writePrivate(file(), mark.text(installation.get().dataPath()));
             sync(file().getParent());
             current = Optional.of(mark);
         } catch (IOException e) {
@@ -308,12 +334,12 @@ public final class UnfinishedCopy {
         external.claimUnowned();
         if (current.isEmpty()
                 || Files.exists(token(current.get()))
-                || instance.directory().empty()) {
+                || installation.get().directory().empty()) {
             return;
         }
         try {
-            instance.files().write(token(current.get()), "");
-            sync(instance.dataPath());
+            installation.get().files().write(token(current.get()), "");
+            sync(installation.get().dataPath());
         } catch (FileAlreadyExistsException e) {
             log.debug("the marker file is already being written by the base backup", e);
         } catch (IOException e) {
@@ -326,7 +352,7 @@ public final class UnfinishedCopy {
      * and the processes that may still fill them. The token goes last.
      */
     public void clear() throws IOException {
-        HalfRewound halfRewound = new HalfRewound(instance);
+        HalfRewound halfRewound = new HalfRewound(installation);
         halfRewound.end();
         Optional<Mark> mark = known();
         if (mark.isPresent()) {
@@ -338,9 +364,9 @@ public final class UnfinishedCopy {
                 }
             }
         }
-        if (!instance.directory().empty()) {
+        if (!installation.get().directory().empty()) {
             external.deleteLinked();
-            instance.directory().remove();
+            installation.get().directory().remove();
         } else {
             makeRoom();
         }
@@ -349,12 +375,12 @@ public final class UnfinishedCopy {
 
     /** Fails with what to do if nobody can fill the directory, whatever the method. */
     public void makeRoom() throws IOException {
-        instance.directory().checkLink();
+        installation.get().directory().checkLink();
         // With a prefix the server has another user than this process.
-        if (!instance.commands().hasPrefix()) {
-            instance.directory().replaceIfForeign(ProcFs.ownUser());
+        if (!installation.get().commands().hasPrefix()) {
+            installation.get().directory().replaceIfForeign(ProcFs.ownUser());
         }
-        instance.directory().removeLostAndFound();
+        installation.get().directory().removeLostAndFound();
     }
 
     private static List<Path> versions(Path tablespace) throws IOException {
@@ -378,10 +404,10 @@ public final class UnfinishedCopy {
 
     /** The directory is whole, or nothing of it is left. The token goes first. */
     public synchronized void finished() throws IOException {
-        new HalfRewound(instance).forget();
-        if (Files.isDirectory(instance.dataPath())) {
-            instance.directory().removeTokens();
-            sync(instance.dataPath());
+        new HalfRewound(installation).forget();
+        if (Files.isDirectory(installation.get().dataPath())) {
+            installation.get().directory().removeTokens();
+            sync(installation.get().dataPath());
         }
         if (Files.deleteIfExists(file())) {
             sync(file().getParent());

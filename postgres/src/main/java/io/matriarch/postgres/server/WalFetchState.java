@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,15 +20,15 @@ public final class WalFetchState {
     /** PostgreSQL ignores files in pg_wal with such a name. */
     private static final String TEMPORARY = "matriarch.fetch.";
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
     private final AtomicBoolean streaming = new AtomicBoolean();
     private final AtomicBoolean hasTemporaryFiles = new AtomicBoolean();
     private volatile Optional<Copied> copied = Optional.empty();
 
     private record Copied(ServerProcess postmaster, WalPosition end) {}
 
-    WalFetchState(Instance instance) {
-        this.instance = instance;
+    WalFetchState(Supplier<Installation> installation) {
+        this.installation = installation;
     }
 
     /** Whether the upstream is such a standby, which has no replication slot for this member. */
@@ -59,15 +60,16 @@ public final class WalFetchState {
     /** Where a file of pg_wal is downloaded to. */
     public Path temporaryFile(String name) {
         hasTemporaryFiles.set(true);
-        return WalDirectory.path(instance.dataPath()).resolve(TEMPORARY + name);
+        return WalDirectory.path(installation.get().dataPath()).resolve(TEMPORARY + name);
     }
 
     /** Also removes those of an earlier daemon. */
     public void removeTemporaryFiles() {
         try {
-            for (String name : WalDirectory.fileNames(instance.dataPath())) {
+            for (String name : WalDirectory.fileNames(installation.get().dataPath())) {
                 if (name.startsWith(TEMPORARY)) {
-                    Files.deleteIfExists(WalDirectory.path(instance.dataPath()).resolve(name));
+                    Files.deleteIfExists(
+                            WalDirectory.path(installation.get().dataPath()).resolve(name));
                 }
             }
         } catch (IOException e) {

@@ -1,6 +1,5 @@
 /**
- * The state of the local server: its data directory, {@code pg_control}, {@code postmaster.pid},
- * its processes, and the files that Matriarch keeps in and beside the data directory. All packages
- * above share it through {@link io.matriarch.postgres.server.Instance}.
+ * The local server: its {@link Installation}, its processes, its {@link ServerLifecycle}, and the
+ * files that the daemon keeps in and beside its data directory.
  */
 package io.matriarch.postgres.server;

@@ -4,8 +4,10 @@ import io.matriarch.engine.model.Lsn;
 import io.matriarch.postgres.conf.Reloader;
 import io.matriarch.postgres.conf.SlotMinimums;
 import io.matriarch.postgres.os.Cancellation;
-import io.matriarch.postgres.server.Instance;
-import io.matriarch.postgres.sql.Addresses;
+import io.matriarch.postgres.server.DcsCache;
+import io.matriarch.postgres.server.Installation;
+import io.matriarch.postgres.server.ParameterOverrides;
+import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.postgres.sql.Sql;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
@@ -13,6 +15,7 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,26 +37,37 @@ public final class Headway {
     /** Whoever lacks more than that leads because an operator wants it so. */
     private static final long MOST = 64L << 20;
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
+    private final PostmasterTracker tracker;
+    private final DcsCache dcs;
+    private final ParameterOverrides overrides;
     private final Reloader reloader;
 
-    public Headway(Instance instance, Reloader reloader) {
-        this.instance = instance;
+    public Headway(
+            Supplier<Installation> installation,
+            PostmasterTracker tracker,
+            DcsCache dcs,
+            ParameterOverrides overrides,
+            Reloader reloader) {
+        this.installation = installation;
+        this.tracker = tracker;
+        this.dcs = dcs;
+        this.overrides = overrides;
         this.reloader = reloader;
     }
 
     /** Before the promotion: the server will open for reading only, if it has logical slots. */
     public void hold() {
-        if (!SlotMinimums.anyLogical(instance.dataPath())) {
+        if (!SlotMinimums.anyLogical(installation.get().dataPath())) {
             return;
         }
-        instance.holdWrites(true);
+        overrides.holdWrites(true);
         try {
             reloader.write();
             // Nobody waits: the postmaster passes this on before the request to promote.
             reloader.signal();
         } catch (IOException e) {
-            instance.holdWrites(false);
+            overrides.holdWrites(false);
             log.warn(
                     "could not delay writes after the promotion: {}; a logical replication consumer"
                             + " that is ahead of this member may miss the first changes",
@@ -63,18 +77,16 @@ public final class Headway {
 
     /** After the promotion. Returns when clients may write, or when it is cancelled. */
     public void gain(Cancellation cancellation) {
-        if (SlotMinimums.anyLogical(instance.dataPath())) {
+        if (SlotMinimums.anyLogical(installation.get().dataPath())) {
             advance();
         }
-        if (instance.writesHeld()) {
+        if (overrides.writesHeld()) {
             release(cancellation);
         }
     }
 
     private void advance() {
-        try (Connection connection =
-                        Sql.unhurried(
-                                Addresses.local(instance.config(), instance.config().superuser()));
+        try (Connection connection = Sql.unhurried(installation.get().login());
                 Statement statement = connection.createStatement()) {
             connection.setAutoCommit(false);
             // Rolled back, so that no consumer is sent it.
@@ -100,7 +112,7 @@ public final class Headway {
             row.next();
             Lsn here = Lsn.parse(row.getString(1));
             Lsn published =
-                    instance.view().stream()
+                    dcs.view().stream()
                             .flatMap(view -> view.status().slots().values().stream())
                             .reduce(here, Lsn::max);
             return Math.min(published.minus(here), MOST);
@@ -108,10 +120,10 @@ public final class Headway {
     }
 
     private void release(Cancellation cancellation) {
-        instance.holdWrites(false);
+        overrides.holdWrites(false);
         try {
             reloader.write();
-            while (!reloader.signal() && instance.postmaster().isPresent()) {
+            while (!reloader.signal() && tracker.postmaster().isPresent()) {
                 if (!cancellation.tick()) {
                     return;
                 }

@@ -6,7 +6,8 @@ import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.model.Tags;
 import io.matriarch.engine.replication.ReplicationSlot;
 import io.matriarch.engine.replication.WantedSlots;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
+import io.matriarch.postgres.server.LifecycleView;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -23,12 +24,16 @@ public final class MissingSlots {
      * The permanent slots, and the slots that PostgreSQL synchronizes, that are not usable here.
      */
     public static Set<String> of(
-            Instance instance, Connection local, Settings settings, ClusterView view)
+            Installation installation,
+            LifecycleView lifecycle,
+            Connection local,
+            Settings settings,
+            ClusterView view)
             throws SQLException {
-        String me = instance.setup().memberName();
+        String me = installation.memberName();
         Set<String> names = new TreeSet<>();
-        if (instance.config().useSlots() && isSet(local, "wal_level", "logical")) {
-            WantedSlots.of(me, instance.role(), settings, view)
+        if (installation.config().useSlots() && isSet(local, "wal_level", "logical")) {
+            WantedSlots.of(me, lifecycle.role(), settings, view)
                     .forEach((name, slot) -> slot.decoding().ifPresent(any -> names.add(name)));
         }
         Tags tags = view.members().getOrDefault(me, Member.named(me)).tags();
@@ -41,7 +46,7 @@ public final class MissingSlots {
             Member leader =
                     view.leaderMember()
                             .orElseThrow(() -> new SQLException("the cluster has no leader"));
-            try (Connection remote = new LeaderSlots(instance.config(), leader).connect()) {
+            try (Connection remote = new LeaderSlots(installation.config(), leader).connect()) {
                 Map<String, ReplicationSlot> ofLeader = SlotQuery.list(remote);
                 names.retainAll(ofLeader.keySet());
                 ofLeader.forEach(

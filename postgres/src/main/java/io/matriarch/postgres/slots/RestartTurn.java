@@ -4,7 +4,7 @@ import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.MemberState;
 import io.matriarch.postgres.os.Cancellation;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.sql.Addresses;
 import io.matriarch.postgres.sql.Sql;
 import java.sql.Connection;
@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,15 +42,15 @@ final class RestartTurn {
             "SELECT pg_catalog.current_setting('wal_level') <> 'logical' OR ?::text[] <@ ARRAY("
                     + "SELECT slot_name::text FROM pg_catalog.pg_get_replication_slots())";
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
 
-    RestartTurn(Instance instance) {
-        this.instance = instance;
+    RestartTurn(Supplier<Installation> installation) {
+        this.installation = installation;
     }
 
     /** Returns when the standbys before this one have the slots, or have had their time. */
     void await(ClusterView view, Set<String> slots) {
-        List<Member> waiting = new ArrayList<>(before(instance.setup().memberName(), view));
+        List<Member> waiting = new ArrayList<>(before(installation.get().memberName(), view));
         long start = System.nanoTime();
         Cancellation wait = new Cancellation();
         do {
@@ -72,9 +73,9 @@ final class RestartTurn {
         try (Connection connection =
                         Sql.monitor(
                                 Addresses.remote(
-                                        instance.config(),
+                                        installation.get().config(),
                                         member.connUrl().orElseThrow(),
-                                        Addresses.rewind(instance.config())));
+                                        Addresses.rewind(installation.get().config())));
                 PreparedStatement statement = connection.prepareStatement(DONE)) {
             statement.setArray(1, connection.createArrayOf("text", slots.toArray()));
             try (ResultSet row = statement.executeQuery()) {

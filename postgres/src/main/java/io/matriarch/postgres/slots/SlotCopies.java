@@ -4,7 +4,7 @@ import io.matriarch.engine.config.value.GucNumber;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.SlotSettings.Decoding;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,7 +48,7 @@ public final class SlotCopies {
 
     private static final int MOST_DOUBLED = 8;
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
     private final SlotTroubles troubles;
     private final Map<String, Attempt> attempts = new HashMap<>();
     private Map<String, LeaderSlots.Saved> fetched = Map.of();
@@ -55,14 +56,16 @@ public final class SlotCopies {
     private boolean myTurn;
     private int attemptsMajor;
 
-    private record Attempt(int number, long at) {
-        boolean isOver(long now) {
-            return now - at >= AGAIN.toNanos() << Math.min(number - 1, MOST_DOUBLED);
+    private record Attempt(int number, long at, Decoding decoding) {
+        /** A slot with another definition is a new one. */
+        boolean isOver(long now, Decoding wanted) {
+            return !wanted.equals(decoding)
+                    || now - at >= AGAIN.toNanos() << Math.min(number - 1, MOST_DOUBLED);
         }
     }
 
-    public SlotCopies(Instance instance, SlotTroubles troubles) {
-        this.instance = instance;
+    public SlotCopies(Supplier<Installation> installation, SlotTroubles troubles) {
+        this.installation = installation;
         this.troubles = troubles;
     }
 
@@ -94,8 +97,8 @@ public final class SlotCopies {
         Map<String, Decoding> due = due(missing);
         try {
             if (!due.isEmpty()) {
-                new LeaderSlots(instance.config(), leader)
-                        .saved(due.keySet(), instance.directory().major())
+                new LeaderSlots(installation.get().config(), leader)
+                        .saved(due.keySet(), installation.get().directory().major())
                         .forEach(
                                 (name, saved) -> {
                                     if (saved.decoding().equals(due.get(name))
@@ -118,7 +121,7 @@ public final class SlotCopies {
     private Map<String, Decoding> due(Map<String, Decoding> missing) {
         Map<String, Decoding> due = new TreeMap<>(missing);
         long now = System.nanoTime();
-        int major = missing.isEmpty() ? 0 : instance.directory().major();
+        int major = missing.isEmpty() ? 0 : installation.get().directory().major();
         synchronized (this) {
             // Copies that were made before a major upgrade have not failed.
             if (major != 0 && major != attemptsMajor) {
@@ -133,7 +136,9 @@ public final class SlotCopies {
                                             && now - attempt.getValue().at() >= AGAIN.toNanos());
             due.keySet()
                     .removeIf(
-                            name -> attempts.containsKey(name) && !attempts.get(name).isOver(now));
+                            name ->
+                                    attempts.containsKey(name)
+                                            && !attempts.get(name).isOver(now, missing.get(name)));
         }
         // Decisions ask what waits, and must not wait for the disk.
         return due.isEmpty() || !isAllowed() ? Map.of() : due;
@@ -141,7 +146,7 @@ public final class SlotCopies {
 
     /** The server does not start with slots that its parameters do not allow. */
     private boolean isAllowed() {
-        Map<String, String> parameters = instance.config().parameters();
+        Map<String, String> parameters = installation.get().config().parameters();
         if (!parameters.getOrDefault("wal_level", "").equalsIgnoreCase("logical")) {
             troubles.tell(NO_PLACE, "wal_level must be logical in the dynamic configuration");
             return false;
@@ -162,7 +167,7 @@ public final class SlotCopies {
     }
 
     private Path directory() {
-        return instance.dataPath().resolve("pg_replslot");
+        return installation.get().dataPath().resolve("pg_replslot");
     }
 
     /** A slot whose WAL is not here would break its consumer after a failover. */
@@ -172,7 +177,7 @@ public final class SlotCopies {
                         "cannot copy logical replication slot '" + name + "' yet",
                         "logical replication slot '" + name + "' can now be copied");
         String segment = segment(restart);
-        try (Stream<Path> files = Files.list(instance.dataPath().resolve("pg_wal"))) {
+        try (Stream<Path> files = Files.list(installation.get().dataPath().resolve("pg_wal"))) {
             if (files.anyMatch(
                     file -> file.getFileName().toString().matches("[0-9A-F]{8}" + segment))) {
                 troubles.over(subject);
@@ -192,7 +197,10 @@ public final class SlotCopies {
     private String segment(Lsn position) {
         long size =
                 Long.parseLong(
-                        instance.control().getOrDefault("Bytes per WAL segment", "16777216"));
+                        installation
+                                .get()
+                                .control()
+                                .getOrDefault("Bytes per WAL segment", "16777216"));
         long number = Long.divideUnsigned(position.bytes(), size);
         long inGroup = (1L << 32) / size;
         return "%08X%08X".formatted(number / inGroup, number % inGroup);
@@ -210,7 +218,10 @@ public final class SlotCopies {
 
     private void write(String name, LeaderSlots.Saved saved) {
         try {
-            instance.files().writeDirectory(directory().resolve(name), "state", saved.state());
+            installation
+                    .get()
+                    .files()
+                    .writeDirectory(directory().resolve(name), "state", saved.state());
             log.info("Copied logical replication slot '{}' from the leader", name);
         } catch (IOException e) {
             troubles.tell(SUBJECT, ErrorText.of(e));
@@ -223,7 +234,7 @@ public final class SlotCopies {
         fetched = Map.of();
         for (String name : taken.keySet()) {
             int number = attempts.containsKey(name) ? attempts.get(name).number() + 1 : 1;
-            attempts.put(name, new Attempt(number, System.nanoTime()));
+            attempts.put(name, new Attempt(number, System.nanoTime(), taken.get(name).decoding()));
         }
         return taken;
     }

@@ -6,7 +6,8 @@ import io.matriarch.engine.model.SlotSettings;
 import io.matriarch.engine.port.Fault;
 import io.matriarch.engine.replication.SlotAction;
 import io.matriarch.engine.replication.SlotFacts;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
+import io.matriarch.postgres.server.ParameterOverrides;
 import io.matriarch.postgres.sql.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -15,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,17 +55,23 @@ public final class SlotExecutor {
     private static final String IDENTITY =
             "SELECT datoid || ' ' || plugin FROM pg_catalog.pg_replication_slots WHERE slot_name = %s";
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
+    private final ParameterOverrides overrides;
     private final SlotTroubles troubles;
     private final SlotJobs jobs;
     private final Set<String> broken = ConcurrentHashMap.newKeySet();
     private final Set<SlotAction.CheckReplacement> replaceable = ConcurrentHashMap.newKeySet();
     private volatile List<String> missing = List.of();
 
-    public SlotExecutor(Instance instance, Executor background, SlotTroubles troubles) {
-        this.instance = instance;
+    public SlotExecutor(
+            Supplier<Installation> installation,
+            ParameterOverrides overrides,
+            Executor background,
+            SlotTroubles troubles) {
+        this.installation = installation;
+        this.overrides = overrides;
         this.troubles = troubles;
-        this.jobs = new SlotJobs(instance, background, troubles);
+        this.jobs = new SlotJobs(installation, background, troubles);
     }
 
     Set<String> takeBroken() {
@@ -127,7 +135,7 @@ public final class SlotExecutor {
             query(sql, CREATE_PHYSICAL, name, it.reserveWal());
             LOG.info("Created replication slot '{}'", name);
         } else if (action instanceof SlotAction.CreateLogical it) {
-            String create = instance.failoverSlots().isOn() ? CREATE_FAILOVER : CREATE_LOGICAL;
+            String create = overrides.failoverSlots().isOn() ? CREATE_FAILOVER : CREATE_LOGICAL;
             if (jobs.start(
                     it,
                     it.decoding().database(),
@@ -151,7 +159,7 @@ public final class SlotExecutor {
                                 leader ->
                                         jobs.start(
                                                 it,
-                                                instance.config().database(),
+                                                installation.get().config().database(),
                                                 job -> compare(job, it, leader)));
             }
         } else if (action instanceof SlotAction.Report it) {
@@ -181,7 +189,7 @@ public final class SlotExecutor {
 
     private void compare(Connection sql, SlotAction.CheckReplacement check, Member leader)
             throws SQLException {
-        try (Connection remote = new LeaderSlots(instance.config(), leader).connect()) {
+        try (Connection remote = new LeaderSlots(installation.get().config(), leader).connect()) {
             List<String> theirs = matching(remote, check);
             if (!theirs.isEmpty() && !theirs.equals(query(sql, IDENTITY, check.name()))) {
                 replaceable.add(check);

@@ -8,7 +8,7 @@ import io.matriarch.engine.model.SlotName;
 import io.matriarch.engine.replication.SlotFacts;
 import io.matriarch.engine.replication.SlotPlan;
 import io.matriarch.postgres.os.ServerProcess;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 
 /**
  * Fetches the leader's logical slots in the background, and checks the copies that a standby has.
@@ -34,15 +35,15 @@ public final class SlotFetcher {
      * @param mayRestart runs, on any thread, when the standby should restart to load the slots
      */
     public SlotFetcher(
-            Instance instance,
+            Supplier<Installation> installation,
             Executor background,
             SlotCopies copies,
             SlotTroubles troubles,
             Runnable mayRestart) {
         this.background = background;
         this.copies = copies;
-        this.readiness = new SlotReadiness(instance, troubles);
-        this.turn = new RestartTurn(instance);
+        this.readiness = new SlotReadiness(installation, troubles);
+        this.turn = new RestartTurn(installation);
         this.mayRestart = mayRestart;
     }
 

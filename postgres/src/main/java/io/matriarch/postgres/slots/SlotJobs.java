@@ -1,8 +1,7 @@
 package io.matriarch.postgres.slots;
 
 import io.matriarch.engine.replication.SlotAction;
-import io.matriarch.postgres.server.Instance;
-import io.matriarch.postgres.sql.Addresses;
+import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.sql.Sql;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -11,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
 
 /**
  * Runs statements on logical slots in the background, because they read WAL or wait for
@@ -24,7 +24,7 @@ final class SlotJobs {
     private static final String QUIET =
             "SELECT pg_catalog.set_config('log_min_messages', 'error', false) FROM pg_catalog.pg_roles WHERE rolname = current_user AND rolsuper";
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
     private final Executor executor;
     private final SlotTroubles troubles;
     private final Set<Key> running = ConcurrentHashMap.newKeySet();
@@ -36,8 +36,8 @@ final class SlotJobs {
         void run(Connection sql) throws SQLException;
     }
 
-    SlotJobs(Instance instance, Executor executor, SlotTroubles troubles) {
-        this.instance = instance;
+    SlotJobs(Supplier<Installation> installation, Executor executor, SlotTroubles troubles) {
+        this.installation = installation;
         this.executor = executor;
         this.troubles = troubles;
     }
@@ -53,8 +53,7 @@ final class SlotJobs {
     }
 
     private void run(Key key, String database, Job job) {
-        Map<String, String> keys =
-                Addresses.local(instance.config(), instance.config().superuser());
+        Map<String, String> keys = installation.get().login();
         keys.put("dbname", database);
         connections.acquireUninterruptibly();
         try (Connection connection = Sql.unhurried(keys)) {

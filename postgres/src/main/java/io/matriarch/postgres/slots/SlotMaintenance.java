@@ -8,8 +8,10 @@ import io.matriarch.engine.replication.SlotPlan;
 import io.matriarch.engine.replication.SlotPlanner;
 import io.matriarch.postgres.conf.StandbySlotList;
 import io.matriarch.postgres.os.ServerProcess;
-import io.matriarch.postgres.server.Instance;
-import io.matriarch.postgres.sql.Addresses;
+import io.matriarch.postgres.server.Installation;
+import io.matriarch.postgres.server.LifecycleView;
+import io.matriarch.postgres.server.ParameterOverrides;
+import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.postgres.sql.Sql;
 import io.matriarch.spi.ErrorText;
 import java.sql.Connection;
@@ -18,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,7 +37,10 @@ public final class SlotMaintenance {
                     "cannot give each member its own replication slot",
                     "each member now has its own replication slot");
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
+    private final PostmasterTracker tracker;
+    private final LifecycleView lifecycle;
+    private final ParameterOverrides overrides;
     private final SlotTroubles troubles;
     private final SlotExecutor executor;
     private final SlotFetcher fetcher;
@@ -43,8 +49,17 @@ public final class SlotMaintenance {
     private Optional<ServerProcess> server = Optional.empty();
 
     public SlotMaintenance(
-            Instance instance, SlotExecutor executor, SlotFetcher fetcher, SlotTroubles troubles) {
-        this.instance = instance;
+            Supplier<Installation> installation,
+            PostmasterTracker tracker,
+            LifecycleView lifecycle,
+            ParameterOverrides overrides,
+            SlotExecutor executor,
+            SlotFetcher fetcher,
+            SlotTroubles troubles) {
+        this.installation = installation;
+        this.tracker = tracker;
+        this.lifecycle = lifecycle;
+        this.overrides = overrides;
         this.troubles = troubles;
         this.executor = executor;
         this.fetcher = fetcher;
@@ -55,38 +70,34 @@ public final class SlotMaintenance {
      */
     public void run(Settings settings, ClusterView view, int primaryTimeline) {
         warnOfSharedNames(view);
-        Optional<ServerProcess> running = instance.postmaster();
+        Optional<ServerProcess> running = tracker.postmaster();
         if (!running.equals(server)) {
             close();
             server = running;
         }
         try {
             if (connection.isEmpty()) {
-                connection =
-                        Optional.of(
-                                Sql.monitor(
-                                        Addresses.local(
-                                                instance.config(), instance.config().superuser())));
+                connection = Optional.of(Sql.monitor(installation.get().login()));
             }
             Connection sql = connection.get();
             SlotFacts facts =
                     new SlotFacts(
                             System.nanoTime(),
-                            instance.setup().memberName(),
-                            instance.role(),
+                            installation.get().memberName(),
+                            lifecycle.role(),
                             primaryTimeline,
-                            instance.config().useSlots(),
+                            installation.get().config().useSlots(),
                             settings,
                             view,
                             SlotQuery.list(sql),
-                            instance.failoverSlots().list().orElse(List.of()),
+                            overrides.failoverSlots().list().orElse(List.of()),
                             executor.takeBroken(),
                             executor.takeReplaceable());
             SlotPlan plan = SlotPlanner.plan(memory, facts);
             executor.run(plan.actions(), facts, sql);
             memory = plan.memory();
             fetcher.run(plan.copies(), facts, server);
-            new StandbySlotList(instance).createMissing(sql);
+            new StandbySlotList(installation, tracker, overrides).createMissing(sql);
             troubles.over(ALL);
             if (Sql.usesWalSender(sql)) {
                 close();
@@ -107,7 +118,7 @@ public final class SlotMaintenance {
                                 Collectors.groupingBy(
                                         SlotName::of, TreeMap::new, Collectors.toList()));
         members.values().removeIf(names -> names.size() == 1);
-        if (members.isEmpty() || !instance.config().useSlots()) {
+        if (members.isEmpty() || !installation.get().config().useSlots()) {
             troubles.over(NAMES);
             return;
         }

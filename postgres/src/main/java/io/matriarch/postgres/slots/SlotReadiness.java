@@ -1,13 +1,14 @@
 package io.matriarch.postgres.slots;
 
 import io.matriarch.engine.model.Member;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
 import java.sql.SQLException;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,7 +25,7 @@ final class SlotReadiness {
                     "the leader now retains catalog rows for this member's logical replication"
                             + " slots");
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
     private final SlotTroubles troubles;
 
     /** What the leader's own slot kept when the slot was first seen here; empty = not asked yet. */
@@ -32,8 +33,8 @@ final class SlotReadiness {
 
     private Set<String> safe = Set.of();
 
-    SlotReadiness(Instance instance, SlotTroubles troubles) {
-        this.instance = instance;
+    SlotReadiness(Supplier<Installation> installation, SlotTroubles troubles) {
+        this.installation = installation;
         this.troubles = troubles;
     }
 
@@ -56,7 +57,7 @@ final class SlotReadiness {
         asked.add(link);
         try {
             Map<String, OptionalLong> theirs =
-                    new LeaderSlots(instance.config(), leader).horizons(asked);
+                    new LeaderSlots(installation.get().config(), leader).horizons(asked);
             OptionalLong kept = theirs.getOrDefault(link, OptionalLong.empty());
             if (kept.isEmpty()) {
                 troubles.tell(

@@ -1,5 +1,2 @@
-/**
- * Creates, advances and drops replication slots, and copies logical slots to standbys so that they
- * survive a failover.
- */
+/** Carries out what the engine has planned for the replication slots, and copies logical slots. */
 package io.matriarch.postgres.slots;

@@ -3,8 +3,7 @@ package io.matriarch.postgres.upgrade;
 import io.matriarch.postgres.os.Commands;
 import io.matriarch.postgres.procedure.LoginTriggers;
 import io.matriarch.postgres.procedure.PatientLogin;
-import io.matriarch.postgres.server.Instance;
-import io.matriarch.postgres.sql.Addresses;
+import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.sql.ConnInfo;
 import io.matriarch.postgres.sql.SessionSettings;
 import io.matriarch.postgres.sql.Sql;
@@ -14,26 +13,25 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** The member's running server, as the check reads it. */
-record LiveServer(Instance instance) {
+record LiveServer(Supplier<Installation> installation) {
     Map<String, String> address(String database) {
-        Map<String, String> keys =
-                new LinkedHashMap<>(
-                        Addresses.local(instance.config(), instance.config().superuser()));
+        Map<String, String> keys = new LinkedHashMap<>(installation.get().login());
         keys.put("dbname", database);
         return keys;
     }
 
     Connection connect(String database) throws SQLException {
         return PatientLogin.connect(
-                address(database), LoginTriggers.off(instance.directory().major()));
+                address(database), LoginTriggers.off(installation.get().directory().major()));
     }
 
     /** The databases that accept connections. */
     List<String> databases() throws SQLException {
-        try (Connection server = connect(instance.config().database())) {
+        try (Connection server = connect(installation.get().config().database())) {
             return Sql.column(
                     server,
                     "SELECT datname FROM pg_catalog.pg_database WHERE datallowconn AND datconnlimit <> -2");
@@ -51,9 +49,9 @@ record LiveServer(Instance instance) {
     Map<String, String> environment() {
         return Map.of(
                 "PGPASSWORD",
-                instance.config().superuser().password().orElse(Commands.UNSET),
+                installation.get().config().superuser().password().orElse(Commands.UNSET),
                 "PGOPTIONS",
-                clientOptions(instance.directory().major()));
+                clientOptions(installation.get().directory().major()));
     }
 
     static String clientOptions(int major) {

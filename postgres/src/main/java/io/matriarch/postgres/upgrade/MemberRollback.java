@@ -6,11 +6,12 @@ import io.matriarch.engine.model.UpgradeState.Phase;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.procedure.HeldServer;
 import io.matriarch.postgres.server.ControlFile;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,19 +19,19 @@ import org.slf4j.LoggerFactory;
 final class MemberRollback {
     private static final Logger log = LoggerFactory.getLogger(MemberRollback.class);
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
     private final UpgradeDirectory directory;
     private final DirectorySwitch directories;
     private final HeldServer server;
     private final Cancellation cancellation;
 
     MemberRollback(
-            Instance instance,
+            Supplier<Installation> installation,
             UpgradeDirectory directory,
             DirectorySwitch directories,
             HeldServer server,
             Cancellation cancellation) {
-        this.instance = instance;
+        this.installation = installation;
         this.directory = directory;
         this.directories = directories;
         this.server = server;
@@ -64,9 +65,9 @@ final class MemberRollback {
     }
 
     private void restoreDirectories(UpgradeState state) throws IOException {
-        new UpgradeTools(instance, directory.path(), cancellation).endLeftovers();
+        new UpgradeTools(installation, directory.path(), cancellation).endLeftovers();
         directories.deactivateNew();
-        instance.binaries().use(state.oldBinDir());
+        server.useBinaries(state.oldBinDir());
         directories.moveOldBack();
         directories.deleteNew(state.plan().to());
     }
@@ -76,7 +77,7 @@ final class MemberRollback {
         if (state.phase() != Phase.REVERTED && state.phase() != Phase.RESTORING) {
             throw MemberUpgrade.wrongPhase(state);
         }
-        if (!state.plan().leader().equals(instance.setup().memberName())
+        if (!state.plan().leader().equals(installation.get().memberName())
                 && !state.hasAllOldData()) {
             throw new IOException("this standby may lack commits of the old version");
         }
@@ -98,7 +99,7 @@ final class MemberRollback {
                 server.stop(false, cancellation);
                 directories.deleteOld(state.plan().from());
                 server.deleteData(state.plan().oldSystemId()::equals);
-                instance.binaries().use(state.oldBinDir());
+                server.useBinaries(state.oldBinDir());
                 runHook(state, Role.REPLICA);
             }
             default -> throw MemberUpgrade.wrongPhase(state);
@@ -121,7 +122,9 @@ final class MemberRollback {
             throw new IOException("the cluster has already returned to the old version");
         }
         if (state.phase() == Phase.ABANDONED
-                && ControlFile.head(instance).map(ControlFile.Head::systemId).equals(systemId)) {
+                && ControlFile.head(installation.get())
+                        .map(ControlFile.Head::systemId)
+                        .equals(systemId)) {
             directories.deleteOld(state.plan().from());
             server.awaitHaLoop();
             directory.save(state.in(Phase.RELEASED));
@@ -137,7 +140,7 @@ final class MemberRollback {
         }
         server.configure();
         try {
-            UpgradeHook.run(instance, role, state.plan().from(), cancellation);
+            UpgradeHook.run(installation.get(), role, state.plan().from(), cancellation);
         } catch (IOException | IllegalArgumentException e) {
             log.error("{}; the rollback continues, so check the WAL archive", ErrorText.of(e));
         }

@@ -9,11 +9,11 @@ import io.matriarch.engine.model.UpgradeState.Phase;
 import io.matriarch.engine.model.UpgradeStep;
 import io.matriarch.postgres.conf.DebianCluster;
 import io.matriarch.postgres.os.Cancellation;
-import io.matriarch.postgres.os.ServerProcess;
 import io.matriarch.postgres.procedure.FileTree;
 import io.matriarch.postgres.procedure.HeldServer;
 import io.matriarch.postgres.server.ControlFile;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.DcsCache;
+import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.sql.Sql;
 import java.io.IOException;
 import java.io.InputStream;
@@ -24,6 +24,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,7 +42,8 @@ public final class MemberUpgrade {
     /** As base64, a part stays below the size limit for a member's response. */
     private static final int PART_BYTES = 512 << 10;
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
+    private final DcsCache dcs;
     private final UpgradeDirectory directory;
     private final DirectorySwitch directories;
     private final HeldServer server;
@@ -49,11 +51,13 @@ public final class MemberUpgrade {
     private volatile Cancellation cancellation = new Cancellation();
 
     public MemberUpgrade(
-            Instance instance,
+            Supplier<Installation> installation,
+            DcsCache dcs,
             UpgradeDirectory directory,
             HeldServer server,
             UpgradeCluster cluster) {
-        this.instance = instance;
+        this.installation = installation;
+        this.dcs = dcs;
         this.directory = directory;
         this.directories = new DirectorySwitch(directory.data(), directory.path());
         this.server = server;
@@ -85,7 +89,7 @@ public final class MemberUpgrade {
 
     /** As last seen. Reads no disk. */
     public boolean serverRuns() {
-        return instance.lastSeen().filter(ServerProcess::alive).isPresent();
+        return server.wasRunning();
     }
 
     /** Changes while pg_upgrade works. */
@@ -127,11 +131,11 @@ public final class MemberUpgrade {
     }
 
     private boolean leads(UpgradeState state) {
-        return state.plan().leader().equals(instance.setup().memberName());
+        return state.plan().leader().equals(installation.get().memberName());
     }
 
     private UpgradeTools tools() {
-        return new UpgradeTools(instance, directory.path(), cancellation);
+        return new UpgradeTools(installation, directory.path(), cancellation);
     }
 
     private LeaderConversion conversion(UpgradeState state) {
@@ -145,7 +149,7 @@ public final class MemberUpgrade {
         if (!Path.of(binDir).isAbsolute()) {
             throw new IOException("the directory of the new binaries must be an absolute path");
         }
-        return new UpgradeCheck(instance, directory, Path.of(binDir), cancellation)
+        return new UpgradeCheck(installation, dcs, directory, Path.of(binDir), cancellation)
                 .run(cluster, leader, dropLogicalSlots);
     }
 
@@ -153,7 +157,7 @@ public final class MemberUpgrade {
     public void prepare(UpgradePlan plan) throws IOException, SQLException {
         if (state().isEmpty()) {
             if (!server.control().systemId().equals(plan.oldSystemId())
-                    || instance.directory().major() != plan.from()
+                    || installation.get().directory().major() != plan.from()
                     || plan.to() <= plan.from()) {
                 throw new IOException(
                         "the data directory is not the one that the upgrade was planned for");
@@ -161,7 +165,7 @@ public final class MemberUpgrade {
             if (!FileTree.tablespaceDirectories(directory.data(), plan.to()).isEmpty()) {
                 throw new IOException("a tablespace already has a directory of the new version");
             }
-            UpgradeState first = UpgradeState.first(plan, instance.binaries().directory());
+            UpgradeState first = UpgradeState.first(plan, installation.get().binDir());
             requireRole(first);
             directory.create();
             directory.save(first);
@@ -178,12 +182,14 @@ public final class MemberUpgrade {
         try (Connection connection = server.connect();
                 Statement statement = connection.createStatement()) {
             if (leads(state)) {
-                instance.files()
+                installation
+                        .get()
+                        .files()
                         .writeDurably(
                                 directory.profileFile(),
                                 ServerProfile.of(
                                                 connection,
-                                                instance,
+                                                installation,
                                                 cluster.settings(),
                                                 plan.to(),
                                                 Path.of(plan.binDir()))
@@ -197,15 +203,16 @@ public final class MemberUpgrade {
 
     private void unregisterOldPackages(UpgradePlan plan) throws IOException {
         for (DebianCluster old : DebianCluster.endangering(directory.data(), plan.to())) {
-            if (old.isUsedBy(instance.config())) {
-                throw new IOException(old.danger() + "; " + old.remedy(instance.config()));
+            if (old.isUsedBy(installation.get().config())) {
+                throw new IOException(
+                        old.danger() + "; " + old.remedy(installation.get().config()));
             }
             old.unregister();
         }
     }
 
     private void requireRole(UpgradeState state) throws IOException {
-        if (leads(state) == instance.directory().standbyConfigured()) {
+        if (leads(state) == installation.get().directory().standbyConfigured()) {
             throw new IOException("the leader has changed since the upgrade was planned");
         }
     }
@@ -294,14 +301,14 @@ public final class MemberUpgrade {
 
     private void activateNew(UpgradeState state) throws IOException {
         directories.moveOldAside();
-        instance.binaries().use(state.plan().binDir());
+        server.useBinaries(state.plan().binDir());
         directories.activateNew();
     }
 
     private void runHook(UpgradeState state) throws IOException {
         server.configure();
         UpgradeHook.run(
-                instance,
+                installation.get(),
                 leads(state) ? Role.PRIMARY : Role.REPLICA,
                 state.plan().to(),
                 cancellation);
@@ -360,7 +367,7 @@ public final class MemberUpgrade {
             log.warn("this standby takes a new base backup because {}", state.cloneReason().get());
             directories.deleteNew(state.plan().to());
             server.deleteData(isNewCluster);
-            instance.binaries().use(state.plan().binDir());
+            server.useBinaries(state.plan().binDir());
             runHook(state);
         }
         directories.deleteOld(state.plan().from());
@@ -399,7 +406,7 @@ public final class MemberUpgrade {
     /** Collects the statistics that pg_upgrade has not kept. */
     public void analyze(String id) throws IOException, SQLException {
         UpgradePlan plan = begin(id, Phase.RELEASED).plan();
-        OptimizerStatistics.collect(instance, tools(), plan);
+        OptimizerStatistics.collect(installation, tools(), plan);
     }
 
     /** Deletes what is left of the upgrade on this member. */
@@ -419,7 +426,7 @@ public final class MemberUpgrade {
         boolean inPlace = directories.oldData().equals(directory.data());
         if (inPlace && (state.phase() == Phase.STOPPED || state.phase() == Phase.BUILT)) {
             // The operator may have changed bin_dir on all members already.
-            instance.binaries().use(state.oldBinDir());
+            server.useBinaries(state.oldBinDir());
             server.startStandby(cancellation);
             server.stop(false, cancellation);
         }
@@ -448,6 +455,6 @@ public final class MemberUpgrade {
     }
 
     private MemberRollback rollback() {
-        return new MemberRollback(instance, directory, directories, server, new Cancellation());
+        return new MemberRollback(installation, directory, directories, server, new Cancellation());
     }
 }

@@ -2,13 +2,14 @@ package io.matriarch.postgres.upgrade;
 
 import io.matriarch.engine.model.PostgresFeature;
 import io.matriarch.engine.model.UpgradePlan;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** Collects the statistics that pg_upgrade has not kept. */
 final class OptimizerStatistics {
@@ -19,9 +20,9 @@ final class OptimizerStatistics {
 
     private OptimizerStatistics() {}
 
-    static void collect(Instance instance, UpgradeTools tools, UpgradePlan plan)
+    static void collect(Supplier<Installation> installation, UpgradeTools tools, UpgradePlan plan)
             throws IOException, SQLException {
-        LiveServer server = new LiveServer(instance);
+        LiveServer server = new LiveServer(installation);
         // The second pass restores the counters by which autovacuum chooses tables.
         List<List<String>> passes =
                 PostgresFeature.UPGRADE_KEEPS_STATISTICS.isIn(plan.to())
@@ -34,7 +35,8 @@ final class OptimizerStatistics {
             arguments.add("--all");
             arguments.add(
                     "--maintenance-db="
-                            + server.connectionString(instance.config().database(), plan.to()));
+                            + server.connectionString(
+                                    installation.get().config().database(), plan.to()));
             tools.run(Path.of(plan.binDir(), "vacuumdb"), arguments, server.environment());
         }
         Path script = Files.writeString(tools.directory().resolve("partitioned.sql"), PARTITIONED);

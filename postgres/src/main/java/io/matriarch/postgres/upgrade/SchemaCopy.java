@@ -28,10 +28,10 @@ record SchemaCopy(LiveServer live, UpgradeServer scratch, CheckReport report) {
     List<String> run(List<String> databases) throws IOException {
         dump(
                 "pg_dumpall",
-                live.instance().config().database(),
+                live.installation().get().config().database(),
                 "--roles-only",
                 "--no-role-passwords",
-                "--database=" + live.instance().config().database());
+                "--database=" + live.installation().get().config().database());
         restore(
                 "psql",
                 "template1",

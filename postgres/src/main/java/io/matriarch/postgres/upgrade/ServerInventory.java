@@ -3,7 +3,8 @@ package io.matriarch.postgres.upgrade;
 import io.matriarch.engine.model.ApplicationName;
 import io.matriarch.engine.model.PostgresFeature;
 import io.matriarch.postgres.procedure.HeldServer;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.DcsCache;
+import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.sql.Sql;
 import io.matriarch.spi.ErrorText;
 import java.sql.Connection;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /** The part of the {@link UpgradeCheck} that queries the old server and the new one. */
 final class ServerInventory {
@@ -38,7 +40,8 @@ final class ServerInventory {
             WHERE oid < 16384 AND relkind = 'r' AND relname <> 'pg_largeobject'
             """;
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
+    private final DcsCache dcs;
     private final List<String> obstacles;
     private final List<String> notes;
 
@@ -49,8 +52,13 @@ final class ServerInventory {
     private final List<String> databases = new ArrayList<>();
     private long catalogBytes;
 
-    ServerInventory(Instance instance, List<String> obstacles, List<String> notes) {
-        this.instance = instance;
+    ServerInventory(
+            Supplier<Installation> installation,
+            DcsCache dcs,
+            List<String> obstacles,
+            List<String> notes) {
+        this.installation = installation;
+        this.dcs = dcs;
         this.obstacles = obstacles;
         this.notes = notes;
     }
@@ -82,7 +90,7 @@ final class ServerInventory {
             HeldServer.replayObstacle(server).ifPresent(obstacles::add);
         }
         List<String> clients = Sql.column(server, LAGGING);
-        instance.view().stream()
+        dcs.view().stream()
                 .flatMap(view -> view.members().keySet().stream())
                 .filter(member -> clients.contains(ApplicationName.of(member)))
                 .forEach(
@@ -101,7 +109,7 @@ final class ServerInventory {
             notes.add(
                     "max_slot_wal_keep_size limits the WAL that is kept for a stopped standby, such as a spare; beyond it, that standby needs matriarchctl reinit");
         }
-        if (!instance.config().useSlots()) {
+        if (!installation.get().config().useSlots()) {
             notes.add(
                     "use_slots is off, so only wal_keep_size keeps the WAL that the standbys need after the upgrade");
         }
@@ -110,12 +118,17 @@ final class ServerInventory {
     void checkArchiving(Connection server, ServerProfile profile) throws SQLException {
         boolean usesArchive =
                 profile.archives()
-                        || instance.config().recoveryConf().containsKey("restore_command");
-        if (usesArchive && UpgradeHook.command(instance, UpgradeHook.EVENT).isEmpty()) {
+                        || installation
+                                .get()
+                                .config()
+                                .recoveryConf()
+                                .containsKey("restore_command");
+        if (usesArchive && UpgradeHook.command(installation.get(), UpgradeHook.EVENT).isEmpty()) {
             obstacles.add(
                     "the new cluster starts on timeline 1 and must not share the WAL archive of the old one; set postgresql.callbacks.on_major_upgrade to a script that switches the archive");
         }
-        if (usesArchive && UpgradeHook.command(instance, UpgradeHook.CHECK_EVENT).isEmpty()) {
+        if (usesArchive
+                && UpgradeHook.command(installation.get(), UpgradeHook.CHECK_EVENT).isEmpty()) {
             notes.add(
                     "the backup tool was not tried with the new version; set postgresql.callbacks.on_major_upgrade_check");
         }
@@ -132,7 +145,8 @@ final class ServerInventory {
 
     void checkLogicalReplication(Connection server, boolean dropSlots) throws SQLException {
         boolean kept =
-                PostgresFeature.UPGRADE_KEEPS_LOGICAL_SLOTS.isIn(instance.directory().major());
+                PostgresFeature.UPGRADE_KEEPS_LOGICAL_SLOTS.isIn(
+                        installation.get().directory().major());
         String logical =
                 " FROM pg_catalog.pg_replication_slots WHERE slot_type = 'logical' AND NOT temporary";
         String slots =
@@ -168,7 +182,7 @@ final class ServerInventory {
     }
 
     void readDatabases() throws SQLException {
-        LiveServer live = new LiveServer(instance);
+        LiveServer live = new LiveServer(installation);
         for (String name : live.databases()) {
             String user = "database \"" + name + "\"";
             try (Connection database = live.connect(name)) {

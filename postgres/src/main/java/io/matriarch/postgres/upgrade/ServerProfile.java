@@ -5,7 +5,7 @@ import io.matriarch.engine.codec.UpgradeCodec;
 import io.matriarch.engine.model.PostgresFeature;
 import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.model.SlotSettings;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.sql.Sql;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * What the new cluster takes from the old one. It is read while the old server still runs.
@@ -58,7 +59,11 @@ record ServerProfile(
      * @param binDir its binaries
      */
     static ServerProfile of(
-            Connection server, Instance instance, Settings settings, int to, Path binDir)
+            Connection server,
+            Supplier<Installation> installation,
+            Settings settings,
+            int to,
+            Path binDir)
             throws IOException, SQLException {
         List<String> options = new ArrayList<>(Sql.column(server, TEMPLATE));
         if (setting(server, "data_checksums").equals("on")) {
@@ -74,7 +79,7 @@ record ServerProfile(
                         server,
                         "SELECT slot_name FROM pg_catalog.pg_replication_slots s WHERE slot_type = 'logical' AND pg_catalog.to_jsonb(s) ->> 'failover' IS DISTINCT FROM 'true'");
         logical.retainAll(
-                instance.config().useSlots()
+                installation.get().config().useSlots()
                         ? SlotSettings.of(settings.document()).permanent().keySet()
                         : Set.of());
         return new ServerProfile(
@@ -82,8 +87,11 @@ record ServerProfile(
                 options,
                 Sql.column(server, LIMITS),
                 ServerSettings.of(
-                        server, instance, instance.directory().major(), instance.tool("postgres")),
-                ServerSettings.of(server, instance, to, binDir.resolve("postgres").toString()),
+                        server,
+                        installation,
+                        installation.get().directory().major(),
+                        installation.get().tool("postgres")),
+                ServerSettings.of(server, installation, to, binDir.resolve("postgres").toString()),
                 Sql.column(
                         server,
                         "SELECT slot_name FROM pg_catalog.pg_replication_slots WHERE slot_type = 'physical' AND NOT temporary"),

@@ -2,21 +2,22 @@ package io.matriarch.postgres.upgrade;
 
 import io.matriarch.engine.config.guc.PostgresParameters;
 import io.matriarch.engine.model.Role;
-import io.matriarch.postgres.conf.ConfigFiles;
 import io.matriarch.postgres.conf.ConfigLine;
+import io.matriarch.postgres.conf.ConfigPaths;
 import io.matriarch.postgres.conf.ParameterTrial;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.conf.UsableParameters;
+import io.matriarch.postgres.server.Installation;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
@@ -50,12 +51,13 @@ record ServerSettings(List<String> lines) {
     """;
 
     /** What a primary of this version gets when the daemon starts it with this program. */
-    static ServerSettings of(Connection server, Instance instance, int major, String postgres)
+    static ServerSettings of(
+            Connection server, Supplier<Installation> installation, int major, String postgres)
             throws IOException, SQLException {
         Map<String, String> values = new LinkedHashMap<>();
         Map<String, String> alterSystem = new LinkedHashMap<>();
-        ConfigFiles files = new ConfigFiles(instance);
-        boolean mainIsGenerated = files.readInstead().isEmpty();
+
+        boolean mainIsGenerated = new ConfigPaths(installation.get()).readInstead().isEmpty();
         try (Statement statement = server.createStatement();
                 ResultSet row = statement.executeQuery(FILES)) {
             while (row.next()) {
@@ -65,17 +67,20 @@ record ServerSettings(List<String> lines) {
                 }
             }
         }
-        Map<String, String> configured = new TreeMap<>(configured(instance, major));
+        Map<String, String> configured = new TreeMap<>(configured(installation.get(), major));
         // The daemon leaves out what the running server rejects, but a newer one may accept it.
+        configured.keySet().removeIf(PostgresParameters::isRecovery);
         Set<String> rejected =
-                new HashSet<>(configured(instance, instance.directory().major()).keySet());
-        rejected.removeAll(files.parameters(Role.PRIMARY).keySet());
+                new UsableParameters(installation)
+                        .refusals(
+                                configured(
+                                        installation.get(), installation.get().directory().major()))
+                        .keySet();
         rejected.retainAll(configured.keySet());
         for (String name : rejected) {
-            if (PostgresParameters.isRecovery(name)
-                    || ParameterTrial.refusal(
-                                    instance, postgres, Map.of(name, configured.get(name)))
-                            .isPresent()) {
+            if (ParameterTrial.refusal(
+                            installation.get(), postgres, Map.of(name, configured.get(name)))
+                    .isPresent()) {
                 configured.remove(name);
             }
         }
@@ -93,7 +98,7 @@ record ServerSettings(List<String> lines) {
         values.replaceAll(
                 (name, value) ->
                         name.matches("ssl_.*_(file|dir)") && !value.isEmpty()
-                                ? instance.dataPath().resolve(value).toString()
+                                ? installation.get().dataPath().resolve(value).toString()
                                 : value);
         return new ServerSettings(
                         values.entrySet().stream()
@@ -102,9 +107,9 @@ record ServerSettings(List<String> lines) {
                 .without(PATHS);
     }
 
-    private static Map<String, String> configured(Instance instance, int major) {
+    private static Map<String, String> configured(Installation installation, int major) {
         return PostgresParameters.forVersion(
-                instance.configured(), major, instance.setup().scope(), Role.PRIMARY);
+                installation.configured(), major, installation.setup().scope(), Role.PRIMARY);
     }
 
     ServerSettings forPrivateServer() {

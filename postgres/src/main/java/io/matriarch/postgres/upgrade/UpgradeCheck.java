@@ -12,7 +12,8 @@ import io.matriarch.postgres.os.MountPoints;
 import io.matriarch.postgres.procedure.FileTree;
 import io.matriarch.postgres.procedure.PrivateServer;
 import io.matriarch.postgres.server.DataDirectory;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.DcsCache;
+import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.sql.Sql;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
@@ -28,6 +29,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 
 /**
  * Finds everything on this member that would make a major upgrade fail. It creates a scratch
@@ -53,7 +55,8 @@ final class UpgradeCheck {
     /** An empty cluster, and the WAL that pg_upgrade writes for a small schema. */
     private static final long BASE_SPACE = 200L << 20;
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
+    private final DcsCache dcs;
     private final UpgradeDirectory directory;
     private final Path binDir;
     private final UpgradeTools tools;
@@ -61,22 +64,27 @@ final class UpgradeCheck {
     private final List<String> awaitedSlots = new ArrayList<>();
 
     UpgradeCheck(
-            Instance instance, UpgradeDirectory directory, Path binDir, Cancellation cancellation) {
-        this.instance = instance;
+            Supplier<Installation> installation,
+            DcsCache dcs,
+            UpgradeDirectory directory,
+            Path binDir,
+            Cancellation cancellation) {
+        this.installation = installation;
+        this.dcs = dcs;
         this.directory = directory;
         this.binDir = binDir;
         Path scratch =
                 directory.data().resolveSibling(FileTree.name(directory.data()) + ".upgrade-check");
-        this.tools = new UpgradeTools(instance, scratch, cancellation);
+        this.tools = new UpgradeTools(installation, scratch, cancellation);
     }
 
     UpgradeFindings run(UpgradeCluster cluster, String leader, boolean dropLogicalSlots)
             throws IOException {
-        boolean leads = leader.equals(instance.setup().memberName());
-        int from = instance.directory().major();
+        boolean leads = leader.equals(installation.get().memberName());
+        int from = installation.get().directory().major();
         int to = newVersion(from);
         for (String other : cluster.read().members().keySet()) {
-            if (!other.equals(instance.setup().memberName())) {
+            if (!other.equals(installation.get().memberName())) {
                 report.passes(
                         "cannot send upgrade requests to " + other + ": ",
                         () -> cluster.checkAccess(other));
@@ -102,14 +110,15 @@ final class UpgradeCheck {
             tools.endLeftovers();
             DataDirectory.deleteTree(tools.directory());
         }
-        boolean checksums = !"0".equals(instance.control().get(StandbyConversion.CHECKSUMS));
+        boolean checksums =
+                !"0".equals(installation.get().control().get(StandbyConversion.CHECKSUMS));
         return new UpgradeFindings(
                 from, to, checksums, report.obstacles, report.notes, awaitedSlots);
     }
 
     /** Zero if the binaries cannot be used. */
     private int newVersion(int from) throws IOException {
-        if (!instance.config().binNames().isEmpty()) {
+        if (!installation.get().config().binNames().isEmpty()) {
             report.obstacles.add(
                     "postgresql.bin_name is set, but pg_upgrade needs the standard names of the programs");
         }
@@ -128,7 +137,9 @@ final class UpgradeCheck {
             return 0;
         }
         Commands.Result version =
-                instance.commands()
+                installation
+                        .get()
+                        .commands()
                         .run(
                                 List.of(binDir.resolve("postgres").toString(), "--version"),
                                 Map.of(),
@@ -185,7 +196,9 @@ final class UpgradeCheck {
                                 + "\" must be a symbolic link with an absolute target outside the data directory");
             }
         }
-        if (new DataDirectory(Path.of(instance.config().pgpass())).realPath().startsWith(data)) {
+        if (new DataDirectory(Path.of(installation.get().config().pgpass()))
+                .realPath()
+                .startsWith(data)) {
             report.obstacles.add("postgresql.pgpass must be outside the data directory");
         }
         for (String point : MountPoints.inside(data)) {
@@ -210,8 +223,8 @@ final class UpgradeCheck {
                         server,
                         "SELECT DISTINCT pg_catalog.unnest(ARRAY[sourcefile, setting]) FROM pg_catalog.pg_file_settings WHERE setting IS NOT NULL");
         for (DebianCluster old : DebianCluster.endangering(directory.data(), to)) {
-            if (old.isUsedBy(instance.config()) || !Files.isWritable(old.directory())) {
-                report.obstacles.add(old.danger() + "; " + old.remedy(instance.config()));
+            if (old.isUsedBy(installation.get().config()) || !Files.isWritable(old.directory())) {
+                report.obstacles.add(old.danger() + "; " + old.remedy(installation.get().config()));
             } else if (files.stream().anyMatch(file -> file.startsWith(old.directory() + "/"))) {
                 report.obstacles.add(
                         old.danger()
@@ -226,12 +239,14 @@ final class UpgradeCheck {
 
     private void checkServer(Settings settings, boolean leads, boolean dropLogicalSlots, int to)
             throws IOException, SQLException {
-        ServerInventory inventory = new ServerInventory(instance, report.obstacles, report.notes);
-        int from = instance.directory().major();
+        ServerInventory inventory =
+                new ServerInventory(installation, dcs, report.obstacles, report.notes);
+        int from = installation.get().directory().major();
         ServerProfile profile;
         Path hba;
-        try (Connection server = new LiveServer(instance).connect(instance.config().database())) {
-            profile = ServerProfile.of(server, instance, settings, Math.max(from, to), binDir);
+        try (Connection server =
+                new LiveServer(installation).connect(installation.get().config().database())) {
+            profile = ServerProfile.of(server, installation, settings, Math.max(from, to), binDir);
             hba = Path.of(ServerProfile.setting(server, "hba_file"));
             awaitedSlots.addAll(ServerInventory.awaitedSlots(server));
             report.passes(
@@ -247,7 +262,7 @@ final class UpgradeCheck {
         // The rehearsal must not fill the disk of the live server.
         if (to > 0 && hasSpace(inventory.catalogBytes())) {
             noteRemovedParameters(to);
-            new UpgradeRehearsal(instance, inventory, report)
+            new UpgradeRehearsal(installation, inventory, report)
                     .run(
                             new NewCluster(
                                     tools,
@@ -283,12 +298,13 @@ final class UpgradeCheck {
     }
 
     private void noteRemovedParameters(int to) {
-        PostgresConfig config = instance.configured();
+        PostgresConfig config = installation.get().configured();
         Set<String> names = new TreeSet<>();
         for (Role role : List.of(Role.PRIMARY, Role.REPLICA)) {
-            String scope = instance.setup().scope();
+            String scope = installation.get().setup().scope();
             Set<String> kept = PostgresParameters.forVersion(config, to, scope, role).keySet();
-            PostgresParameters.forVersion(config, instance.directory().major(), scope, role)
+            PostgresParameters.forVersion(
+                            config, installation.get().directory().major(), scope, role)
                     .keySet()
                     .stream()
                     .filter(name -> !kept.contains(name) && !name.startsWith("wal_keep_"))

@@ -6,7 +6,7 @@ import io.matriarch.engine.model.UpgradeState;
 import io.matriarch.engine.model.UpgradeState.Phase;
 import io.matriarch.postgres.procedure.FileTree;
 import io.matriarch.postgres.server.DataDirectory;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.ServerFiles;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,15 +27,15 @@ public final class UpgradeDirectory {
 
     private static final int RESERVE_BYTES = 1 << 20;
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
     private final Path data;
     private volatile Optional<UpgradeState> state = Optional.empty();
     private final Optional<String> damage;
 
     /** Reads the state that an earlier daemon has left. */
-    public UpgradeDirectory(Instance instance) {
-        this.instance = instance;
-        this.data = instance.directory().realPath();
+    public UpgradeDirectory(Supplier<Installation> installation) {
+        this.installation = installation;
+        this.data = installation.get().directory().realPath();
         this.damage = load();
         damage.ifPresent(log::error);
         if (damage.isEmpty() && isHeld()) {
@@ -72,7 +73,9 @@ public final class UpgradeDirectory {
     }
 
     UpgradeState save(UpgradeState next) throws IOException {
-        instance.files()
+        installation
+                .get()
+                .files()
                 .writeDurably(
                         stateFile(), Json.spaced(UpgradeCodec.write(Optional.of(next))) + "\n");
         if (state.filter(it -> it.phase() == next.phase()).isEmpty()) {

@@ -4,7 +4,7 @@ import io.matriarch.engine.model.Role;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.os.Commands;
 import io.matriarch.postgres.os.ShellWords;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,33 +26,38 @@ final class UpgradeHook {
 
     private UpgradeHook() {}
 
-    static Optional<String> command(Instance instance, String event) {
-        return Optional.ofNullable(instance.config().callbacks().get(event))
+    static Optional<String> command(Installation installation, String event) {
+        return Optional.ofNullable(installation.config().callbacks().get(event))
                 .filter(command -> !command.isBlank());
     }
 
     /**
      * @param major the version that PostgreSQL is about to start with
      */
-    static void run(Instance instance, Role role, int major, Cancellation cancellation)
+    static void run(Installation installation, Role role, int major, Cancellation cancellation)
             throws IOException {
         run(
-                instance,
+                installation,
                 EVENT,
                 role,
-                Map.of("PGDATA", instance.config().dataDir(), "PG_MAJOR", Integer.toString(major)),
+                Map.of(
+                        "PGDATA",
+                        installation.config().dataDir(),
+                        "PG_MAJOR",
+                        Integer.toString(major)),
                 cancellation);
     }
 
     /** Lets the operator's script try the backup tool on the stopped scratch cluster. */
-    static void tryOut(Instance instance, Role role, UpgradeServer scratch) throws IOException {
+    static void tryOut(Installation installation, Role role, UpgradeServer scratch)
+            throws IOException {
         Optional<String> missing =
-                words(instance, EVENT).stream().findFirst().flatMap(Commands::missing);
+                words(installation, EVENT).stream().findFirst().flatMap(Commands::missing);
         if (missing.isPresent()) {
             throw new IOException("callback " + EVENT + " would fail: " + missing.get());
         }
         run(
-                instance,
+                installation,
                 CHECK_EVENT,
                 role,
                 Map.of(
@@ -63,24 +68,25 @@ final class UpgradeHook {
                 new Cancellation());
     }
 
-    private static List<String> words(Instance instance, String event) {
-        return command(instance, event).map(ShellWords::split).orElse(List.of());
+    private static List<String> words(Installation installation, String event) {
+        return command(installation, event).map(ShellWords::split).orElse(List.of());
     }
 
     private static void run(
-            Instance instance,
+            Installation installation,
             String event,
             Role role,
             Map<String, String> environment,
             Cancellation cancellation)
             throws IOException {
-        List<String> words = new ArrayList<>(words(instance, event));
+        List<String> words = new ArrayList<>(words(installation, event));
         if (words.isEmpty()) {
             return;
         }
-        words.addAll(List.of(event, role.callbackText(), instance.setup().scope()));
+        words.addAll(List.of(event, role.callbackText(), installation.setup().scope()));
         Commands.Result result =
-                instance.commands()
+                installation
+                        .commands()
                         .run(
                                 words,
                                 environment,

@@ -3,7 +3,7 @@ package io.matriarch.postgres.upgrade;
 import io.matriarch.engine.model.Role;
 import io.matriarch.postgres.os.Commands;
 import io.matriarch.postgres.procedure.LoginTriggers;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.PostmasterFile;
 import io.matriarch.postgres.sql.Sql;
 import io.matriarch.spi.ErrorText;
@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Tries the upgrade on a scratch cluster of the new version. Every member starts that cluster with
@@ -33,14 +34,15 @@ final class UpgradeRehearsal {
       AND NOT EXISTS (SELECT FROM pg_catalog.pg_db_role_setting WHERE setconfig::text LIKE '%event_triggers=%')
     """;
 
-    private final Instance instance;
+    private final Supplier<Installation> installation;
     private final LiveServer live;
     private final ServerInventory inventory;
     private final CheckReport report;
 
-    UpgradeRehearsal(Instance instance, ServerInventory inventory, CheckReport report) {
-        this.instance = instance;
-        this.live = new LiveServer(instance);
+    UpgradeRehearsal(
+            Supplier<Installation> installation, ServerInventory inventory, CheckReport report) {
+        this.installation = installation;
+        this.live = new LiveServer(installation);
         this.inventory = inventory;
         this.report = report;
     }
@@ -66,7 +68,9 @@ final class UpgradeRehearsal {
         }
         report.passes(
                 "",
-                () -> UpgradeHook.tryOut(instance, leads ? Role.PRIMARY : Role.REPLICA, server));
+                () ->
+                        UpgradeHook.tryOut(
+                                installation.get(), leads ? Role.PRIMARY : Role.REPLICA, server));
         if (leads) {
             checkWithPgUpgrade(cluster, server.superuser());
             report.passes("could not rehearse the upgrade: ", () -> trySchema(server));
@@ -158,7 +162,7 @@ final class UpgradeRehearsal {
 
     /** pg_upgrade reaches a running server only through the first of its Unix sockets. */
     private void checkWithPgUpgrade(NewCluster cluster, String superuser) {
-        Path data = instance.directory().realPath();
+        Path data = installation.get().directory().realPath();
         Optional<PostmasterFile> running =
                 PostmasterFile.read(data).filter(file -> file.sockets().startsWith("/"));
         Optional<String> reason =
@@ -175,7 +179,7 @@ final class UpgradeRehearsal {
                 "",
                 () ->
                         cluster.check(
-                                UpgradeTools.resolve(instance.binaries().directory()),
+                                UpgradeTools.resolve(installation.get().binDir()),
                                 data,
                                 running.get().port(),
                                 live.environment()));
@@ -192,7 +196,7 @@ final class UpgradeRehearsal {
                         "user",
                         superuser));
         try {
-            Sql.unhurried(keys, LoginTriggers.off(instance.directory().major())).close();
+            Sql.unhurried(keys, LoginTriggers.off(installation.get().directory().major())).close();
             return Optional.empty();
         } catch (SQLException e) {
             return Optional.of(ErrorText.of(e));

@@ -6,7 +6,7 @@ import io.matriarch.postgres.os.ProcFs;
 import io.matriarch.postgres.os.ServerProcess;
 import io.matriarch.postgres.os.SignedProcesses;
 import io.matriarch.postgres.procedure.FileTree;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.ProgramRunner;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,6 +17,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -43,8 +44,8 @@ record UpgradeTools(ProgramRunner programs) {
             Pattern.compile(
                     "|\\^|--.*|.* ok|Performing .*|Failure, exiting|.*(background workers|max_worker_processes|LOG: (starting|listening)).*|SELECT pg_catalog\\.binary_upgrade_.*");
 
-    UpgradeTools(Instance instance, Path directory, Cancellation cancellation) {
-        this(ProgramRunner.ofUpgrade(instance, directory, cancellation));
+    UpgradeTools(Supplier<Installation> installation, Path directory, Cancellation cancellation) {
+        this(ProgramRunner.ofUpgrade(installation, directory, cancellation));
     }
 
     Path directory() {
@@ -169,7 +170,7 @@ record UpgradeTools(ProgramRunner programs) {
                 if (ProcFs.executable(process.pid())
                         .filter(file -> file.endsWith("postgres"))
                         .isPresent()) {
-                    programs.instance().commands().signal("INT", process.pid());
+                    programs.installation().get().commands().signal("INT", process.pid());
                 } else {
                     process.kill();
                 }

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.model.Role;
+import io.matriarch.engine.port.ActionPort;
 import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.PostgresAction;
-import io.matriarch.engine.port.PostgresPort;
 import io.matriarch.engine.port.StopMode;
 import io.matriarch.postgres.Backup;
 import io.matriarch.postgres.DoomedMember;
@@ -189,7 +189,7 @@ public class RestoreTest {
             String command = "sh -c 'echo \"$@\" >%s; exec sleep 1000' sh".formatted(words);
             a.method = Map.of("command", command, "stanza", "main");
             CompletableFuture<ActionResult> result = new CompletableFuture<>();
-            PostgresPort.Running restore = a.begin(new PostgresAction.Bootstrap(), result);
+            ActionPort.Running restore = a.begin(new PostgresAction.Bootstrap(), result);
             eventually().until(() -> Files.exists(words) && Files.size(words) > 0);
             assertThat(words).hasContent("--scope=demo --datadir=" + a.data() + " --stanza=main\n");
             assertThat(a.observe().state()).isEqualTo(MemberState.CUSTOM_BOOTSTRAP);
@@ -265,7 +265,7 @@ public class RestoreTest {
             a.method = method(copying(backup.bare(), a), "sleep 1000");
             CompletableFuture<ActionResult> restore = a.begin(new PostgresAction.Bootstrap());
             ServerProcess recovering = eventually().until(() -> server(a), s -> s != null);
-            a.postgres.fence(StopMode.IMMEDIATE, Duration.ofSeconds(5), () -> {});
+            a.ports().fencing().fence(StopMode.IMMEDIATE, Duration.ofSeconds(5), () -> {});
 
             eventually().until(() -> !recovering.alive());
             assertThat(restore.get(LIMIT.toSeconds(), TimeUnit.SECONDS).succeeded()).isFalse();

@@ -8,10 +8,10 @@ import io.matriarch.engine.model.CopyProgress;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.model.Role;
+import io.matriarch.engine.port.ActionPort;
 import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.PostgresAction;
-import io.matriarch.engine.port.PostgresPort;
 import io.matriarch.engine.port.Upstream;
 import io.matriarch.postgres.Node;
 import io.matriarch.postgres.os.ServerProcess;
@@ -256,7 +256,7 @@ class ReplicaMethodsTest {
             b.reopen();
             assertThat(b.observe().copy()).isEmpty();
             CompletableFuture<ActionResult> result = new CompletableFuture<>();
-            PostgresPort.Running copying = b.begin(copy(), result);
+            ActionPort.Running copying = b.begin(copy(), result);
             eventually()
                     .until(
                             () ->

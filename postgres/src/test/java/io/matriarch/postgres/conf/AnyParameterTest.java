@@ -93,7 +93,9 @@ class AnyParameterTest {
                     taken.put(name, value);
                 }
             }
-            a.postgres.apply(DynamicConfig.settings(document(all)).settings(), Optional.empty());
+            a.ports()
+                    .actions()
+                    .apply(DynamicConfig.settings(document(all)).settings(), Optional.empty());
             await("seed " + seed)
                     .atMost(LIMIT)
                     .untilAsserted(() -> assertThat(shown(a, taken)).isEqualTo(taken));

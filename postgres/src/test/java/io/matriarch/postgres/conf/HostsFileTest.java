@@ -4,8 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.engine.model.Role;
 import io.matriarch.postgres.Node;
-import io.matriarch.postgres.os.Commands;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.ServerParts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,22 +40,18 @@ class HostsFileTest {
             assertThat(files.write(Role.PRIMARY, Recovery.NONE)).isFalse();
             assertThat(files.write(Role.REPLICA, Recovery.NONE)).isTrue();
 
-            files.saveBackups();
+            files.paths().saveBackups();
             Files.delete(hosts);
-            files.restoreBackups();
+            files.paths().restoreBackups();
             assertThat(hosts).content().endsWith("\nro ro.crt ro.key\n");
         }
     }
 
     private static ConfigFiles files(Node node, String version) throws IOException {
-        Instance instance =
-                new Instance(
-                        node.setup(),
-                        new Commands(node.prefix, Runnable::run),
-                        node.config(),
-                        System::nanoTime);
-        instance.files().createDirectory(node.data());
-        instance.files().write(node.data().resolve("PG_VERSION"), version);
-        return new ConfigFiles(instance);
+        ServerParts parts = new ServerParts(node.setup());
+        parts.installation.get().files().createDirectory(node.data());
+        parts.installation.get().files().write(node.data().resolve("PG_VERSION"), version);
+        return new ConfigFiles(
+                parts.installation, parts.tracker, parts.dcs, parts.overrides, parts.memberFiles);
     }
 }

@@ -35,7 +35,7 @@ class LongMemberNameTest {
             List.of(b, c, d).forEach(standby -> Standbys.cloneFrom(a, standby));
             new Cluster(a).with(b).with(c).with(d).apply(a, Map.of("synchronous_mode", true));
             StandbyNames names = StandbyNames.all(List.of(c.name, d.name));
-            a.postgres.awaitStandbys(names);
+            a.ports().actions().awaitStandbys(names);
             eventually()
                     .untilAsserted(
                             () ->

@@ -49,7 +49,7 @@ class SettingsTest {
             a.bootstrap();
             a.parameters.put("max_connections", "50");
             a.parameters.put("work_mem", "5MB");
-            a.postgres.apply(settings(Map.of("x", 1)), Optional.empty());
+            a.ports().actions().apply(settings(Map.of("x", 1)), Optional.empty());
             eventually()
                     .untilAsserted(
                             () ->
@@ -72,14 +72,14 @@ class SettingsTest {
     void aReloadReachesTheServerAlsoIfNoFileHasChanged() throws Exception {
         try (Node a = new Node(base, "a")) {
             a.bootstrap();
-            a.postgres.apply(settings(Map.of()), Optional.empty());
+            a.ports().actions().apply(settings(Map.of()), Optional.empty());
             a.observe();
             String before = a.sql("SELECT pg_conf_load_time()");
-            a.postgres.reload();
+            a.ports().actions().reload();
             eventually()
                     .until(
                             () -> {
-                                a.postgres.apply(settings(Map.of()), Optional.empty());
+                                a.ports().actions().apply(settings(Map.of()), Optional.empty());
                                 return !a.sql("SELECT pg_conf_load_time()").equals(before);
                             });
         }
@@ -119,7 +119,7 @@ class SettingsTest {
                                     StandbyNames.nobody(false),
                                     "__patroni_strict_sync_replica_placeholder__"),
                             Map.entry(StandbyNames.OFF, ""))) {
-                a.postgres.awaitStandbys(names.getKey());
+                a.ports().actions().awaitStandbys(names.getKey());
                 eventually()
                         .until(
                                 () -> a.sql("SHOW synchronous_standby_names"),
@@ -127,7 +127,7 @@ class SettingsTest {
                 assertThat(a.observe().status().orElseThrow().synchronous().names())
                         .isEqualTo(names.getKey());
             }
-            a.postgres.awaitStandbys(StandbyNames.all(two));
+            a.ports().actions().awaitStandbys(StandbyNames.all(two));
             String both = StandbyNames.all(two).text();
             eventually().until(() -> a.sql("SHOW synchronous_standby_names"), both::equals);
             reopen(a);
@@ -146,7 +146,7 @@ class SettingsTest {
             a.sql("SELECT pg_create_physical_replication_slot('foreign_one', true)");
             Settings settings =
                     settings(Map.of("ignore_slots", List.of(Map.of("name", "foreign_one"))));
-            a.postgres.apply(settings, Optional.of(view(a, Map.of())));
+            a.ports().actions().apply(settings, Optional.of(view(a, Map.of())));
             eventually()
                     .until(
                             () ->
@@ -170,13 +170,13 @@ class SettingsTest {
             a.sql("SELECT pg_create_physical_replication_slot('b', true)");
             b.useSlots = true;
             Settings settings = settings(Map.of());
-            b.postgres.apply(settings, Optional.of(view(a, Map.of())));
+            b.ports().actions().apply(settings, Optional.of(view(a, Map.of())));
             eventually().until(() -> slots(b).containsKey("node_2"));
             Lsn before = slots(b).get("node_2");
             a.sql("CREATE TABLE t AS SELECT generate_series(1, 1000) x");
             Lsn target = a.observe().status().orElseThrow().position();
             eventually().until(() -> !target.after(b.observe().status().orElseThrow().replayed()));
-            b.postgres.apply(settings, Optional.of(view(a, Map.of("node_2", target))));
+            b.ports().actions().apply(settings, Optional.of(view(a, Map.of("node_2", target))));
             eventually().until(() -> slots(b).get("node_2").equals(target));
             assertThat(target.after(before)).isTrue();
         }
@@ -247,7 +247,7 @@ class SettingsTest {
             b.mustRun(new PostgresAction.Promote(0));
             assertThat(b.observe().role()).isEqualTo(Role.PRIMARY);
             b.parameters.put("work_mem", "7MB");
-            b.postgres.apply(settings(Map.of("x", 1)), Optional.empty());
+            b.ports().actions().apply(settings(Map.of("x", 1)), Optional.empty());
             eventually().until(() -> b.sql("SHOW work_mem").equals("7MB"));
             assertThat(b.observe().pendingRestart()).isEmpty();
             // PostgreSQL 12 keeps primary_conninfo until its next start, and logs that.
@@ -285,7 +285,9 @@ class SettingsTest {
             CompletableFuture<ActionResult> promotion = b.begin(new PostgresAction.Promote(0));
             eventually().until(() -> !b.progress.isEmpty());
             CompletableFuture<Void> fenced = new CompletableFuture<>();
-            b.postgres.fence(StopMode.KILL, Duration.ofSeconds(3), () -> fenced.complete(null));
+            b.ports()
+                    .fencing()
+                    .fence(StopMode.KILL, Duration.ofSeconds(3), () -> fenced.complete(null));
             fenced.get(60, TimeUnit.SECONDS);
             assertThat(promotion.get(60, TimeUnit.SECONDS))
                     .isNotInstanceOf(ActionResult.Succeeded.class);

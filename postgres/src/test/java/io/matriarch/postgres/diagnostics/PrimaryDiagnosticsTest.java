@@ -352,8 +352,11 @@ class PrimaryDiagnosticsTest {
     void aRequiredWatchdogIsMissing() {
         node.watchdog = new WatchdogConfig(WatchdogConfig.Mode.REQUIRED, base + "/none", 5, false);
         long now = System.nanoTime();
-        node.postgres.arm(
-                now + Duration.ofSeconds(110).toNanos(), now + Duration.ofSeconds(120).toNanos());
+        node.ports()
+                .fencing()
+                .arm(
+                        now + Duration.ofSeconds(110).toNanos(),
+                        now + Duration.ofSeconds(120).toNanos());
         assertThat(awaitPresent(node, ServerDiagnostics::unprotected))
                 .contains("requires watchdog");
 

@@ -11,10 +11,9 @@ import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.StopMode;
 import io.matriarch.postgres.Node;
 import io.matriarch.postgres.Wakes;
-import io.matriarch.postgres.os.Commands;
 import io.matriarch.postgres.os.ProcFs;
 import io.matriarch.postgres.os.ServerProcess;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.ServerParts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -214,7 +213,7 @@ class FenceTest {
                 fenced(a, StopMode.KILL, KILL_BUDGET);
                 assertThat(start.get(60, TimeUnit.SECONDS)).isNotNull();
                 Thread.sleep(50); // whatever was on its way would show by now
-                assertThat(new Killer(instance(a)).anyLeft()).isFalse();
+                assertThat(killer(a).anyLeft()).isFalse();
                 assertThat(a.observe().postmasterAlive()).isFalse();
             }
         }
@@ -224,20 +223,16 @@ class FenceTest {
     private static Duration fenced(Node node, StopMode mode, Duration budget) throws Exception {
         CompletableFuture<Void> done = new CompletableFuture<>();
         long start = System.nanoTime();
-        node.postgres.fence(mode, budget, () -> done.complete(null));
+        node.ports().fencing().fence(mode, budget, () -> done.complete(null));
         done.get(60, TimeUnit.SECONDS);
         Duration took = Duration.ofNanos(System.nanoTime() - start);
-        assertThat(new Killer(instance(node)).anyLeft()).isFalse();
+        assertThat(killer(node).anyLeft()).isFalse();
         return took;
     }
 
-    private static Instance instance(Node node) {
-        Commands commands = new Commands(Node.PREFIX, Runnable::run);
-        return new Instance(
-                node.setup(),
-                commands,
-                node.setup().effective().apply(java.util.Map.of()),
-                System::nanoTime);
+    private static Killer killer(Node node) {
+        ServerParts parts = new ServerParts(node.setup());
+        return new Killer(parts.tracker);
     }
 
     private static int active(Node node) throws Exception {

@@ -2,11 +2,10 @@ package io.matriarch.postgres.lifecycle;
 
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.postgres.Node;
-import io.matriarch.postgres.os.Commands;
 import io.matriarch.postgres.os.ProcFs;
 import io.matriarch.postgres.os.ServerProcess;
-import io.matriarch.postgres.server.Instance;
 import io.matriarch.postgres.server.LocalPostgresSetup;
+import io.matriarch.postgres.server.ServerParts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,9 +38,15 @@ final class GuardedPrimary implements AutoCloseable {
                         usual.serverLog(),
                         Optional.of(guardianProgram),
                         usual.watchdog());
-        Commands commands = new Commands(node.prefix, Runnable::run);
-        Instance instance = new Instance(setup, commands, node.config(), System::nanoTime);
-        guardian = new Guardian(instance, Runnable::run);
+
+        ServerParts parts = new ServerParts(setup);
+        guardian =
+                new Guardian(
+                        parts.installation,
+                        parts.tracker,
+                        parts.lifecycle,
+                        parts.dcs,
+                        Runnable::run);
     }
 
     /** Reports a renewal with the margins of the HA loop, and returns when the lease expires. */

@@ -40,7 +40,7 @@ class GuardianTest {
     /** As the engine does at each proof of the lease. */
     private static long prove(Node node, Duration left) {
         long end = System.nanoTime() + left.toNanos();
-        node.postgres.arm(end - left.toNanos() / 3, end);
+        node.ports().fencing().arm(end - left.toNanos() / 3, end);
         return end;
     }
 
@@ -50,10 +50,10 @@ class GuardianTest {
      * @param tolerance how long the server may outlive the lease
      */
     private static void assertGuardianStops(Node node, ServerProcess server, Duration tolerance) {
-        node.postgres.relieve();
+        node.ports().fencing().relieve();
         eventually().until(() -> node.postgres.guardianProtects().isEmpty());
         long latest = prove(node, SHORT) + tolerance.toNanos();
-        node.postgres.disarm();
+        node.ports().fencing().disarm();
         eventually().until(() -> node.postgres.guardianProtects().orElse(false) || !server.alive());
         loseDaemon(node);
         eventually().until(() -> !server.alive() || System.nanoTime() - latest > 0);
@@ -141,13 +141,13 @@ class GuardianTest {
             a.reopen();
             a.observe();
             ServerProcess server = a.postmaster();
-            a.postgres.relieve();
+            a.ports().fencing().relieve();
             a.begin(stop());
             eventually().until(() -> Files.exists(begun));
             a.sql("create table still_writable ()");
 
             prove(a, SHORT);
-            a.postgres.disarm(); // Leaves only the guardian, as if the daemon were frozen.
+            a.ports().fencing().disarm(); // Leaves only the guardian, as if the daemon were frozen.
 
             eventually().until(() -> !server.alive());
         }
@@ -158,12 +158,12 @@ class GuardianTest {
         try (Node a = primary()) {
             ServerProcess server = a.postmaster();
             long end = prove(a, SHORT);
-            a.postgres.relieve();
+            a.ports().fencing().relieve();
             sleepUntil(end);
             assertThat(server.alive()).as("in maintenance mode").isTrue();
 
             end = prove(a, SHORT);
-            a.postgres.disarm();
+            a.ports().fencing().disarm();
             a.mustRun(stop());
             a.mustRun(new PostgresAction.StartStandby(Optional.empty(), LIMIT, "starting"));
             ServerProcess standby = a.postmaster();
@@ -180,7 +180,7 @@ class GuardianTest {
         try (Node a = primary()) {
             a.mustRun(stop());
             long end = prove(a, SHORT);
-            a.postgres.relieve();
+            a.ports().fencing().relieve();
 
             a.mustRun(new PostgresAction.StartPrimary(LIMIT));
             ServerProcess server = a.postmaster();
@@ -196,10 +196,10 @@ class GuardianTest {
                 LogLines log = new LogLines(Guardian.class)) {
             ServerProcess server = a.postmaster();
             prove(a, SHORT);
-            a.postgres.disarm(); // Leaves only the guardian.
+            a.ports().fencing().disarm(); // Leaves only the guardian.
             eventually().until(() -> !server.alive());
 
-            a.postgres.relieve();
+            a.ports().fencing().relieve();
 
             eventually()
                     .until(
@@ -252,7 +252,7 @@ class GuardianTest {
             eventually().until(() -> keepalives(device).equals("1"));
             prove(a, LONG);
             eventually().until(() -> keepalives(device).startsWith("11"));
-            a.postgres.relieve();
+            a.ports().fencing().relieve();
             eventually().until(() -> keepalives(device).matches("11+V"));
         }
     }

@@ -63,7 +63,7 @@ class HangingDiskTest {
             run("mkfifo", "-m", "666", file.toString());
             try {
                 long now = System.nanoTime();
-                a.postgres.arm(now, now + LEASE.toNanos());
+                a.ports().fencing().arm(now, now + LEASE.toNanos());
                 eventually()
                         .atMost(limit)
                         .until(() -> server.stream().noneMatch(ServerProcess::alive));
@@ -136,16 +136,16 @@ class HangingDiskTest {
             a.bootstrap();
             List<ServerProcess> server = processes(a);
             ProcessFreezer.freeze(a.postmaster().pid());
-            a.postgres.fence(StopMode.FAST, HOUR, () -> {});
+            a.ports().fencing().fence(StopMode.FAST, HOUR, () -> {});
             long now = System.nanoTime();
-            a.postgres.arm(now, now + LEASE.toNanos());
+            a.ports().fencing().arm(now, now + LEASE.toNanos());
             eventually().atMost(limit).until(() -> server.stream().noneMatch(ServerProcess::alive));
         }
     }
 
     private static void kill(Node node) {
         CompletableFuture<Void> done = new CompletableFuture<>();
-        node.postgres.fence(StopMode.KILL, HOUR, () -> done.complete(null));
+        node.ports().fencing().fence(StopMode.KILL, HOUR, () -> done.complete(null));
         assertThat(done).succeedsWithin(LIMIT);
     }
 

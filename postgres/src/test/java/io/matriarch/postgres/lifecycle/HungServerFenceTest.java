@@ -90,10 +90,10 @@ class HungServerFenceTest {
         long end = System.nanoTime() + lease.toNanos();
         long stop = end - lease.toNanos() / 2;
         if (fencer == Fencer.GUARDIAN) {
-            node.postgres.arm(stop, end);
-            node.postgres.disarm(); // Cancels only the daemon's own timer.
+            node.ports().fencing().arm(stop, end);
+            node.ports().fencing().disarm(); // Cancels only the daemon's own timer.
         } else {
-            node.postgres.guard(stop, end);
+            node.ports().fencing().guard(stop, end);
         }
     }
 

@@ -116,7 +116,7 @@ class LifeCycleTest {
                 .isEqualTo(new ActionResult.Divergence(true));
         java.util.concurrent.CompletableFuture<Boolean> checkpointed =
                 new java.util.concurrent.CompletableFuture<>();
-        b.postgres.checkpoint(checkpointed::complete);
+        b.ports().actions().checkpoint(checkpointed::complete);
         assertThat(checkpointed.join()).isTrue();
         a.mustRun(new PostgresAction.Rewind(b.member(Role.PRIMARY)));
         a.mustRun(new PostgresAction.StartStandby(Optional.of(b.upstream()), LIMIT, "rejoin"));
@@ -126,7 +126,7 @@ class LifeCycleTest {
                 .isEqualTo(new ActionResult.Divergence(false));
         java.util.concurrent.CompletableFuture<Integer> lines =
                 new java.util.concurrent.CompletableFuture<>();
-        b.postgres.history(2, history -> lines.complete(history.size()));
+        b.ports().observation().history(2, history -> lines.complete(history.size()));
         assertThat(lines.join()).isEqualTo(1);
     }
 

@@ -73,7 +73,7 @@ class HealthProbesTest {
 
     private static CompletableFuture<Void> probe(Node node, HealthProbe probe) {
         CompletableFuture<Void> responded = new CompletableFuture<>();
-        node.postgres.probe(probe, () -> responded.complete(null));
+        node.ports().observation().probe(probe, () -> responded.complete(null));
         return responded;
     }
 }

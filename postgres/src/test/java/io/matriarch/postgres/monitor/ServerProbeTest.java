@@ -10,7 +10,7 @@ import io.matriarch.conformance.server.ProcessFreezer;
 import io.matriarch.engine.model.ServerState;
 import io.matriarch.engine.port.StopMode;
 import io.matriarch.postgres.Node;
-import io.matriarch.postgres.server.StoppedInstance;
+import io.matriarch.postgres.server.ServerParts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -72,7 +72,8 @@ class ServerProbeTest {
 
     @Test
     void theBudgetEndsAProbeThatNeverFinishes() {
-        ServerProbe stuck = new ServerProbe(StoppedInstance.of("b", base, Map.of()), task -> {});
+        ServerProbe stuck =
+                new ServerProbe(ServerParts.of("b", base, Map.of()).installation, task -> {});
         assertThat(stuck.probe("postgres://127.0.0.1/postgres", Duration.ofMillis(1)))
                 .succeedsWithin(LIMIT)
                 .isEqualTo(ServerState.UNKNOWN);
@@ -90,7 +91,7 @@ class ServerProbeTest {
 
     private static ServerState probe(Node from, String url, Duration budget) {
         CompletableFuture<ServerState> state = new CompletableFuture<>();
-        from.postgres.probeServer(url, budget, state::complete);
+        from.ports().observation().probeServer(url, budget, state::complete);
         return state.join();
     }
 }

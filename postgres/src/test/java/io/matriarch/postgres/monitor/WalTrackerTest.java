@@ -18,9 +18,8 @@ import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.PostgresStatus;
 import io.matriarch.engine.port.StopMode;
 import io.matriarch.postgres.Node;
-import io.matriarch.postgres.os.Commands;
-import io.matriarch.postgres.server.Instance;
 import io.matriarch.postgres.server.LocalPostgresSetup;
+import io.matriarch.postgres.server.ServerParts;
 import io.matriarch.postgres.wal.HistoryFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -107,12 +106,12 @@ class WalTrackerTest {
      */
     private static Optional<WalPosition> afterTheWalReceiverEnded(Node node, Lsn received) {
         LocalPostgresSetup setup = node.setup();
-        Commands commands = new Commands(setup.commandPrefix(), Runnable::run);
-        Instance instance = new Instance(setup, commands, node.config(), System::nanoTime);
+
+        ServerParts parts = new ServerParts(setup);
         PostgresStatus status = status(node);
         assertThat(status.received()).isEqualTo(received);
         assertThat(status.latestEnd()).isEqualTo(Lsn.ZERO);
-        return new WalTracker(instance, Runnable::run, () -> {})
+        return new WalTracker(parts.installation, parts.memberFiles, Runnable::run, () -> {})
                 .complete(
                         status.withWal(new WalPosition(Branch.FIRST, Lsn.ZERO)), node.postmaster())
                 .wal();

@@ -7,9 +7,9 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.matriarch.engine.model.OtherSite;
+import io.matriarch.engine.port.ActionPort;
 import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.PostgresAction;
-import io.matriarch.engine.port.PostgresPort;
 import io.matriarch.engine.port.StopMode;
 import io.matriarch.engine.port.Upstream;
 import io.matriarch.postgres.Node;
@@ -139,7 +139,7 @@ class ClusterSwitchoverTest {
             start(b, ARCHIVE);
 
             CompletableFuture<ActionResult> cancelled = new CompletableFuture<>();
-            PostgresPort.Running running = b.begin(catchUp, cancelled);
+            ActionPort.Running running = b.begin(catchUp, cancelled);
             await().during(Duration.ofSeconds(1)).until(() -> !cancelled.isDone());
             running.cancel();
             assertThat(cancelled.get(3, TimeUnit.SECONDS))

@@ -47,32 +47,34 @@ class ConfirmedWalCheckTest {
             assertThat(WalDirectory.read(b.data()).endBefore(confirmed, 2, checkpoint))
                     .as("a scan of the second timeline that begins on the first")
                     .isEmpty();
-            String id = b.postgres.memberId();
+            String id = b.ports().files().memberId();
 
             b.mustRun(stop(StopMode.IMMEDIATE));
-            b.postgres.expectWal(Optional.of(confirmed));
+            b.ports().files().expectWal(Optional.of(confirmed));
             b.mustRun(START);
-            assertThat(b.postgres.memberId()).isEqualTo(id);
+            assertThat(b.ports().files().memberId()).isEqualTo(id);
 
             b.mustRun(stop(StopMode.IMMEDIATE));
             a.sql("INSERT INTO t VALUES (1)");
             Lsn later = Lsn.parse(a.sql("SELECT pg_current_wal_flush_lsn()"));
-            b.postgres.expectWal(Optional.of(later));
+            b.ports().files().expectWal(Optional.of(later));
             b.mustRun(new PostgresAction.Restart(TIMEOUT));
-            String renewed = b.postgres.memberId();
+            String renewed = b.ports().files().memberId();
             assertThat(renewed).isNotEqualTo(id);
             b.reopen();
-            assertThat(b.postgres.memberId()).as("after a daemon restart").isEqualTo(renewed);
+            assertThat(b.ports().files().memberId())
+                    .as("after a daemon restart")
+                    .isEqualTo(renewed);
 
             // The next daemon makes up for a check that had to wait for the DCS.
             b.mustRun(stop(StopMode.FAST));
-            b.postgres.expectWal(Optional.empty());
+            b.ports().files().expectWal(Optional.empty());
             b.mustRun(START);
             assertThat(b.data().resolve(RestoreCommand.PAUSE_FILE)).exists();
             b.reopen();
-            b.postgres.expectWal(Optional.of(later));
+            b.ports().files().expectWal(Optional.of(later));
             b.mustRun(new PostgresAction.Follow(Optional.of(a.upstream())));
-            assertThat(b.postgres.memberId()).isNotEqualTo(renewed);
+            assertThat(b.ports().files().memberId()).isNotEqualTo(renewed);
             assertThat(b.data().resolve(RestoreCommand.PAUSE_FILE)).doesNotExist();
         }
     }

@@ -7,12 +7,10 @@ import io.matriarch.engine.model.Role;
 import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.postgres.Node;
-import io.matriarch.postgres.os.Commands;
-import io.matriarch.postgres.server.Instance;
 import io.matriarch.postgres.server.LocalPostgresSetup;
+import io.matriarch.postgres.server.ServerParts;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -52,13 +50,8 @@ class PausedReplayTest {
     /** What an old server needs, which does not end a pause for a promotion. */
     private static void resumesByItself(Node node) throws Exception {
         LocalPostgresSetup setup = node.setup();
-        Instance instance =
-                new Instance(
-                        setup,
-                        new Commands(setup.commandPrefix(), Runnable::run),
-                        setup.effective().apply(Map.of()),
-                        System::nanoTime);
-        new PausedReplay(instance).resume();
+        ServerParts parts = new ServerParts(setup);
+        new PausedReplay(parts.installation).resume();
         assertThat(node.sql("SELECT pg_is_wal_replay_paused()")).isEqualTo("f");
         node.sql("SELECT pg_wal_replay_pause()");
     }

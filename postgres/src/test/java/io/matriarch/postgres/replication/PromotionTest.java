@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.conformance.server.ProcessFreezer;
 import io.matriarch.engine.model.Role;
+import io.matriarch.engine.port.ActionPort;
 import io.matriarch.engine.port.ActionProgress;
 import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.PostgresAction;
-import io.matriarch.engine.port.PostgresPort;
 import io.matriarch.engine.port.StopMode;
 import io.matriarch.postgres.LocalPostgres;
 import io.matriarch.postgres.Node;
@@ -128,22 +128,24 @@ public class PromotionTest {
         ProcessFreezer.freeze(postmaster.pid());
         CompletableFuture<Void> asked = new CompletableFuture<>();
         CompletableFuture<ActionResult> result = new CompletableFuture<>();
-        PostgresPort.Running promotion =
-                node.postgres.start(
-                        new PostgresAction.Promote(0),
-                        new PostgresPort.ActionListener() {
-                            @Override
-                            public void progress(ActionProgress step) {
-                                if (step instanceof ActionProgress.Promoted) {
-                                    asked.complete(null);
-                                }
-                            }
+        ActionPort.Running promotion =
+                node.ports()
+                        .actions()
+                        .start(
+                                new PostgresAction.Promote(0),
+                                new ActionPort.ActionListener() {
+                                    @Override
+                                    public void progress(ActionProgress step) {
+                                        if (step instanceof ActionProgress.Promoted) {
+                                            asked.complete(null);
+                                        }
+                                    }
 
-                            @Override
-                            public void finished(ActionResult last) {
-                                result.complete(last);
-                            }
-                        });
+                                    @Override
+                                    public void finished(ActionResult last) {
+                                        result.complete(last);
+                                    }
+                                });
         asked.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
         promotion.cancel();
         assertThat(result.get(LIMIT.toSeconds(), TimeUnit.SECONDS))

@@ -13,10 +13,10 @@ import io.matriarch.engine.model.Branch;
 import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Role;
+import io.matriarch.engine.port.ActionPort;
 import io.matriarch.engine.port.ActionProgress;
 import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.PostgresAction;
-import io.matriarch.engine.port.PostgresPort;
 import io.matriarch.engine.port.StopMode;
 import io.matriarch.postgres.Node;
 import io.matriarch.postgres.wal.HistoryFile;
@@ -99,7 +99,7 @@ class TimelineSkipTest {
             eventually().until(() -> Files.exists(a.home.resolve("archived.00000004.history")));
             assertThat(a.home).isDirectoryNotContaining("glob:**/archived.0000000[23].history");
             CompletableFuture<List<HistoryLine>> history = new CompletableFuture<>();
-            a.postgres.history(4, history::complete);
+            a.ports().observation().history(4, history::complete);
             assertThat(history.join()).singleElement().asString().contains("Optional[a]");
 
             old.mustRun(new PostgresAction.Follow(Optional.of(a.upstream())));
@@ -133,7 +133,7 @@ class TimelineSkipTest {
 
             ProcessFreezer.freeze(a.postmaster().pid());
             CompletableFuture<ActionResult> result = new CompletableFuture<>();
-            PostgresPort.Running promotion = a.begin(new PostgresAction.Promote(2), result);
+            ActionPort.Running promotion = a.begin(new PostgresAction.Promote(2), result);
             eventually().until(() -> a.progress.contains(new ActionProgress.Promoted()));
             String text = Files.readString(placeholder);
             promotion.cancel();

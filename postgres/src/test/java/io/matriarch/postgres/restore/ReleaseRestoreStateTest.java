@@ -10,7 +10,7 @@ import io.matriarch.engine.restore.RestoreOrder;
 import io.matriarch.engine.restore.RestoreState;
 import io.matriarch.engine.restore.RestoreStep;
 import io.matriarch.postgres.procedure.FileTree;
-import io.matriarch.postgres.server.StoppedInstance;
+import io.matriarch.postgres.server.ServerParts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +25,8 @@ class ReleaseRestoreStateTest {
 
     private static RestoreDirectory directory(String member) {
         Path data = MEMBERS.resolve(member).resolve("data");
-        return new RestoreDirectory(StoppedInstance.of(member, data, Map.of()));
+        ServerParts parts = ServerParts.of(member, data, Map.of());
+        return new RestoreDirectory(parts.installation, parts.memberFiles);
     }
 
     @ParameterizedTest

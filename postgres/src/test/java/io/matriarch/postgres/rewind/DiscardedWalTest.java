@@ -8,8 +8,8 @@ import io.matriarch.engine.model.DiscardedCommits;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.postgres.Node;
 import io.matriarch.postgres.os.Cancellation;
-import io.matriarch.postgres.os.Commands;
-import io.matriarch.postgres.server.Instance;
+import io.matriarch.postgres.server.CurrentInstallation;
+import io.matriarch.postgres.server.ServerParts;
 import io.matriarch.postgres.wal.WalDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,12 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
 class DiscardedWalTest {
     @TempDir Path base;
 
-    private static Instance instance(Node node) {
-        return new Instance(
-                node.setup(),
-                new Commands(node.prefix, Runnable::run),
-                node.config(),
-                System::nanoTime);
+    private static CurrentInstallation installation(Node node) {
+        return new ServerParts(node.setup()).installation;
     }
 
     @Test
@@ -41,11 +37,11 @@ class DiscardedWalTest {
             node.bootstrap();
             node.sql("SELECT pg_switch_wal(); CREATE TABLE t ()");
             assertThat(
-                            new WalCopy(instance(node), 1L << 30, Duration.ZERO)
+                            new WalCopy(installation(node), 1L << 30, Duration.ZERO)
                                     .run(1, Lsn.ZERO, base, new Cancellation()))
                     .contains("there was not enough time to copy it");
             assertThat(
-                            new WalCopy(instance(node), 16 << 20, Duration.ofMinutes(1))
+                            new WalCopy(installation(node), 16 << 20, Duration.ofMinutes(1))
                                     .run(1, Lsn.ZERO, base, new Cancellation()))
                     .contains("the limit is 16 MB");
             assertThat(WalDirectory.fileNames(base)).containsExactly("000000010000000000000001");
@@ -55,7 +51,7 @@ class DiscardedWalTest {
     @Test
     void oldRecordsAreDeletedAndReviewedOnesAreKept() throws Exception {
         try (Node node = new Node(base, "a")) {
-            DiscardedWal wal = new DiscardedWal(instance(node));
+            DiscardedWal wal = new DiscardedWal(installation(node));
             Path expired = record(node, 8);
             Path renamed = Files.move(record(node, 9), expired.resolveSibling("incident"));
             Path reviewed = Files.createFile(record(node, 0).resolve("reviewed"));

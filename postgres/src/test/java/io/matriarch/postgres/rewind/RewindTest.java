@@ -4,17 +4,16 @@ import static io.matriarch.postgres.Standbys.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.engine.model.Role;
+import io.matriarch.engine.port.ActionPort;
 import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.PostgresAction;
-import io.matriarch.engine.port.PostgresPort;
 import io.matriarch.engine.port.StopMode;
 import io.matriarch.postgres.Node;
 import io.matriarch.postgres.clone.UnfinishedCopyTest;
 import io.matriarch.postgres.os.Cancellation;
-import io.matriarch.postgres.os.Commands;
 import io.matriarch.postgres.os.ServerProcess;
-import io.matriarch.postgres.server.Instance;
 import io.matriarch.postgres.server.LocalPostgresSetup;
+import io.matriarch.postgres.server.ServerParts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -117,7 +116,7 @@ class RewindTest {
                 program, "#!/bin/sh\necho $$ >" + running + "\nwhile :; do sleep 1; done\n");
         UnfinishedCopyTest.own(Files.createFile(running));
         CompletableFuture<ActionResult> result = new CompletableFuture<>();
-        PostgresPort.Running action = node.begin(rewind, result);
+        ActionPort.Running action = node.begin(rewind, result);
         eventually().until(() -> Files.size(running) > 0);
         long pid = Long.parseLong(Files.readString(running).strip());
         action.cancel();
@@ -135,13 +134,7 @@ class RewindTest {
             Path wal = Files.createDirectories(a.data().resolve("pg_wal"));
             UnfinishedCopyTest.own(wal);
             LocalPostgresSetup setup = a.setup();
-            MissingWal missing =
-                    new MissingWal(
-                            new Instance(
-                                    setup,
-                                    new Commands(setup.commandPrefix(), Runnable::run),
-                                    setup.effective().apply(Map.of()),
-                                    System::nanoTime));
+            MissingWal missing = new MissingWal(new ServerParts(setup).installation);
             String output =
                     "pg_rewind: error: could not open file \"%s/%s\": No such file or directory\n"
                             .formatted(wal, name);

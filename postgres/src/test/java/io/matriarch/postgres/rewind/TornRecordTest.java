@@ -7,6 +7,7 @@ import io.matriarch.engine.port.StopMode;
 import io.matriarch.postgres.Node;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -64,10 +65,17 @@ class TornRecordTest {
         leader.sql("SELECT pg_switch_wal()");
         Servers.insert(leader, "next segment");
         Servers.assertDiverged(former, leader, false);
-        try {
-            Servers.assertStreams(former, leader);
-        } finally {
-            System.out.println(former.serverLog());
-        }
+        // PostgreSQL can exit once at the torn record. The HA loop starts it again.
+        eventually()
+                .ignoreExceptions()
+                .until(
+                        () -> {
+                            former.run(
+                                    new PostgresAction.StartStandby(
+                                            Optional.of(leader.upstream()),
+                                            Servers.LIMIT,
+                                            "start"));
+                            return Servers.rows(former).equals(Servers.rows(leader));
+                        });
     }
 }

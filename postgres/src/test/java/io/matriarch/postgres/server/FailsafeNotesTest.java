@@ -38,7 +38,7 @@ class FailsafeNotesTest {
         try (Node node = new Node(base, "a")) {
             long until = System.nanoTime() + lasts.toNanos();
             CompletableFuture<Boolean> noted = new CompletableFuture<>();
-            node.postgres.noteAgreement(new Agreement("b", until), noted::complete);
+            node.ports().files().noteAgreement(new Agreement("b", until), noted::complete);
             assertThat(noted.get(60, TimeUnit.SECONDS)).isTrue();
             return until;
         }
@@ -46,7 +46,7 @@ class FailsafeNotesTest {
 
     private Optional<Agreement> inherited() throws Exception {
         try (Node next = new Node(base, "a")) {
-            return next.postgres.inheritedAgreement();
+            return next.ports().files().inheritedAgreement();
         }
     }
 
@@ -79,17 +79,19 @@ class FailsafeNotesTest {
             source.bootstrap();
             long until = System.nanoTime() + Duration.ofMinutes(5).toNanos();
             CompletableFuture<Boolean> noted = new CompletableFuture<>();
-            copy.postgres.noteAgreement(new Agreement("b", until), noted::complete);
+            copy.ports().files().noteAgreement(new Agreement("b", until), noted::complete);
             assertThat(noted.get(60, TimeUnit.SECONDS)).isTrue();
             copy.mustRun(
                     new PostgresAction.Clone(source.member(Role.PRIMARY), true, source.upstream()));
             copy.reopen();
-            assertThat(copy.postgres.inheritedAgreement().map(Agreement::leader)).contains("b");
+            assertThat(copy.ports().files().inheritedAgreement().map(Agreement::leader))
+                    .contains("b");
             // As pg_rewind does.
             Files.delete(copy.data().resolve(FailsafeNotes.AGREEMENT));
             copy.mustRun(new PostgresAction.Restart(Duration.ofMinutes(1)));
             copy.reopen();
-            assertThat(copy.postgres.inheritedAgreement().map(Agreement::leader)).contains("b");
+            assertThat(copy.ports().files().inheritedAgreement().map(Agreement::leader))
+                    .contains("b");
         }
     }
 
@@ -110,13 +112,13 @@ class FailsafeNotesTest {
     @Test
     void theNextDaemonKnowsWhomToAsk() throws Exception {
         try (Node node = new Node(base, "a")) {
-            assertThat(node.postgres.inheritedFailsafe()).isEmpty();
+            assertThat(node.ports().files().inheritedFailsafe()).isEmpty();
             CompletableFuture<Boolean> noted = new CompletableFuture<>();
-            node.postgres.noteFailsafe(MEMBERS, noted::complete);
+            node.ports().files().noteFailsafe(MEMBERS, noted::complete);
             assertThat(noted.get(60, TimeUnit.SECONDS)).isTrue();
         }
         try (Node next = new Node(base, "a")) {
-            assertThat(next.postgres.inheritedFailsafe()).isEqualTo(MEMBERS);
+            assertThat(next.ports().files().inheritedFailsafe()).isEqualTo(MEMBERS);
         }
     }
 }

@@ -32,10 +32,10 @@ class LeaseNoteTest {
         long start = System.nanoTime();
         long end = armed("a", Duration.ofHours(1));
         try (Node next = new Node(base, "a")) {
-            assertThat(next.postgres.inheritedLease()).isPresent();
+            assertThat(next.ports().fencing().inheritedLease()).isPresent();
             // A stall while the clocks are compared makes the deadline earlier.
             Duration error = Duration.ofMillis(100).plusNanos(System.nanoTime() - start);
-            assertThat(next.postgres.inheritedLease().getAsLong())
+            assertThat(next.ports().fencing().inheritedLease().getAsLong())
                     .isCloseTo(end, within(error.toNanos()))
                     .isLessThanOrEqualTo(end);
         }
@@ -45,10 +45,10 @@ class LeaseNoteTest {
     void aLeaseThatWasGivenUpIsNotInherited() throws Exception {
         armed("a", Duration.ofHours(1));
         try (Node next = new Node(base, "a")) {
-            next.postgres.inheritedLease();
-            next.postgres.disarm();
+            next.ports().fencing().inheritedLease();
+            next.ports().fencing().disarm();
             eventually().until(() -> !Files.exists(note("a")));
-            assertThat(next.postgres.inheritedLease()).isEmpty();
+            assertThat(next.ports().fencing().inheritedLease()).isEmpty();
         }
     }
 
@@ -57,7 +57,7 @@ class LeaseNoteTest {
         armed("a", Duration.ofHours(1));
         Files.copy(note("a"), note("b"));
         try (Node other = new Node(base, "b")) {
-            assertThat(other.postgres.inheritedLease()).isEmpty();
+            assertThat(other.ports().fencing().inheritedLease()).isEmpty();
         }
     }
 
@@ -78,14 +78,14 @@ class LeaseNoteTest {
 
     private void assertInheritsNothing() throws Exception {
         try (Node next = new Node(base, "a")) {
-            assertThat(next.postgres.inheritedLease()).isEqualTo(OptionalLong.empty());
+            assertThat(next.ports().fencing().inheritedLease()).isEqualTo(OptionalLong.empty());
         }
     }
 
     private long armed(String name, Duration left) throws Exception {
         try (Node node = new Node(base, name)) {
             long end = System.nanoTime() + left.toNanos();
-            node.postgres.arm(end, end);
+            node.ports().fencing().arm(end, end);
             eventually().until(() -> Files.exists(note(name)));
             return end;
         }

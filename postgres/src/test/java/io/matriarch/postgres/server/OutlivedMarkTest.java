@@ -12,7 +12,6 @@ import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.postgres.DoomedMember;
 import io.matriarch.postgres.Node;
-import io.matriarch.postgres.os.Commands;
 import io.matriarch.postgres.os.ServerProcess;
 import io.matriarch.spi.Snapshot;
 import java.nio.file.Files;
@@ -77,14 +76,9 @@ class OutlivedMarkTest {
 
     /** As a daemon leaves it that is killed before the last step of its work. */
     private static UnfinishedCopy leftBy(Node node, UnfinishedCopy.Work work) {
-        Instance instance =
-                new Instance(
-                        node.setup(),
-                        new Commands(Node.PREFIX, Runnable::run),
-                        node.setup().effective().apply(Map.of()),
-                        System::nanoTime);
-        instance.unfinished().begin(work);
-        return instance.unfinished();
+        ServerParts parts = new ServerParts(node.setup());
+        parts.memberFiles.unfinished().begin(work);
+        return parts.memberFiles.unfinished();
     }
 
     private void bootstrapKilledInItsScript() throws Exception {
@@ -112,22 +106,24 @@ class OutlivedMarkTest {
     }
 
     private static void seen(Node node, Optional<String> initialize, Optional<String> leader) {
-        node.postgres.apply(
-                Settings.defaults(),
-                Optional.of(
-                        new ClusterView(
-                                initialize,
-                                Optional.empty(),
-                                Optional.empty(),
-                                leader,
-                                new TreeMap<>(Map.of(node.name, node.member(Role.PRIMARY))),
-                                Optional.empty(),
-                                Optional.empty(),
-                                SyncState.NONE,
-                                Optional.empty(),
-                                Optional.empty(),
-                                ClusterStatus.NONE,
-                                Map.of(),
-                                Snapshot.empty(0))));
+        node.ports()
+                .actions()
+                .apply(
+                        Settings.defaults(),
+                        Optional.of(
+                                new ClusterView(
+                                        initialize,
+                                        Optional.empty(),
+                                        Optional.empty(),
+                                        leader,
+                                        new TreeMap<>(Map.of(node.name, node.member(Role.PRIMARY))),
+                                        Optional.empty(),
+                                        Optional.empty(),
+                                        SyncState.NONE,
+                                        Optional.empty(),
+                                        Optional.empty(),
+                                        ClusterStatus.NONE,
+                                        Map.of(),
+                                        Snapshot.empty(0))));
     }
 }

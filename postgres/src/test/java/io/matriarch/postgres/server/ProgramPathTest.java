@@ -13,11 +13,11 @@ class ProgramPathTest {
     @Test
     void anAbsoluteNameOfAProgramIsNotJoinedToBinDir() {
         Map<String, Object> names = Map.of("postgres", "/opt/edb-postgres", "initdb", "edb-initdb");
-        Instance instance =
-                StoppedInstance.of(
+        ServerParts parts =
+                ServerParts.of(
                         "a", directory, Map.of("bin_dir", "/usr/pgsql/bin", "bin_name", names));
-        assertThat(instance.tool("postgres")).isEqualTo("/opt/edb-postgres");
-        assertThat(instance.tool("initdb")).isEqualTo("/usr/pgsql/bin/edb-initdb");
-        assertThat(instance.processes().isServerProgram("edb-postgres")).isTrue();
+        assertThat(parts.installation.get().tool("postgres")).isEqualTo("/opt/edb-postgres");
+        assertThat(parts.installation.get().tool("initdb")).isEqualTo("/usr/pgsql/bin/edb-initdb");
+        assertThat(parts.tracker.processes().isServerProgram("edb-postgres")).isTrue();
     }
 }

@@ -35,7 +35,7 @@ class ReachTest {
             apply(a);
             eventually().until(() -> a.observe().pendingRestart().equals(waiting));
             assertThat(a.observe().status()).isPresent();
-            assertThat(a.postgres.connUrl()).contains(a.url());
+            assertThat(a.ports().observation().connUrl()).contains(a.url());
 
             a.postgres.close();
             a.useUnixSocket = true;
@@ -49,16 +49,16 @@ class ReachTest {
                             },
                             Set.of("port", "unix_socket_directories")::equals);
             assertThat(a.observe().status()).isPresent();
-            assertThat(a.postgres.connUrl()).contains(a.url());
+            assertThat(a.ports().observation().connUrl()).contains(a.url());
 
             a.parameters.put("unix_socket_directories", a.home.toString());
-            a.postgres.reload();
+            a.ports().actions().reload();
             apply(a);
             a.mustRun(new PostgresAction.Restart(LIMIT));
             LocalState restarted = a.observe();
             assertThat(restarted.status()).isPresent();
             assertThat(restarted.pendingRestart()).isEmpty();
-            assertThat(a.postgres.connUrl())
+            assertThat(a.ports().observation().connUrl())
                     .contains("postgres://127.0.0.1:" + a.listen + "/postgres");
         }
     }
@@ -75,28 +75,32 @@ class ReachTest {
             a.open();
             assertThat(a.observe().status()).isPresent();
             apply(a);
-            assertThat(a.postgres.connUrl()).contains(a.url());
+            assertThat(a.ports().observation().connUrl()).contains(a.url());
 
             a.sql("CREATE DATABASE app");
-            a.postgres.reload();
+            a.ports().actions().reload();
             eventually()
                     .until(
                             () -> {
                                 apply(a);
-                                return a.postgres.connUrl().orElse("").endsWith("/app");
+                                return a.ports()
+                                        .observation()
+                                        .connUrl()
+                                        .orElse("")
+                                        .endsWith("/app");
                             });
             assertThat(a.observe().status()).isPresent();
 
             a.connectHost = "localhost";
-            a.postgres.reload();
+            a.ports().actions().reload();
             apply(a);
-            assertThat(a.postgres.connUrl())
+            assertThat(a.ports().observation().connUrl())
                     .as("needs no restart")
                     .contains("postgres://localhost:" + a.port + "/app");
         }
     }
 
     private static void apply(Node node) {
-        node.postgres.apply(Settings.defaults(), Optional.empty());
+        node.ports().actions().apply(Settings.defaults(), Optional.empty());
     }
 }

@@ -29,8 +29,8 @@ class ReleaseFilesTest {
         return directory.resolve("data");
     }
 
-    private Instance start(String member) {
-        return StoppedInstance.of(member, data(), Map.of("bin_dir", "/var/tmp/sample/old/bin"));
+    private ServerParts start(String member) {
+        return ServerParts.of(member, data(), Map.of("bin_dir", "/var/tmp/sample/old/bin"));
     }
 
     private void restore(String sample) throws IOException {
@@ -75,7 +75,10 @@ class ReleaseFilesTest {
     void theLeaseDeadline(String release) throws IOException {
         restore(release + "/pg2");
         long deadline = moveToThisBoot(LeaseNote.NAME);
-        assertThat(new LeaseNote(start("pg2"), Runnable::run).inherited().orElseThrow())
+        assertThat(
+                        new LeaseNote(start("pg2").installation, Runnable::run)
+                                .inherited()
+                                .orElseThrow())
                 .isBetween(deadline - 10_000_000_000L, deadline + 10_000_000_000L);
     }
 
@@ -83,8 +86,7 @@ class ReleaseFilesTest {
     @ValueSource(strings = {"8fb68d3f", "defdaa03", "602306fa"})
     void theFilesOfFailsafeMode(String release) throws IOException {
         restore(release + "/pg2");
-        assertThat(new FailsafeNotes(start("pg2"), Runnable::run).named())
-                .isEqualTo(Map.of("pg1", PG1, "pg2", PG2));
+        assertThat(failsafe(start("pg2")).named()).isEqualTo(Map.of("pg1", PG1, "pg2", PG2));
     }
 
     @ParameterizedTest
@@ -92,7 +94,7 @@ class ReleaseFilesTest {
     void theAcknowledgementOfTheLeader(String release) throws IOException {
         restore(release + "/pg1");
         long deadline = moveToThisBoot(FailsafeNotes.AGREEMENT);
-        Agreement agreement = new FailsafeNotes(start("pg1"), Runnable::run).agreed().orElseThrow();
+        Agreement agreement = failsafe(start("pg1")).agreed().orElseThrow();
         assertThat(agreement.leader()).isEqualTo("pg2");
         assertThat(agreement.until())
                 .isBetween(deadline - 10_000_000_000L, deadline + 10_000_000_000L);
@@ -102,14 +104,14 @@ class ReleaseFilesTest {
     @ValueSource(strings = {"72babd6", "8fb68d3f", "defdaa03", "602306fa"})
     void theMarkersOfAnInterruptedBaseBackup(String release) throws IOException {
         restore(release + "/unfinished");
-        assertThat(start("pg2").unfinished().leftBehind()).isTrue();
+        assertThat(start("pg2").memberFiles.unfinished().leftBehind()).isTrue();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"72babd6", "8fb68d3f"})
     void aReleaseWithoutTermsLeavesNoTerm(String release) throws IOException {
         restore(release + "/pg1");
-        TermFile file = start("pg1").termFile();
+        TermFile file = start("pg1").memberFiles.termFile();
         assertThat(file.inherited()).isEmpty();
         assertThat(file.memberId()).hasSize(36);
     }
@@ -119,7 +121,7 @@ class ReleaseFilesTest {
     void theTermAndTheMemberId(String release) throws IOException {
         restore(release + "/pg1");
         List<String> lines = Files.readAllLines(data().resolve("matriarch.term"));
-        TermFile file = start("pg1").termFile();
+        TermFile file = start("pg1").memberFiles.termFile();
         Term term = file.inherited().orElseThrow();
         assertThat(file.memberId()).isEqualTo(lines.get(1));
         assertThat(term.members().get("pg1").id()).contains(file.memberId());
@@ -132,7 +134,7 @@ class ReleaseFilesTest {
     @Test
     void theFloorInTheTerm() throws IOException {
         restore("602306fa/pg1");
-        Term term = start("pg1").termFile().inherited().orElseThrow();
+        Term term = start("pg1").memberFiles.termFile().inherited().orElseThrow();
         assertThat(term.floor().orElseThrow().bytes()).isEqualTo(88_093_184L);
         assertThat(term.path()).contains("/db/2024");
         assertThat(term.lease()).hasSeconds(60);
@@ -142,7 +144,7 @@ class ReleaseFilesTest {
     @ValueSource(strings = {"defdaa03", "602306fa"})
     void theOtherMembers(String release) throws IOException {
         restore(release + "/pg1");
-        FormerMembersFile file = new FormerMembersFile(start("pg1"));
+        FormerMembersFile file = new FormerMembersFile(start("pg1").installation);
         file.refresh(LocalState.DataDirectory.EMPTY);
         assertThat(file.current().apiUrls()).isEqualTo(Map.of("pg2", PG2));
     }
@@ -155,14 +157,22 @@ class ReleaseFilesTest {
         Files.writeString(
                 list, Files.readString(list).replace("/var/tmp/sample/pg2", directory.toString()));
         Path wal = directory.resolve("wal");
-        assertThat(start("pg2").unfinished().external().withWalDirectory(List.of()))
+        assertThat(start("pg2").memberFiles.unfinished().external().withWalDirectory(List.of()))
                 .containsExactly("--waldir=" + wal);
         assertThat(
-                        new ExternalDirectory(start("pg2"), ExternalDirectory.Kind.WAL, wal)
+                        new ExternalDirectory(
+                                        start("pg2").installation,
+                                        new DcsCache(),
+                                        ExternalDirectory.Kind.WAL,
+                                        wal)
                                 .claimIfUnowned())
                 .isTrue();
         assertThat(
-                        new ExternalDirectory(start("pg1"), ExternalDirectory.Kind.WAL, wal)
+                        new ExternalDirectory(
+                                        start("pg1").installation,
+                                        new DcsCache(),
+                                        ExternalDirectory.Kind.WAL,
+                                        wal)
                                 .claimIfUnowned())
                 .isFalse();
     }
@@ -171,6 +181,11 @@ class ReleaseFilesTest {
     @ValueSource(strings = {"defdaa03", "602306fa"})
     void theBinariesAfterAMajorUpgrade(String release) throws IOException {
         restore(release + "/upgraded/pg1");
-        assertThat(start("pg1").tool("postgres")).isEqualTo("/var/tmp/sample/new/bin/postgres");
+        assertThat(start("pg1").installation.get().tool("postgres"))
+                .isEqualTo("/var/tmp/sample/new/bin/postgres");
+    }
+
+    private static FailsafeNotes failsafe(ServerParts parts) {
+        return new FailsafeNotes(parts.installation, parts.memberFiles, Runnable::run);
     }
 }

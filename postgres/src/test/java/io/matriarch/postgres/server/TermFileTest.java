@@ -41,11 +41,11 @@ class TermFileTest {
             save(a, term(1, "a", "b"));
             b.useSlots = false;
             b.reopen();
-            String empty = b.postgres.memberId();
+            String empty = b.ports().files().memberId();
             Term term = term(2, "a", "b");
             save(b, term);
             b.mustRun(new PostgresAction.Clone(a.member(Role.PRIMARY), true, a.upstream()));
-            String id = b.postgres.memberId();
+            String id = b.ports().files().memberId();
             assertThat(id).isNotEqualTo(empty);
             assertRemembered(b, id, term);
 
@@ -62,7 +62,7 @@ class TermFileTest {
                     b.begin(
                             new PostgresAction.Reinitialize(
                                     a.member(Role.PRIMARY), true, a.upstream(), "reinitialize"));
-            String renewed = b.postgres.memberId();
+            String renewed = b.ports().files().memberId();
             assertThat(renewed).as("before any data is replaced").isNotEqualTo(id);
             while (!reinit.isDone()) {
                 term = term.numbered(2, term.revision() + 1);
@@ -85,7 +85,7 @@ class TermFileTest {
             assertThat(a.data()).isEmptyDirectory();
             Files.delete(a.data());
             a.mustRun(new PostgresAction.Bootstrap());
-            String id = a.postgres.memberId();
+            String id = a.ports().files().memberId();
             assertRemembered(a, id, term);
             String owner = Files.readAllLines(file).get(0);
             assertThat(owner).endsWith("/a");
@@ -93,16 +93,17 @@ class TermFileTest {
             a.postgres.close();
             Files.writeString(file, "other/a\n" + id + "\n" + TermCodec.text(term) + "\n");
             a.open();
-            assertThat(a.postgres.memberId()).isNotEqualTo(id);
-            assertThat(a.postgres.inheritedTerm()).isEmpty();
+            assertThat(a.ports().files().memberId()).isNotEqualTo(id);
+            assertThat(a.ports().files().inheritedTerm()).isEmpty();
             assertThat(log.lines()).isEmpty();
 
             a.postgres.close();
             Files.write(file, new byte[] {-1, 0, -2});
             a.open();
-            assertThat(a.postgres.inheritedTerm()).isEmpty();
+            assertThat(a.ports().files().inheritedTerm()).isEmpty();
             assertThat(log.lines()).singleElement().asString().contains("WARN", "is damaged");
-            byte[] replaced = (owner + "\n" + a.postgres.memberId() + "\n").getBytes("UTF-8");
+            byte[] replaced =
+                    (owner + "\n" + a.ports().files().memberId() + "\n").getBytes("UTF-8");
             eventually().untilAsserted(() -> assertThat(file).hasBinaryContent(replaced));
         }
     }
@@ -155,18 +156,18 @@ class TermFileTest {
 
     private static FormerMembers formerMembers(Node node) {
         node.observe();
-        return node.postgres.formerMembers();
+        return node.ports().files().formerMembers();
     }
 
     private static void assertRemembered(Node node, String id, Term term) {
         node.reopen();
-        assertThat(node.postgres.memberId()).isEqualTo(id);
-        assertThat(node.postgres.inheritedTerm()).contains(term);
+        assertThat(node.ports().files().memberId()).isEqualTo(id);
+        assertThat(node.ports().files().inheritedTerm()).contains(term);
     }
 
     private static void save(Node node, Term term) throws Exception {
         CompletableFuture<Void> done = new CompletableFuture<>();
-        node.postgres.saveTerm(term, () -> done.complete(null));
+        node.ports().files().saveTerm(term, () -> done.complete(null));
         done.get(60, TimeUnit.SECONDS);
     }
 

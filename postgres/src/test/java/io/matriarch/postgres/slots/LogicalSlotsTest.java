@@ -151,7 +151,7 @@ class LogicalSlotsTest {
             Lsn there = slot(b);
             until(() -> !there.after(slot(a)));
             untilSafe();
-            assertThat(a.postgres.slotsAwaitingRestart()).isEmpty();
+            assertThat(a.ports().observation().slotsAwaitingRestart()).isEmpty();
             switchesOver(b, a, outside, "2001, 3000");
             a.sql("INSERT INTO t SELECT generate_series(3001, 4000)");
             until(() -> count(outside).equals("4000 4000"));
@@ -242,7 +242,7 @@ class LogicalSlotsTest {
     }
 
     private void takesOverSlots(Node standby) throws Exception {
-        until(() -> standby.postgres.slotsAwaitingRestart().contains("changes"));
+        until(() -> standby.ports().observation().slotsAwaitingRestart().contains("changes"));
         hearAnew();
         halfACopy(standby);
         standby.mustRun(new PostgresAction.Restart(LIMIT));

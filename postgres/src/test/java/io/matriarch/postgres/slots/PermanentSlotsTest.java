@@ -136,7 +136,7 @@ class PermanentSlotsTest {
                                                     cluster.apply(
                                                             node,
                                                             Map.of("slots", Map.copyOf(slots))));
-                            if (!standby.postgres.slotsAwaitingRestart().isEmpty()) {
+                            if (!standby.ports().observation().slotsAwaitingRestart().isEmpty()) {
                                 restarts++;
                                 standby.mustRun(new PostgresAction.Restart(Standbys.LIMIT));
                             }

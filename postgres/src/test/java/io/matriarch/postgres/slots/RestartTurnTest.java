@@ -70,7 +70,7 @@ class RestartTurnTest {
     }
 
     private static boolean mayRestart(Node standby) {
-        return standby.postgres.slotsAwaitingRestart().contains("orders");
+        return standby.ports().observation().slotsAwaitingRestart().contains("orders");
     }
 
     private Node node(String name) throws Exception {

@@ -51,11 +51,11 @@ class StandbySlotListTest {
             until(cluster, a, SLOTS, "mine");
             a.parameters.put("synchronized_standby_slots", "mine");
 
-            a.postgres.awaitStandbys(StandbyNames.nobody(false));
+            a.ports().actions().awaitStandbys(StandbyNames.nobody(false));
             until(cluster, a, LIST, StandbyNames.NOBODY);
             a.sql("SET debug_parallel_query = on; SELECT count(*) FROM pg_class");
 
-            a.postgres.awaitStandbys(StandbyNames.any(1, List.of("c", "b-1")));
+            a.ports().actions().awaitStandbys(StandbyNames.any(1, List.of("c", "b-1")));
             until(cluster, a, LIST, "b_1,c");
             until(cluster.with("b-1").with("c"), a, SLOTS + " WHERE restart_lsn IS NULL", "b_1 c");
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.codec.UpgradeCodec;
 import io.matriarch.engine.model.UpgradeState;
-import io.matriarch.postgres.server.StoppedInstance;
+import io.matriarch.postgres.server.ServerParts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -20,7 +20,8 @@ class ReleaseUpgradeStateTest {
     void theWholeStateIsRead(String release) throws IOException {
         Path member = Path.of("../dev/release-samples", release, "upgraded/pg1");
         UpgradeDirectory directory =
-                new UpgradeDirectory(StoppedInstance.of("pg1", member.resolve("data"), Map.of()));
+                new UpgradeDirectory(
+                        ServerParts.of("pg1", member.resolve("data"), Map.of()).installation);
         UpgradeState state = directory.state().orElseThrow();
         assertThat(state.phase()).isEqualTo(UpgradeState.Phase.RELEASED);
         assertThat(state.plan().from()).isEqualTo(15);

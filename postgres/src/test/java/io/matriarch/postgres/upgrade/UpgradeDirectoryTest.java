@@ -2,7 +2,7 @@ package io.matriarch.postgres.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.matriarch.postgres.server.StoppedInstance;
+import io.matriarch.postgres.server.ServerParts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +28,7 @@ class UpgradeDirectoryTest {
             Files.createFile(directory.resolve(name));
         }
 
-        new UpgradeDirectory(StoppedInstance.of("pg1", base.resolve("data"), Map.of()))
+        new UpgradeDirectory(ServerParts.of("pg1", base.resolve("data"), Map.of()).installation)
                 .completeRemoval();
 
         assertThat(Files.exists(directory)).isEqualTo(kept);

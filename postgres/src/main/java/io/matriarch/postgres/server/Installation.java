@@ -1,0 +1,63 @@
+package io.matriarch.postgres.server;
+
+import io.matriarch.engine.config.PostgresConfig;
+import io.matriarch.postgres.os.Commands;
+import io.matriarch.postgres.sql.Addresses;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * The paths, the programs and the configuration of the local PostgreSQL at one moment. A class that
+ * outlives a reload holds a {@code Supplier} of it, which never blocks.
+ *
+ * @param configured what the next start uses
+ * @param config the same, but with the addresses and the database of the running server
+ * @param binDir the directory of the programs; empty text for the PATH
+ */
+public record Installation(
+        LocalPostgresSetup setup,
+        PostgresConfig configured,
+        PostgresConfig config,
+        String binDir,
+        Commands commands,
+        ServerFiles files,
+        ControlDataCache controlCache) {
+    private static final Duration TOOL_LIMIT = Duration.ofSeconds(30);
+
+    public Path dataPath() {
+        return Path.of(config.dataDir());
+    }
+
+    public DataDirectory directory() {
+        return new DataDirectory(dataPath());
+    }
+
+    public String memberName() {
+        return setup.memberName();
+    }
+
+    /** The libpq keys with which the daemon connects to the running server. */
+    public Map<String, String> login() {
+        return Addresses.local(config, config.superuser());
+    }
+
+    /** The path of a PostgreSQL program. */
+    public String tool(String name) {
+        String file = config.binNames().getOrDefault(name, name);
+        return binDir.isEmpty() ? file : Path.of(binDir).resolve(file).toString();
+    }
+
+    public Commands.Result runTool(String name, List<String> arguments) throws IOException {
+        List<String> words = Stream.concat(Stream.of(tool(name)), arguments.stream()).toList();
+        return commands.run(words, Map.of("PGDATA", config.dataDir()), TOOL_LIMIT);
+    }
+
+    /** The output of pg_controldata by its labels; empty if it cannot be read. */
+    public Map<String, String> control() {
+        return controlCache.values();
+    }
+}
