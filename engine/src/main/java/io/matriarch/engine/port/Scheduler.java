@@ -3,6 +3,8 @@ package io.matriarch.engine.port;
 import io.matriarch.spi.Ticker;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ForkJoinPool;
 
 /**
  * The decision lane: one thing at a time, in order. All callbacks of all ports arrive on it. {@link
@@ -17,6 +19,11 @@ public interface Scheduler extends Ticker {
 
     /** Runs the task on the lane after the delay. May be called from any thread. */
     Cancellable after(Duration delay, Runnable task);
+
+    /** For computations that must not delay a decision. */
+    default Executor background() {
+        return ForkJoinPool.commonPool();
+    }
 
     /** A pending task. */
     @FunctionalInterface

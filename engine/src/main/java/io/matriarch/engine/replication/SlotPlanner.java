@@ -98,8 +98,13 @@ public final class SlotPlanner {
                 || !wanted.containsKey(name) && isUnused(name, slot);
     }
 
-    /** Until another member has taken over, a former primary may need its logical slots. */
+    /**
+     * A primary needs its logical slots again if its demotion, or that of its cluster, is undone.
+     */
     private boolean mayLeadAgain() {
+        if (primary) {
+            return facts.settings().otherSite().isPresent();
+        }
         return !leads(facts.role())
                 && view.leaderMember()
                         .filter(leader -> !leader.name().equals(facts.me()))

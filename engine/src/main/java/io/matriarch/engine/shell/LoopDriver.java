@@ -23,7 +23,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ForkJoinPool;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -95,7 +94,6 @@ final class LoopDriver implements Loop {
         problems =
                 new ProblemMonitor(
                         scheduler,
-                        ForkJoinPool.commonPool(),
                         inputs.members,
                         postgres.observation(),
                         this::situation,

@@ -53,7 +53,7 @@ final class ProblemMonitor {
     record DcsErrors(Supplier<Optional<String>> read, Supplier<Optional<String>> write) {}
 
     private final Scheduler scheduler;
-    private final Executor background;
+
     private final PeerPort peers;
     private final ObservationPort postgres;
     private final Supplier<Optional<Situation>> situation;
@@ -72,18 +72,16 @@ final class ProblemMonitor {
     private OptionalLong dcsAskedAt = OptionalLong.empty();
 
     /**
-     * @param background evaluates surveys, so that the HA loop does not wait for that
      * @param situation empty before the first observation of PostgreSQL
      */
     ProblemMonitor(
             Scheduler scheduler,
-            Executor background,
             PeerPort peers,
             ObservationPort postgres,
             Supplier<Optional<Situation>> situation,
             DcsErrors dcsErrors) {
         this.scheduler = scheduler;
-        this.background = background;
+
         this.peers = peers;
         this.postgres = postgres;
         this.situation = situation;
@@ -186,7 +184,7 @@ final class ProblemMonitor {
                         dcsFacts());
         List<CompletableFuture<Result>> served = askedMembers ? List.copyOf(requests) : List.of();
         requests.removeAll(served);
-        Executor thread = askedMembers ? background : Runnable::run;
+        Executor thread = askedMembers ? scheduler.background() : Runnable::run;
         thread.execute(() -> update(facts, served));
     }
 

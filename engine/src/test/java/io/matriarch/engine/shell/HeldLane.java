@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
 
 /** A decision lane whose time passes when a test says so. */
 final class HeldLane implements Scheduler {
@@ -41,5 +42,10 @@ final class HeldLane implements Scheduler {
         Task task = new Task(now + delay.toNanos(), work);
         tasks.add(task);
         return () -> tasks.remove(task);
+    }
+
+    @Override
+    public Executor background() {
+        return Runnable::run;
     }
 }

@@ -35,7 +35,6 @@ class ProblemMonitorTest implements DiagnosticsPort {
     private final ProblemMonitor monitor =
             new ProblemMonitor(
                     lane,
-                    Runnable::run,
                     hanging(PeerPort.class),
                     hanging(ObservationPort.class),
                     () -> Optional.of(with(replica, "now", lane.nanos())),

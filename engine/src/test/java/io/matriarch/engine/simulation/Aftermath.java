@@ -20,7 +20,10 @@ final class Aftermath {
     }
 
     boolean isSettled() {
-        return cluster.servingPrimary().isPresent() && stray().isEmpty() && !isRequestPending();
+        return cluster.servingPrimary().isPresent()
+                && stray().isEmpty()
+                && cluster.nodes().stream().noneMatch(node -> node.server().stalls().isRepairable())
+                && !isRequestPending();
     }
 
     void check() {
@@ -54,7 +57,8 @@ final class Aftermath {
         for (Node node : cluster.nodes()) {
             if (!node.isDaemonRunning()
                     || cluster.isForeign(node)
-                    || !needsOperator(node, leader)) {
+                    || !needsOperator(node, leader)
+                    || needsRemedy(node, leader)) {
                 continue;
             }
             if (node.server().hasFailedRewind()) {
@@ -142,6 +146,18 @@ final class Aftermath {
         return !node.server().isStreaming()
                 && (isTwin(node, leader)
                         || isOverwritten(node, leader)
-                        || node.server().hasFailedRewind());
+                        || node.server().hasFailedRewind()
+                        || needsRemedy(node, leader));
+    }
+
+    /** The daemon may not repair this, so {@link StandbyRemedies} judges it. */
+    private static boolean needsRemedy(Node node, Node leader) {
+        Server own = node.server();
+        return own.stalls().lacksWal()
+                || !node.options().usePgRewind()
+                        && !leader.server()
+                                .timeline()
+                                .continues(
+                                        own.timeline(), own.position(), leader.server().position());
     }
 }

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
 
 /**
  * One life of one daemon: its decision lane and its clock, which runs a little too fast or too
@@ -147,5 +148,10 @@ final class DaemonLane implements Scheduler {
     /** True nanoseconds of the last thaw; long ago if there was none. */
     long thawedAt() {
         return thawedAt;
+    }
+
+    @Override
+    public Executor background() {
+        return Runnable::run;
     }
 }

@@ -46,6 +46,10 @@ record FaultKind(
             return node().server();
         }
 
+        PermanentSlots slots() {
+            return cluster.fleet().permanentSlots();
+        }
+
         StoreService dcs() {
             return cluster.store();
         }

@@ -24,7 +24,15 @@ final class FaultKinds {
     private static final Map<String, FaultKind> BY_NAME = new TreeMap<>();
 
     static {
-        Stream.of(network(), dcs(), postgres(), machines(), data(), operator(), expectations())
+        Stream.of(
+                        network(),
+                        dcs(),
+                        postgres(),
+                        replication(),
+                        machines(),
+                        data(),
+                        operator(),
+                        expectations())
                 .flatMap(List::stream)
                 .forEach(kind -> BY_NAME.put(kind.name(), kind));
     }
@@ -122,6 +130,31 @@ final class FaultKinds {
                         .endedBy(c -> c.server().endHang()));
     }
 
+    private static List<FaultKind> replication() {
+        return List.of(
+                of("add-logical-slot", c -> c.faults().editConfig(c.slots().add()))
+                        .inSeeds(30, 0, 0),
+                of("change-slot-plugin", c -> c.faults().editConfig(c.slots().changePlugin())),
+                of("rename-database", c -> c.slots().renameDatabase(true))
+                        .endedBy(c -> c.slots().renameDatabase(false)),
+                onStandby("hang-wal-receiver", node -> node.server().stalls().hangReceiver()),
+                onStandby("raise-limits", node -> node.server().stalls().raiseLimits()),
+                onStandby("remove-wal", node -> node.server().stalls().removeWal()),
+                onStandby("forbid-rewind", node -> node.configure(Node.Mending.NONE)));
+    }
+
+    /** Has no effect on other servers, or on a member that runs Patroni. */
+    private static FaultKind onStandby(String name, Consumer<Node> begin) {
+        return of(
+                name + " MEMBER",
+                c -> {
+                    if (c.server().phase() == Server.Phase.STANDBY && !c.node().isPeer()) {
+                        c.cluster().fleet().settle();
+                        begin.accept(c.node());
+                    }
+                });
+    }
+
     private static List<FaultKind> machines() {
         return List.of(
                 onNode("kill-daemon", Node::killDaemon, Node::startDaemon).inSeeds(30, 500, 40_000),
@@ -196,10 +229,6 @@ final class FaultKinds {
                 of(
                         "edit-config SETTINGS",
                         c -> c.faults().editConfig(ScenarioText.settings(c.arguments()))),
-                of(
-                                "add-logical-slot",
-                                c -> c.cluster().nodes().forEach(n -> n.server().slotAdded()))
-                        .inSeeds(30, 0, 0),
                 of("add-standby-cluster", c -> c.faults().addSecondSite()),
                 onSecondSite("swap-clusters", SecondSite::move),
                 onSecondSite("cancel-swap", SecondSite::changeMind),

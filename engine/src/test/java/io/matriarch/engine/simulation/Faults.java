@@ -278,6 +278,7 @@ final class Faults {
         cluster.fleet().settle();
         cluster.network().mendAll();
         cluster.poolers().setBusy(false);
+        cluster.fleet().permanentSlots().renameDatabase(false);
         cluster.store().prolongLeases(Duration.ZERO);
         cluster.store().set(StoreService.State.HEALTHY);
         pause(false);

@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 /** All PostgreSQL instances and what flows between them. */
 final class Fleet {
     private final World world;
+    private final PermanentSlots permanentSlots;
     private final Network network;
     private final long bytesPerSecond;
 
@@ -33,6 +34,7 @@ final class Fleet {
      */
     Fleet(World world, Network network, long bytesPerSecond) {
         this.world = world;
+        this.permanentSlots = new PermanentSlots(world);
         this.network = network;
         this.archive = new WalArchive(world);
         this.bytesPerSecond = bytesPerSecond;
@@ -175,5 +177,9 @@ final class Fleet {
             }
         }
         return writers;
+    }
+
+    PermanentSlots permanentSlots() {
+        return permanentSlots;
     }
 }

@@ -166,7 +166,7 @@ final class ModelPeers implements PeerPort {
                         last ->
                                 last.with(
                                         Optional.of(server.wal()).filter(any -> server.isUp()),
-                                        Optional.of(server.slot().status())
+                                        Optional.of(server.slotStatus())
                                                 .filter(any -> server.isUp()),
                                         report.get().holdsLease()
                                                 || last.mayWrite() && server.isAlive()));

@@ -20,6 +20,7 @@ import io.matriarch.engine.port.StopMode;
 import io.matriarch.engine.port.SynchronousStandbys;
 import io.matriarch.engine.port.SynchronousStandbys.Standby;
 import io.matriarch.engine.port.Upstream;
+import io.matriarch.engine.replication.StalledStandby;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,6 +39,8 @@ final class ModelPostgres implements PostgresPort {
     private final Server server;
     private final DaemonLane lane;
     private final ModelHistoryRestorer historyRestorer;
+    private final ModelSlotMaintenance slots;
+    private StalledStandby stalled = StalledStandby.INITIAL;
     private Optional<ActionRun> running = Optional.empty();
     private Optional<Proof> proof = Optional.empty();
     private boolean engaged;
@@ -63,6 +66,7 @@ final class ModelPostgres implements PostgresPort {
         this.server = node.server();
         this.lane = lane;
         this.historyRestorer = new ModelHistoryRestorer(node);
+        this.slots = new ModelSlotMaintenance(world, node);
         this.stateSince = lane.nanos();
         this.lastRole = server.isOrWasPrimary() ? Role.PRIMARY : Role.REPLICA;
         this.memberId =
@@ -189,7 +193,7 @@ final class ModelPostgres implements PostgresPort {
 
     @Override
     public Set<String> slotsAwaitingRestart() {
-        return server.lacksSlot() ? Set.of("changes") : Set.of();
+        return slots.awaitingRestart();
     }
 
     // ---- looking
@@ -262,7 +266,7 @@ final class ModelPostgres implements PostgresPort {
                         standby ? Optional.empty() : server.confirmed().map(Lsn::new),
                         received,
                         standby ? new Lsn(server.replayed()) : Lsn.ZERO,
-                        false,
+                        server.stalls().pausesReplay(),
                         Optional.empty(),
                         standby && server.isStreaming(),
                         received,
@@ -274,7 +278,7 @@ final class ModelPostgres implements PostgresPort {
                         lane.wall().minusNanos(world.nanos() - server.startedAt()).toString(),
                         SERVER_VERSION,
                         Optional.empty(),
-                        server.slot().status())
+                        server.slotStatus())
                 .withWal(server.wal());
     }
 
@@ -363,6 +367,7 @@ final class ModelPostgres implements PostgresPort {
     }
 
     void launching() {
+        slots.writeCopies();
         stoppedByUs = false;
     }
 
@@ -458,6 +463,15 @@ final class ModelPostgres implements PostgresPort {
         }
         view.ifPresent(seen -> server.advanceSlots(seen.status().slots()));
         historyRestorer.apply(settings, view);
+        if (server.isUp() && !server.isStalled() && running.isEmpty()) {
+            view.ifPresent(seen -> slots.run(lane.nanos(), role(), settings, seen));
+            stalled =
+                    server.stalls()
+                            .repair(
+                                    server.tempo().forgetsStalls ? StalledStandby.INITIAL : stalled,
+                                    lane.nanos(),
+                                    settings);
+        }
     }
 
     @Override

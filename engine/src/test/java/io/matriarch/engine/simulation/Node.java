@@ -490,6 +490,10 @@ final class Node {
                 && cluster.nodes().stream().allMatch(other -> other.servedAt <= ledAt);
     }
 
+    boolean isServingPrimary() {
+        return cluster.servingPrimary().equals(Optional.of(this));
+    }
+
     boolean isLastPrimary() {
         return servedAt != NEVER
                 && cluster.nodes().stream().allMatch(other -> other.servedAt <= servedAt);

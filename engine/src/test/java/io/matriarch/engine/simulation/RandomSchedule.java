@@ -64,6 +64,7 @@ final class RandomSchedule {
             planSiteFaults(duration);
         }
         ConsumerSeeds.planFaults(setup, generator, duration);
+        ReplicationSeeds.planFaults(setup.noise(), generator, duration);
         generator.runFor(duration);
         generator.inject(FaultKinds.END);
     }

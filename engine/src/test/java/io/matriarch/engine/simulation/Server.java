@@ -1,6 +1,7 @@
 package io.matriarch.engine.simulation;
 
 import io.matriarch.engine.model.Lsn;
+import io.matriarch.engine.model.SlotStatus;
 import io.matriarch.engine.model.Term;
 import io.matriarch.engine.model.WalPosition;
 import io.matriarch.engine.port.Agreement;
@@ -12,7 +13,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
@@ -80,7 +83,8 @@ final class Server {
     private Map<String, String> formerMembers = Map.of();
     private boolean bootstrapOrdered;
     private boolean rewindFailed;
-    private OptionalLong slotAddedAt = OptionalLong.empty();
+    private final Map<String, ModelSlotMaintenance.SlotFile> slotFiles = new TreeMap<>();
+    private final StandbyStalls stalls;
     private Optional<Replayed> heldUp = Optional.empty();
     private Backlog backlog = Backlog.NONE;
     private final Hang hang;
@@ -99,6 +103,7 @@ final class Server {
         this.fleet = fleet;
         this.commits = new Commits(world, world.noise(name, "reload"));
         this.slot = new ModelSlot(world, this);
+        this.stalls = new StandbyStalls(world, this);
         this.machine = new Machine(world);
         this.hang = new Hang(world, machine);
     }
@@ -181,6 +186,15 @@ final class Server {
 
         /** A planted bug: its restore_command lacks the prefix that hides history files. */
         boolean plainRestoreCommand;
+
+        /** A planted bug: a slot that differs from its definition is dropped without a check. */
+        boolean dropsChangedSlots;
+
+        /** A planted bug: the copy of a slot advances to the end of the WAL. */
+        boolean advancesSlotsTooFar;
+
+        /** A planted bug: the daemon forgets in each cycle since when the standby has stalled. */
+        boolean forgetsStalls;
 
         /** Nanoseconds that a health probe of its disks takes. */
         long diskLatency;
@@ -364,6 +378,11 @@ final class Server {
         return connectedAt.filter(at -> at <= world.nanos()).isPresent();
     }
 
+    /** As of the last update of the positions. */
+    boolean isConnected() {
+        return connectedAt.isPresent();
+    }
+
     /** The walsenders of this server, as pg_stat_replication shows them. */
     List<Map<String, Object>> senders() {
         return standbys().stream()
@@ -402,7 +421,7 @@ final class Server {
         return standbys;
     }
 
-    /** One for each other server of this cluster. */
+    /** One for each other server of this cluster, and the permanent slots. */
     Map<String, Lsn> slots() {
         Map<String, Lsn> slots = new TreeMap<>();
         for (Server other : fleet.servers()) {
@@ -410,6 +429,9 @@ final class Server {
                 slots.put(other.name(), new Lsn(other.received()));
             }
         }
+        slotFiles.forEach(
+                (slotName, file) ->
+                        file.plugin().ifPresent(any -> slots.put(slotName, file.position())));
         return slots;
     }
 
@@ -450,15 +472,19 @@ final class Server {
         return startedAt;
     }
 
-    /** The cluster has one more logical slot, which a standby takes over only when it starts. */
-    void slotAdded() {
-        slotAddedAt = OptionalLong.of(world.nanos());
+    /** The slots that the daemon maintains. */
+    Map<String, ModelSlotMaintenance.SlotFile> slotFiles() {
+        return slotFiles;
     }
 
-    boolean lacksSlot() {
-        return phase == Phase.STANDBY
-                && slotAddedAt.isPresent()
-                && slotAddedAt.getAsLong() >= startedAt;
+    StandbyStalls stalls() {
+        return stalls;
+    }
+
+    SlotStatus slotStatus() {
+        Set<String> usable = new TreeSet<>(slot.status().usable());
+        slotFiles.forEach((slotName, file) -> file.plugin().ifPresent(any -> usable.add(slotName)));
+        return new SlotStatus(usable, slot.status().failover(), List.of());
     }
 
     /** When the present phase began, of those that are announced. */
@@ -636,6 +662,8 @@ final class Server {
     private void copy(DataImage image) {
         fleet.settle();
         slot.remove();
+        slotFiles.clear();
+        stalls.needsNoOldWal();
         systemId = image.systemId();
         timeline = image.wal().timeline();
         newest = image.newest();
@@ -672,6 +700,8 @@ final class Server {
     void wipe() {
         world.trace(name, "data directory removed");
         slot.remove();
+        slotFiles.clear();
+        stalls.needsNoOldWal();
         systemId = Optional.empty();
         bootstrapping = false;
         notedLease = OptionalLong.empty();
@@ -817,6 +847,10 @@ final class Server {
                         return;
                     }
                     if (life != me || phase != Phase.STANDBY) {
+                        return;
+                    }
+                    if (stalls.pausesReplay()) {
+                        crash(); // It cannot replay the rest of its WAL.
                         return;
                     }
                     fleet.settle();
@@ -992,7 +1026,11 @@ final class Server {
     }
 
     private void enter(Phase next, String why) {
+        if (next == Phase.PRIMARY || next == Phase.DOWN) {
+            stalls.endOfRecovery();
+        }
         if (next == Phase.PRIMARY) {
+            stalls.needsNoOldWal();
             commits.begin(position);
             setBack = false;
         }
@@ -1149,6 +1187,7 @@ final class Server {
     private boolean canStreamFrom(Server source) {
         return source != this
                 && !tempo.slotTaken
+                && !stalls.blocksStreaming()
                 && reportsReceived()
                 && !source.machine.isFrozen()
                 && !source.hang.stopsProcesses()

@@ -151,8 +151,11 @@ final class Simulation {
         settleDown();
         if (world.violation().isEmpty()) {
             Aftermath aftermath = new Aftermath(cluster, checks.verdicts());
+            StandbyRemedies remedies = new StandbyRemedies(cluster);
+            remedies.checkRepairs();
             aftermath.check();
             leftForOperator = aftermath.leftForOperator();
+            remedies.runRemedies();
         }
     }
 

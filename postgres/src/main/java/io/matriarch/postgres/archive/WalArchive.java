@@ -17,7 +17,17 @@ import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes and reads the WAL archive with the commands of the operator, without PostgreSQL. */
+/**
+ * Writes and reads the WAL archive with the commands of the operator, without PostgreSQL. These
+ * classes {@link #push} the files that PostgreSQL would leave out:
+ *
+ * <ul>
+ *   <li>{@link ReadyWal}, before a rewind or a crash recovery;
+ *   <li>{@link UnarchivedWal}, when a former primary starts as a standby;
+ *   <li>{@link ShutdownSegment}, when the cluster becomes a standby cluster;
+ *   <li>{@link BackfillArchive}, on a new primary, for what the old one did not archive.
+ * </ul>
+ */
 public final class WalArchive {
     private static final Logger log = LoggerFactory.getLogger(WalArchive.class);
 

@@ -1,0 +1,178 @@
+package io.matriarch.engine.simulation;
+
+import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.Lsn;
+import io.matriarch.engine.model.Role;
+import io.matriarch.engine.model.Settings;
+import io.matriarch.engine.model.SlotSettings;
+import io.matriarch.engine.replication.ReplicationSlot;
+import io.matriarch.engine.replication.SlotAction;
+import io.matriarch.engine.replication.SlotFacts;
+import io.matriarch.engine.replication.SlotPlan;
+import io.matriarch.engine.replication.SlotPlanner;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** Runs the real {@link SlotPlanner} for one daemon, once the cluster has a permanent slot. */
+final class ModelSlotMaintenance {
+    private static final long FRESH = Duration.ofMinutes(1).toNanos();
+
+    /**
+     * @param plugin empty for a physical slot
+     */
+    record SlotFile(Optional<String> plugin, Lsn position) {
+        SlotFile at(Lsn next) {
+            return new SlotFile(plugin, next);
+        }
+    }
+
+    private final World world;
+    private final Node node;
+    private final Server server;
+    private final PermanentSlots permanent;
+    private final Set<SlotAction.CheckReplacement> replaceable = new HashSet<>();
+    private final Map<String, SlotFile> fetched = new TreeMap<>();
+    private long fetchedAt;
+    private boolean mayRestart;
+    private SlotPlan.Memory memory = SlotPlan.Memory.INITIAL;
+
+    ModelSlotMaintenance(World world, Node node) {
+        this.world = world;
+        this.node = node;
+        this.server = node.server();
+        this.permanent = node.fleet().permanentSlots();
+    }
+
+    /** With managed failover slots, PostgreSQL does the copying: see {@link ModelSlot}. */
+    void run(long now, Role role, Settings settings, ClusterView view) {
+        if (!settings.document().containsKey("slots") || settings.managesFailoverSlots()) {
+            return;
+        }
+        int timeline = role == Role.PRIMARY ? server.timeline().number() : 0;
+        SlotPlan plan =
+                SlotPlanner.plan(
+                        memory,
+                        new SlotFacts(
+                                now,
+                                node.name(),
+                                role,
+                                timeline,
+                                true,
+                                settings,
+                                view,
+                                list(),
+                                List.of(),
+                                Set.of(),
+                                Set.copyOf(replaceable)));
+        memory = plan.memory();
+        replaceable.clear();
+        Optional<Server> leader =
+                view.leader()
+                        .flatMap(
+                                name ->
+                                        node.fleet().servers().stream()
+                                                .filter(it -> it.name().equals(name))
+                                                .findFirst())
+                        .filter(
+                                it ->
+                                        it.takesWrites()
+                                                && node.fleet()
+                                                        .network()
+                                                        .talks(node.name(), it.name()));
+        plan.actions().forEach(action -> carryOut(action, role, leader));
+
+        fetched.clear();
+        fetchedAt = world.nanos();
+        plan.copies()
+                .missing()
+                .forEach(
+                        (name, decoding) ->
+                                find(leader, name, decoding)
+                                        .ifPresent(slot -> fetched.put(name, slot)));
+        mayRestart = plan.copies().justifyRestart(fetched.keySet());
+        if (node.isServingPrimary()) {
+            permanent.consume(server);
+        }
+    }
+
+    private Map<String, ReplicationSlot> list() {
+        Map<String, ReplicationSlot> slots = new TreeMap<>();
+        server.slotFiles()
+                .forEach(
+                        (name, slot) ->
+                                slots.put(
+                                        name,
+                                        new ReplicationSlot(
+                                                slot.plugin().map(permanent::decoding),
+                                                false,
+                                                slot.position(),
+                                                slot.position(),
+                                                false,
+                                                OptionalLong.empty(),
+                                                false,
+                                                false,
+                                                false)));
+        return slots;
+    }
+
+    private Optional<SlotFile> find(
+            Optional<Server> leader, String name, SlotSettings.Decoding decoding) {
+        return leader.map(it -> it.slotFiles().get(name))
+                .filter(
+                        slot ->
+                                slot.plugin()
+                                        .map(permanent::decoding)
+                                        .equals(Optional.of(decoding)));
+    }
+
+    private void carryOut(SlotAction action, Role role, Optional<Server> leader) {
+        String name = action.name();
+        Lsn end = new Lsn(server.replayed());
+        if (action instanceof SlotAction.Drop) {
+            world.trace(node.name(), "drops slot " + name);
+            server.slotFiles().remove(name);
+        } else if (action instanceof SlotAction.CreatePhysical) {
+            server.slotFiles().put(name, new SlotFile(Optional.empty(), end));
+        } else if (action instanceof SlotAction.CreateLogical it && permanent.canCreate()) {
+            world.trace(node.name(), "creates slot " + name);
+            server.slotFiles().put(name, new SlotFile(Optional.of(it.decoding().plugin()), end));
+        } else if (action instanceof SlotAction.Advance it) {
+            Lsn target = server.tempo().advancesSlotsTooFar ? end : it.position().min(end);
+            server.slotFiles().compute(name, (key, slot) -> slot.at(slot.position().max(target)));
+        } else if (action instanceof SlotAction.CheckReplacement it) {
+            if (server.tempo().dropsChangedSlots) {
+                carryOut(new SlotAction.Drop(name), role, leader);
+            } else if (role == Role.PRIMARY
+                    ? permanent.canCreate()
+                    : find(leader, name, it.decoding()).isPresent()) {
+                replaceable.add(it);
+            }
+        } else if (action instanceof SlotAction.Report it) {
+            world.trace(node.name(), "reports slot " + name + ": " + it.notice());
+            permanent.resynchronize(name);
+        }
+    }
+
+    Set<String> awaitingRestart() {
+        return mayRestart && isFresh() ? new TreeSet<>(fetched.keySet()) : Set.of();
+    }
+
+    /** Call this before a start. */
+    void writeCopies() {
+        if (isFresh()) {
+            fetched.forEach(server.slotFiles()::putIfAbsent);
+        }
+        fetched.clear();
+    }
+
+    private boolean isFresh() {
+        return world.nanos() - fetchedAt < FRESH;
+    }
+}

@@ -1,0 +1,131 @@
+package io.matriarch.engine.simulation;
+
+import io.matriarch.engine.model.Problem;
+import io.matriarch.engine.port.DcsDiagnosis;
+import io.matriarch.engine.port.DiagnosticsPort;
+import io.matriarch.engine.port.PeerPort;
+import io.matriarch.engine.port.ServerDiagnostics;
+import io.matriarch.engine.port.ServerDiagnostics.ReplicationFailure;
+import io.matriarch.engine.shell.HaMember;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * P13: after the faults, a standby is repaired as far as its settings allow. Otherwise it reports a
+ * problem whose command makes it stream again.
+ */
+record StandbyRemedies(Cluster cluster) {
+    private static final Duration DIAGNOSIS = Duration.ofSeconds(60);
+    private static final Duration REINITIALIZATION = Duration.ofMinutes(5);
+
+    /** For the leader to record the new standby, before the next check removes that leader. */
+    private static final Duration STEADY = Duration.ofSeconds(60);
+
+    void checkRepairs() {
+        standbys().stream()
+                .filter(node -> node.server().stalls().isRepairable())
+                .forEach(node -> violated(node, "has not been repaired"));
+    }
+
+    void runRemedies() {
+        for (Node node : standbys()) {
+            if (!node.server().isStreaming()
+                    && cluster.world().violation().isEmpty()
+                    && !cluster.world().isSetBack()) {
+                runRemedy(node);
+            }
+        }
+    }
+
+    private List<Node> standbys() {
+        return cluster.nodes().stream()
+                .filter(
+                        node ->
+                                node.isDaemonRunning()
+                                        && !node.isPeer()
+                                        && !cluster.isForeign(node)
+                                        && !node.isServingPrimary())
+                .toList();
+    }
+
+    private void runRemedy(Node node) {
+        World world = cluster.world();
+        HaMember member = (HaMember) node.control().orElseThrow();
+        member.monitorProblems(new Diagnostics(cluster, node));
+        Optional<String> reinit = Optional.of("matriarchctl reinit sim " + node.name());
+        if (!world.runUntil(
+                () -> member.problems().stream().map(Problem::command).anyMatch(reinit::equals),
+                DIAGNOSIS)) {
+            violated(node, "has no remedy in " + member.problems());
+            return;
+        }
+        world.trace("##", "the operator runs: " + reinit.get());
+        Faults.reinitialize(node, false);
+        if (!world.runUntil(node.server()::isStreaming, REINITIALIZATION)) {
+            violated(node, "does not stream after its remedy");
+        }
+        world.runFor(STEADY);
+    }
+
+    private void violated(Node node, String what) {
+        cluster.world().violated("P13", node.server().describe() + " " + what);
+    }
+
+    /** Models only the probe of the upstream. The problems are derived by the real code. */
+    private record Diagnostics(Cluster cluster, Node node) implements DiagnosticsPort {
+        @Override
+        public void diagnoseServer(Consumer<ServerDiagnostics> to) {
+            to.accept(
+                    new ServerDiagnostics(
+                            Optional.empty(),
+                            Optional.empty(),
+                            cause().map(cause -> new ReplicationFailure(cause, cause.name())),
+                            false,
+                            Optional.empty(),
+                            Optional.empty(),
+                            Optional.empty(),
+                            Optional.empty(),
+                            Optional.empty(),
+                            List.of(),
+                            List.of(),
+                            List.of()));
+        }
+
+        private Optional<ReplicationFailure.Cause> cause() {
+            Server own = node.server();
+            if (own.phase() != Server.Phase.STANDBY || own.isStreaming()) {
+                return Optional.empty();
+            }
+            if (own.stalls().lacksWal()) {
+                return Optional.of(ReplicationFailure.Cause.WAL_REMOVED);
+            }
+            return cluster.servingPrimary()
+                    .map(Node::server)
+                    .filter(
+                            primary ->
+                                    !primary.timeline()
+                                            .continues(
+                                                    own.timeline(),
+                                                    own.position(),
+                                                    primary.position()))
+                    .map(any -> ReplicationFailure.Cause.DIVERGED);
+        }
+
+        @Override
+        public PeerPort peers() {
+            return new ModelPeers(cluster.world(), cluster, node, node.lane().orElseThrow());
+        }
+
+        @Override
+        public boolean isRaftVoter() {
+            return false;
+        }
+
+        @Override
+        public void diagnoseDcs(Consumer<DcsDiagnosis> to) {
+            to.accept(DcsDiagnosis.UNKNOWN);
+        }
+    }
+}

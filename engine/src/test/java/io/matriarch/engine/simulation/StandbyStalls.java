@@ -1,0 +1,78 @@
+package io.matriarch.engine.simulation;
+
+import io.matriarch.engine.model.Settings;
+import io.matriarch.engine.replication.StalledStandby;
+import java.util.Set;
+
+/** What keeps one standby from streaming or replaying. None of it ends by itself. */
+final class StandbyStalls {
+    private final World world;
+    private final Server server;
+
+    /** The connection on which the WAL receiver waits for the response to its login. */
+    private Set<String> hungLogin = Set.of();
+
+    private boolean limitsTooLow;
+    private boolean walRemoved;
+
+    StandbyStalls(World world, Server server) {
+        this.world = world;
+        this.server = server;
+    }
+
+    void hangReceiver() {
+        hungLogin = Set.of("socket " + world.nanos());
+    }
+
+    void raiseLimits() {
+        limitsTooLow = true;
+        server.holdReplay();
+    }
+
+    void removeWal() {
+        walRemoved = true;
+    }
+
+    boolean blocksStreaming() {
+        return walRemoved || !hungLogin.isEmpty();
+    }
+
+    boolean pausesReplay() {
+        return limitsTooLow;
+    }
+
+    boolean lacksWal() {
+        return walRemoved;
+    }
+
+    boolean isRepairable() {
+        return limitsTooLow || !hungLogin.isEmpty();
+    }
+
+    /** The server has stopped, or was promoted. */
+    void endOfRecovery() {
+        hungLogin = Set.of();
+        limitsTooLow = false;
+    }
+
+    /** The data was replaced, or the server was promoted. */
+    void needsNoOldWal() {
+        walRemoved = false;
+    }
+
+    /** Runs the real decision, and carries it out. */
+    StalledStandby repair(StalledStandby last, long now, Settings settings) {
+        StalledStandby next =
+                last.next(
+                        new StalledStandby.Facts(
+                                now, settings, server.isConnected(), hungLogin, limitsTooLow));
+        for (StalledStandby.Repair repair : next.repairs()) {
+            world.trace(server.name(), "repair: " + repair);
+            switch (repair) {
+                case TERMINATE_RECEIVER -> hungLogin = Set.of();
+                case RESUME_REPLAY -> server.crash();
+            }
+        }
+        return next;
+    }
+}
