@@ -22,7 +22,10 @@ import java.util.Set;
 
 /** The rules that keep the module {@code postgres} in the shape that ARCHITECTURE.md describes. */
 final class PostgresRules {
-    /** Methods that change a file, a process, or the state that the threads share. */
+    /**
+     * Methods that change a file, a process, or the state that the threads share. The cached
+     * addresses of a postmaster do not count, and SQL is not examined.
+     */
     private static final String EFFECTS =
             String.join(
                     "|",

@@ -24,7 +24,8 @@ record LocalObservation(PostgresWiring parts) implements ObservationPort {
 
     @Override
     public void observe(Consumer<LocalState> to) {
-
+        // This is the only call of each cycle. A standby needs the file also without the DCS.
+        parts.lanes.applying().execute(parts.memberFiles.passwords()::restore);
         parts.observations.ask(state -> parts.scheduler.execute(() -> to.accept(state)));
     }
 

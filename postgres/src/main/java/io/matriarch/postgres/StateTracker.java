@@ -9,7 +9,7 @@ import io.matriarch.postgres.monitor.CommitWaitMonitor;
 import io.matriarch.postgres.monitor.Observation;
 import io.matriarch.postgres.server.Callbacks;
 import io.matriarch.postgres.server.LifecycleView;
-import io.matriarch.postgres.server.ServerLifecycle.Sighting;
+import io.matriarch.postgres.server.ServerLifecycle.ObservedState;
 import java.util.Optional;
 
 /**
@@ -28,8 +28,6 @@ final class StateTracker {
     }
 
     LocalState next() {
-        // A standby needs the file to reconnect, also while the DCS is unreachable.
-        parts.lanes.applying().execute(parts.memberFiles.passwords()::restore);
         LifecycleView.Status before = parts.lifecycle.status();
         Optional<CommitWaitMonitor.Subject> confirmed = parts.commitWaits.confirmed();
         Observation seen = parts.observer.observe(parts::isBusy);
@@ -41,11 +39,11 @@ final class StateTracker {
         joining &= seen.server() != Observation.Server.STOPPED;
 
         // A running action reports the state itself.
-        Optional<Sighting> sighting =
-                parts.isBusy() ? Optional.empty() : sighting(seen, before.role());
-        if (sighting.isPresent()
-                && parts.lifecycle.reportSighting(before, sighting.get(), parts.dcs.paused())) {
-            followUp(sighting.get(), before.role());
+        Optional<ObservedState> observed =
+                parts.isBusy() ? Optional.empty() : observed(seen, before.role());
+        if (observed.isPresent()
+                && parts.lifecycle.reportObserved(before, observed.get(), parts.dcs.paused())) {
+            followUp(observed.get(), before.role());
         }
         parts.formerMembers.refresh(seen.directory().kind());
 
@@ -79,39 +77,39 @@ final class StateTracker {
                 : status;
     }
 
-    private Optional<Sighting> sighting(Observation seen, Role role) {
+    private Optional<ObservedState> observed(Observation seen, Role role) {
         return switch (seen.server()) {
             case STOPPED ->
                     Optional.of(
                             seen.directory().kind() == LocalState.DataDirectory.EMPTY
-                                    ? Sighting.NO_DATA
-                                    : Sighting.NOT_RUNNING);
+                                    ? ObservedState.NO_DATA
+                                    : ObservedState.NOT_RUNNING);
             case UNMANAGED -> Optional.empty();
-            case CLOSED -> Optional.of(Sighting.NOT_ACCEPTING_CONNECTIONS);
+            case CLOSED -> Optional.of(ObservedState.NOT_ACCEPTING_CONNECTIONS);
             case OPEN ->
                     seen.status()
                             .map(
                                     status ->
                                             status.inRecovery()
                                                     ? standby(seen, role)
-                                                    : Sighting.PRIMARY);
+                                                    : ObservedState.PRIMARY);
         };
     }
 
-    private Sighting standby(Observation seen, Role role) {
+    private ObservedState standby(Observation seen, Role role) {
         if (role == Role.PROMOTED && parts.promotion.concernsRunningServer()) {
-            return Sighting.PROMOTING;
+            return ObservedState.PROMOTING;
         }
         return joining && seen.upstream().filter(Upstream::isOtherSite).isPresent()
-                ? Sighting.STANDBY_LEADER
-                : Sighting.STANDBY;
+                ? ObservedState.STANDBY_LEADER
+                : ObservedState.STANDBY;
     }
 
-    private void followUp(Sighting sighting, Role before) {
-        if (sighting == Sighting.PRIMARY && before == Role.PROMOTED) {
+    private void followUp(ObservedState observed, Role before) {
+        if (observed == ObservedState.PRIMARY && before == Role.PROMOTED) {
             parts.promotion.forget();
         }
-        switch (sighting) {
+        switch (observed) {
             case NO_DATA, NOT_RUNNING -> parts.memberFiles.unfinished().tell();
             case NOT_ACCEPTING_CONNECTIONS, PROMOTING -> {}
             case PRIMARY, STANDBY, STANDBY_LEADER -> {

@@ -18,11 +18,22 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Decides which replication slots are created, advanced, copied and dropped. */
+/**
+ * Decides which replication slots are created, advanced, copied and dropped. A member needs those
+ * of the other members and the permanent ones: see {@link WantedSlots}. An inactive slot is dropped
+ * if:
+ *
+ * <ul>
+ *   <li>it is not needed, or blocks PostgreSQL's slot synchronization ({@link #isObsolete});
+ *   <li>it differs from its definition, and can be replaced ({@link #replace});
+ *   <li>it is a standby's copy that has lost its WAL ({@link #adjustLogical});
+ *   <li>it is physical, and has lost its WAL, retains none, or holds back VACUUM ({@link
+ *       #adjustPhysical}).
+ * </ul>
+ */
 public final class SlotPlanner {
     /**
-     * The leader needs a cycle each to create a slot and to publish it, and a standby one to see
-     * it.
+     * One cycle each: the leader creates a slot, it publishes the slot, and a standby reads that.
      */
     private static final int COPY_WAIT_CYCLES = 3;
 
@@ -65,12 +76,12 @@ public final class SlotPlanner {
                         });
         remaining.forEach(this::adjust);
 
-        // A slot that gets the name of a dropped one was created by hand.
+        // The name of a dropped slot is forgotten, because the operator may use it for another.
         Set<String> permanent = new TreeSet<>(memory.permanent());
         permanent.retainAll(facts.slots().keySet());
         wanted.forEach((name, slot) -> slot.decoding().ifPresent(any -> permanent.add(name)));
 
-        // One restart should load all new slots, but a slot that never comes must not prevent it.
+        // The restart waits for all new slots, but only while more of them become available.
         long since =
                 missing.keySet().equals(memory.missing()) ? memory.missingSince() : facts.now();
         Duration wait =
@@ -91,11 +102,11 @@ public final class SlotPlanner {
                 slot.decoding().isPresent()
                         ? mayLeadAgain()
                         : slot.restart().isZero() && facts.listed().contains(name);
-        if (needed || facts.settings().pause() && !wanted.containsKey(name)) {
+        if (needed || (facts.settings().pause() && !wanted.containsKey(name))) {
             return false;
         }
         return blocksSynchronization(name, slot)
-                || !wanted.containsKey(name) && isUnused(name, slot);
+                || (!wanted.containsKey(name) && isOursToDrop(name, slot));
     }
 
     /**
@@ -130,7 +141,7 @@ public final class SlotPlanner {
         return view.status().logicalSlots().failover().contains(name);
     }
 
-    private boolean isUnused(String name, ReplicationSlot slot) {
+    private boolean isOursToDrop(String name, ReplicationSlot slot) {
         if (SlotSettings.of(facts.settings().document()).ignores(name, slot.decoding())) {
             return false;
         }
@@ -187,15 +198,26 @@ public final class SlotPlanner {
         if (slot.synced() && !primary) {
             return; // PostgreSQL replaces it.
         }
+        if (slot.active()) {
+            actions.add(new SlotAction.Report(name, Notice.ACTIVE, slot.confirmed()));
+            return;
+        }
         Optional<SlotAction.CheckReplacement> check =
                 goal.decoding().map(decoding -> new SlotAction.CheckReplacement(name, decoding));
-        if (check.isPresent() && !facts.replaceable().contains(check.get())) {
-            actions.add(check.get());
+        // A physical slot can always be created, but a standby waits for the leader to do that.
+        boolean ready =
+                check.map(facts.replaceable()::contains)
+                        .orElse(primary || !view.status().logicalSlots().required().contains(name));
+        if (ready) {
+            if (primary && slot.decoding().isPresent()) {
+                actions.add(new SlotAction.Report(name, Notice.REPLACED, slot.confirmed()));
+            }
+            drop(name);
+        } else {
+            check.ifPresent(actions::add);
             if (!primary && slot.decoding().isPresent()) {
                 adjustLogical(name, goal, slot);
             }
-        } else if (drop(name) && primary && slot.decoding().isPresent()) {
-            actions.add(new SlotAction.Report(name, Notice.REPLACED, slot.confirmed()));
         }
     }
 
@@ -221,19 +243,19 @@ public final class SlotPlanner {
             }
             return;
         }
-        if (goal.inUse()
-                || slot.active()
-                || facts.listed().contains(name) && (primary || slot.restart().isZero())) {
+        boolean setByItsStandby =
+                facts.listed().contains(name) && (primary || slot.restart().isZero());
+        if (goal.inUse() || slot.active() || setByItsStandby) {
             return;
         }
-        if (slot.holdsRows() && view.leader().isPresent() || slot.restart().isZero()) {
+        if ((slot.holdsRows() && view.leader().isPresent()) || slot.restart().isZero()) {
             drop(name); // The next plan creates it with WAL, and without an xmin.
         } else if (!slot.holdsRows() && goal.position().after(slot.restart())) {
             actions.add(new SlotAction.Advance(name, goal.position()));
         }
     }
 
-    /** Returns false if the slot is in use. */
+    /** Returns false if the slot is active. */
     private boolean drop(String name) {
         ReplicationSlot slot = facts.slots().get(name);
         actions.add(

@@ -53,7 +53,6 @@ final class ProblemMonitor {
     record DcsErrors(Supplier<Optional<String>> read, Supplier<Optional<String>> write) {}
 
     private final Scheduler scheduler;
-
     private final PeerPort peers;
     private final ObservationPort postgres;
     private final Supplier<Optional<Situation>> situation;
@@ -81,7 +80,6 @@ final class ProblemMonitor {
             Supplier<Optional<Situation>> situation,
             DcsErrors dcsErrors) {
         this.scheduler = scheduler;
-
         this.peers = peers;
         this.postgres = postgres;
         this.situation = situation;

@@ -45,7 +45,7 @@ class SlotPlannerTest {
         assertThat(onPrimary(1)).containsExactly(CHECK);
         replaceable = Set.of(CHECK);
         assertThat(onPrimary(1))
-                .containsExactly(new SlotAction.Drop("orders"), report(Notice.REPLACED, CONFIRMED));
+                .containsExactly(report(Notice.REPLACED, CONFIRMED), new SlotAction.Drop("orders"));
         have("renamed", true);
         assertThat(onPrimary(1)).containsExactly(report(Notice.ACTIVE, CONFIRMED));
     }

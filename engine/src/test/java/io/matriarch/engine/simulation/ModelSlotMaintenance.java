@@ -156,7 +156,9 @@ final class ModelSlotMaintenance {
             }
         } else if (action instanceof SlotAction.Report it) {
             world.trace(node.name(), "reports slot " + name + ": " + it.notice());
-            permanent.resynchronize(name);
+            if (it.notice() != SlotAction.Notice.ACTIVE) {
+                permanent.resynchronize(name);
+            }
         }
     }
 

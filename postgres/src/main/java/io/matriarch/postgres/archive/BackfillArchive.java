@@ -73,7 +73,12 @@ final class BackfillArchive {
     /** A segment of another size counts as missing: the former primary died while it wrote it. */
     boolean hasSegment(String name, long size) throws IOException {
         Optional<Long> found =
-                archive.read(restoreCommand.orElseThrow(), name, Files::size, cancellation);
+                archive.read(
+                        restoreCommand.orElseThrow(),
+                        name,
+                        Files::size,
+                        COMMAND_LIMIT,
+                        cancellation);
         requirePrimary();
         return found.equals(Optional.of(size));
     }
@@ -86,7 +91,7 @@ final class BackfillArchive {
     /** Takes a file out of the archiver's queue if another member has archived it meanwhile. */
     void dequeueIfArchived(String name) throws IOException {
         Path file = files.wal().resolve(name);
-        if (isQueued(name) && archive.hasCopyOf(file, cancellation)) {
+        if (isQueued(name) && archive.hasCopyOf(file, COMMAND_LIMIT, cancellation)) {
             archive.markArchived(file);
         }
     }

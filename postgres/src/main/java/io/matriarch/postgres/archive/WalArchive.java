@@ -11,6 +11,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -25,7 +27,7 @@ import org.slf4j.LoggerFactory;
  *   <li>{@link ReadyWal}, before a rewind or a crash recovery;
  *   <li>{@link UnarchivedWal}, when a former primary starts as a standby;
  *   <li>{@link ShutdownSegment}, when the cluster becomes a standby cluster;
- *   <li>{@link BackfillArchive}, on a new primary, for what the old one did not archive.
+ *   <li>{@link ArchiveBackfill}, on a new primary, for what the old one did not archive.
  * </ul>
  */
 public final class WalArchive {
@@ -51,11 +53,11 @@ public final class WalArchive {
         T parse(Path copy) throws IOException;
     }
 
-    /** Users that can run at the same time need different names. */
-    public WalArchive(Supplier<Installation> installation, String user) {
+    /** Callers that can run at the same time need different names. */
+    public WalArchive(Supplier<Installation> installation, String caller) {
         this.installation = installation;
         // pg_rewind does not copy files with this prefix.
-        this.temporaryName = "pgsql_tmp_matriarch_" + user + ".tmp";
+        this.temporaryName = "pgsql_tmp_matriarch_" + caller + ".tmp";
     }
 
     /**
@@ -64,6 +66,7 @@ public final class WalArchive {
     Commands.Result push(
             String archiveCommand, Path file, Duration limit, Cancellation cancellation)
             throws IOException {
+        long start = System.nanoTime();
         Commands.Result result =
                 WalCommand.run(
                         installation.get(),
@@ -73,7 +76,9 @@ public final class WalArchive {
                         limit,
                         cancellation);
         try {
-            return result.code() > 0 && hasCopyOf(file, cancellation)
+            return result.code() > 0
+                            && hasCopyOf(
+                                    file, limit.minusNanos(System.nanoTime() - start), cancellation)
                     ? new Commands.Result(0, "")
                     : result;
         } catch (IOException e) {
@@ -99,13 +104,25 @@ public final class WalArchive {
     /** The text of a history file. Empty as for {@link #read}. */
     public Optional<String> history(String restoreCommand, int timeline, Cancellation cancellation)
             throws IOException {
-        return read(restoreCommand, HistoryFile.name(timeline), HistoryFile::text, cancellation)
+        return read(
+                        restoreCommand,
+                        HistoryFile.name(timeline),
+                        HistoryFile::text,
+                        LONG_LIMIT,
+                        cancellation)
                 .filter(text -> HISTORY_START.matcher(text).lookingAt());
     }
 
-    /** Empty if the archive does not have the file, or after a cancellation. */
+    /**
+     * Empty if the archive does not have the file, or after a cancellation. The command also ends
+     * after {@code pg_ctl_timeout}.
+     */
     <T> Optional<T> read(
-            String restoreCommand, String name, Parser<T> parser, Cancellation cancellation)
+            String restoreCommand,
+            String name,
+            Parser<T> parser,
+            Duration limit,
+            Cancellation cancellation)
             throws IOException {
         Path temporary = WalDirectory.path(installation.get().dataPath()).resolve(temporaryName);
         Files.deleteIfExists(temporary);
@@ -116,7 +133,8 @@ public final class WalArchive {
                             restoreCommand,
                             temporary,
                             name,
-                            installation.get().config().pgCtlTimeout(),
+                            Collections.min(
+                                    List.of(limit, installation.get().config().pgCtlTimeout())),
                             cancellation);
             if (cancellation.cancelled()) {
                 return Optional.empty();
@@ -144,13 +162,14 @@ public final class WalArchive {
      * it. An {@code archive_command} may fail in that case. False without a {@code
      * restore_command}.
      */
-    boolean hasCopyOf(Path file, Cancellation cancellation) throws IOException {
+    boolean hasCopyOf(Path file, Duration limit, Cancellation cancellation) throws IOException {
         Optional<String> command = RestoreCommand.of(installation.get().config());
         return command.isPresent()
                 && read(
                                 command.get(),
                                 file.getFileName().toString(),
                                 copy -> Files.mismatch(copy, file) < 0,
+                                limit,
                                 cancellation)
                         .orElse(false);
     }

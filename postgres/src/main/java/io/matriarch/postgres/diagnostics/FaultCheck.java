@@ -81,7 +81,6 @@ final class FaultCheck {
                 disconnect();
             }
         } catch (SQLException e) {
-
             log.debug("the connection for diagnostics failed: {}", SqlErrors.text(e));
             disconnect();
         }

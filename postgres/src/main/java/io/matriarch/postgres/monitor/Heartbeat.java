@@ -32,7 +32,6 @@ public final class Heartbeat {
 
     private final Supplier<Installation> installation;
     private final DcsCache dcs;
-
     private volatile Optional<StatusQuery> query = Optional.empty();
     private Map<String, String> connectedWith = Map.of();
     private Optional<String> fallback = Optional.empty();
@@ -87,9 +86,7 @@ public final class Heartbeat {
 
     private StatusQuery.Answer askOnce() throws SQLException {
         StatusQuery open = open();
-
         StatusQuery.Answer answer = open.ask(members());
-
         activity = Optional.of(answer.activity());
         boolean walSender = open.usesWalSender();
         if (walSender && !usedWalSender) {

@@ -27,8 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the state of the local server, and changes nothing. {@code StateTracker} draws the
- * conclusions. Only the observing thread uses it.
+ * Reads the state of the local server, and changes nothing but caches, such as the PID and the
+ * addresses of the postmaster. {@code StateTracker} draws the conclusions. Only the observing
+ * thread uses it.
  */
 public final class Observer {
     private static final Logger log = LoggerFactory.getLogger(Observer.class);
@@ -136,8 +137,8 @@ public final class Observer {
     }
 
     /**
-     * By postmaster.pid. A stopping server is queried until its shutdown checkpoint begins. A
-     * refused connection would then delay a switchover.
+     * Reads the status in postmaster.pid. A stopping server is queried until its shutdown
+     * checkpoint begins. A refused connection would then delay a switchover.
      */
     private boolean acceptsConnections() {
         String status =

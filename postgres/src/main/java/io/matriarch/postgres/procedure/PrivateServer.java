@@ -8,10 +8,12 @@ import io.matriarch.postgres.server.DataDirectory;
 import io.matriarch.postgres.server.PostmasterFile;
 import io.matriarch.postgres.server.ProgramRunner;
 import io.matriarch.postgres.sql.Sql;
+import io.matriarch.spi.Deadline;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -27,6 +29,7 @@ import java.util.Optional;
  */
 public record PrivateServer(ProgramRunner programs, Path data, Path work, String port) {
     private static final int LONGEST_SOCKET_PATH = 106;
+    private static final Duration STOP_LIMIT = Duration.ofMinutes(10);
 
     /** Whether the path of a socket in this directory would be too long. */
     public static boolean isTooLong(Path work, String port) {
@@ -50,9 +53,13 @@ public record PrivateServer(ProgramRunner programs, Path data, Path work, String
                 "ident_file=" + Files.writeString(work.resolve("pg_ident.conf"), ""));
     }
 
-    /** Returns when the server runs, or has exited. It must not run yet. */
+    /** Returns when the server runs, or has exited. */
     public void start(String postgres, List<String> options, Map<String, String> environment)
             throws IOException {
+        programs.requireNotCancelled();
+        if (isRunning()) {
+            throw new IOException("PostgreSQL is already running in \"" + data + "\"");
+        }
         Files.deleteIfExists(data.resolve("postmaster.pid"));
         Files.deleteIfExists(Path.of(socket(work, port) + ".lock"));
         List<String> words = new ArrayList<>(List.of("setsid", postgres, "-D", data.toString()));
@@ -95,8 +102,14 @@ public record PrivateServer(ProgramRunner programs, Path data, Path work, String
 
     private void end(String signal) throws IOException {
         Optional<PostmasterFile> file = postmaster();
+        Deadline deadline = Deadline.after(System::nanoTime, STOP_LIMIT);
         boolean sent = false;
         while (file.isPresent() && worksHere(file.get().pid())) {
+            if (deadline.passed()) {
+                throw new IOException(
+                        "PostgreSQL did not stop within %d minutes; see %s"
+                                .formatted(STOP_LIMIT.toMinutes(), log()));
+            }
             sent = sent || signal(signal);
             programs.pause(Cancellation.TICK);
         }
@@ -128,7 +141,7 @@ public record PrivateServer(ProgramRunner programs, Path data, Path work, String
         return ProcFs.all().stream().filter(this::worksHere).toList();
     }
 
-    /** As libpq keys. */
+    /** The libpq keys for a connection to this server. */
     public Map<String, String> address(String database, String user) {
         return Map.of("host", work.toString(), "port", port, "dbname", database, "user", user);
     }

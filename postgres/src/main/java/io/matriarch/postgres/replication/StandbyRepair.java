@@ -41,7 +41,8 @@ public final class StandbyRepair {
             boolean loggedIn,
             boolean replayPaused) {
         try {
-            Map<String, String> needed = replayPaused ? neededParameters() : Map.of();
+            Map<String, String> needed =
+                    replayPaused && !settings.pause() ? neededParameters() : Map.of();
             Set<String> connections =
                     receiver.filter(any -> !loggedIn).stream()
                             .flatMap(process -> Sockets.established(process.pid()).stream())

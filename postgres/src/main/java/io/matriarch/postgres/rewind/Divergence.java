@@ -87,7 +87,7 @@ public final class Divergence {
                     leftHistory(local.get(), there)
                             || hasForeignHistoryFile(local.get(), there)
                             || (running.isEmpty() && hasWalPastFork(local.get(), there))
-                            || (waitsForTornRecord(local.get(), there) && canBeRepaired());
+                            || (waitsForTornRecord(local.get(), there) && canBeRewound());
             if (diverged) {
                 logDivergence(local.get(), there, leader.name());
             }
@@ -215,16 +215,18 @@ public final class Divergence {
         return false;
     }
 
-    /** Otherwise a diverged server stays stopped, although this one can follow a busier leader. */
-    private boolean canBeRepaired() {
-        return installation.get().config().removeOnDivergedTimelines()
-                || installation.get().config().usePgRewind()
-                        && installation
-                                .get()
-                                .controlCache()
-                                .data()
-                                .filter(ControlData::rewindable)
-                                .isPresent();
+    /**
+     * Without pg_rewind, waiting for the leader is better than staying stopped or deleting the
+     * data.
+     */
+    private boolean canBeRewound() {
+        return installation.get().config().usePgRewind()
+                && installation
+                        .get()
+                        .controlCache()
+                        .data()
+                        .filter(ControlData::rewindable)
+                        .isPresent();
     }
 
     /** The leader's switchpoints at which recovery would read on in the old timeline. */

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 
 /**
  * The paths, the programs and the configuration of the local PostgreSQL at one moment. A class that
- * outlives a reload holds a {@code Supplier} of it, which never blocks.
+ * outlives a reload holds a {@code Supplier} of it, whose {@code get()} never blocks.
  *
  * @param configured what the next start uses
  * @param config the same, but with the addresses and the database of the running server

@@ -41,7 +41,6 @@ public final class PostmasterTracker {
             return lastSeen(); // A server was launched while the file was read.
         }
         if (found.isPresent() && !found.equals(before)) {
-
             installation.reached(Reach.of(file.get(), installation.get().configured()));
         }
         return found;

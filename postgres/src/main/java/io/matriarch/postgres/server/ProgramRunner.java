@@ -117,19 +117,24 @@ public record ProgramRunner(
         Path file = Files.createTempFile("matriarch-restore", ".out");
         try {
             Commands.Result result =
-                    execute(inShell("exec \"$@\" >\"$0\"", file, words), PLAIN_OUTPUT, QUERY_LIMIT);
-            if (result.code() < 0) {
-                endLeftovers();
-                throw new IOException(
-                        words.get(0)
-                                + (cancellation.cancelled()
-                                        ? " was cancelled"
-                                        : " did not finish within 2 minutes"));
-            }
+                    executeShort(words.get(0), inShell("exec \"$@\" >\"$0\"", file, words));
             return new Output(result, new String(Files.readAllBytes(file), StandardCharsets.UTF_8));
         } finally {
             Files.deleteIfExists(file);
         }
+    }
+
+    private Commands.Result executeShort(String program, List<String> words) throws IOException {
+        Commands.Result result = execute(words, PLAIN_OUTPUT, QUERY_LIMIT);
+        if (result.code() < 0) {
+            endLeftovers();
+            throw new IOException(
+                    program
+                            + (cancellation.cancelled()
+                                    ? " was cancelled"
+                                    : " did not finish within 2 minutes"));
+        }
+        return result;
     }
 
     /** The standard output of a short program that must succeed. */
@@ -142,6 +147,7 @@ public record ProgramRunner(
         return output.output;
     }
 
+    /** Runs a long program of a restore, and logs its output. */
     public void run(List<String> words, Map<String, String> environment, Watch watch)
             throws IOException {
         try {
@@ -183,9 +189,7 @@ public record ProgramRunner(
     }
 
     public Map<String, String> controlData(String program, Path data) throws IOException {
-        Commands.Result result =
-                execute(List.of(program, data.toString()), PLAIN_OUTPUT, QUERY_LIMIT);
-        requireNotCancelled();
+        Commands.Result result = executeShort(program, List.of(program, data.toString()));
         if (!result.ok()) {
             throw failure(program, result.code(), result.output());
         }
@@ -214,6 +218,7 @@ public record ProgramRunner(
         }
     }
 
+    /** Kills the marked processes. */
     public void endLeftovers() throws IOException {
         processes().end();
     }

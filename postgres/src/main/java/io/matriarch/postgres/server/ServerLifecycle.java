@@ -1,6 +1,5 @@
 package io.matriarch.postgres.server;
 
-import io.grpc.Status;
 import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.model.Role;
 import java.util.concurrent.atomic.AtomicReference;
@@ -12,6 +11,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The owner of the local server's state and role. Actions report what they have done, and {@code
  * StateTracker} reports what was observed. This class derives the state and the role from that.
+ * Only a start and a new upstream name a role: the one that they have configured.
  *
  * <p>It is thread-safe, and has no lock that fencing could wait for.
  */
@@ -45,7 +45,7 @@ public final class ServerLifecycle implements LifecycleView {
     }
 
     /** What an observation has found while no action was running. */
-    public enum Sighting {
+    public enum ObservedState {
         NO_DATA,
         NOT_RUNNING,
         NOT_ACCEPTING_CONNECTIONS,
@@ -114,18 +114,19 @@ public final class ServerLifecycle implements LifecycleView {
     }
 
     /**
-     * Returns false, and changes nothing, if an action has reported a step during the observation.
+     * Returns false, and changes nothing, if an action or fencing has reported a step during the
+     * observation.
      *
      * @param before the status when the observation began
      * @param paused in maintenance mode, the operator may stop the server
      */
-    public boolean reportSighting(Status before, Sighting sighting, boolean paused) {
+    public boolean reportObserved(Status before, ObservedState observed, boolean paused) {
         return replace(
                 before,
                 next(
                         before,
-                        stateAfter(sighting, before.state(), paused),
-                        roleAfter(sighting, before.role()),
+                        stateAfter(observed, before.state(), paused),
+                        roleAfter(observed, before.role()),
                         before.problem()));
     }
 
@@ -163,9 +164,10 @@ public final class ServerLifecycle implements LifecycleView {
         };
     }
 
-    private static MemberState stateAfter(Sighting sighting, MemberState state, boolean paused) {
+    private static MemberState stateAfter(
+            ObservedState observed, MemberState state, boolean paused) {
         MemberState exited = paused ? MemberState.STOPPED : MemberState.CRASHED;
-        return switch (sighting) {
+        return switch (observed) {
             case NO_DATA, NOT_RUNNING ->
                     state == MemberState.RUNNING || state.isStarting() ? exited : state;
             case NOT_ACCEPTING_CONNECTIONS ->
@@ -176,8 +178,8 @@ public final class ServerLifecycle implements LifecycleView {
         };
     }
 
-    private static Role roleAfter(Sighting sighting, Role role) {
-        return switch (sighting) {
+    private static Role roleAfter(ObservedState observed, Role role) {
+        return switch (observed) {
             case NO_DATA -> Role.UNINITIALIZED;
             case PRIMARY -> Role.PRIMARY;
             case STANDBY -> role == Role.STANDBY_LEADER ? role : Role.REPLICA;

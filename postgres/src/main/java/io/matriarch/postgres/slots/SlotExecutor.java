@@ -61,7 +61,7 @@ public final class SlotExecutor {
     private final SlotJobs jobs;
     private final Set<String> broken = ConcurrentHashMap.newKeySet();
     private final Set<SlotAction.CheckReplacement> replaceable = ConcurrentHashMap.newKeySet();
-    private volatile List<String> missing = List.of();
+    private volatile List<SlotTroubles.Subject> missing = List.of();
 
     public SlotExecutor(
             Supplier<Installation> installation,
@@ -91,7 +91,7 @@ public final class SlotExecutor {
     /** Why the slots of the last plan could not be created. Any thread may call this. */
     public Optional<Fault> fault() {
         return missing.stream()
-                .flatMap(name -> troubles.warning(SlotJobs.subject(name)).stream())
+                .flatMap(subject -> troubles.warning(subject).stream())
                 .reduce((first, second) -> first + "; " + second)
                 .map(evidence -> Fault.of(Fault.Kind.MISSING_SLOT, evidence));
     }
@@ -100,7 +100,7 @@ public final class SlotExecutor {
      * Fails only if the connection is lost: one slot must not keep the others from being created.
      */
     void run(List<SlotAction> actions, SlotFacts facts, Connection sql) throws SQLException {
-        List<String> before = missing;
+        List<SlotTroubles.Subject> before = missing;
         missing =
                 actions.stream()
                         .filter(
@@ -108,11 +108,9 @@ public final class SlotExecutor {
                                         action instanceof SlotAction.CreatePhysical
                                                 || action instanceof SlotAction.CreateLogical
                                                 || action instanceof SlotAction.CheckReplacement)
-                        .map(SlotAction::name)
+                        .map(SlotJobs::subject)
                         .toList();
-        before.stream()
-                .filter(name -> !missing.contains(name))
-                .forEach(name -> troubles.over(SlotJobs.subject(name)));
+        before.stream().filter(subject -> !missing.contains(subject)).forEach(troubles::over);
         for (SlotAction action : actions) {
             try {
                 run(action, facts, sql);
@@ -120,7 +118,7 @@ public final class SlotExecutor {
                 if (Sql.connectionLost(e)) {
                     throw e;
                 }
-                troubles.failed(SlotJobs.subject(action.name()), e);
+                troubles.failed(SlotJobs.subject(action), e);
             }
         }
     }
@@ -128,9 +126,10 @@ public final class SlotExecutor {
     private void run(SlotAction action, SlotFacts facts, Connection sql) throws SQLException {
         String name = action.name();
         if (action instanceof SlotAction.Drop) {
-            query(sql, DROP, name);
-            troubles.over(active(name));
-            LOG.info("Dropped replication slot '{}'", name);
+            if (!query(sql, DROP, name).isEmpty()) {
+                troubles.over(active(name));
+                LOG.info("Dropped replication slot '{}'", name);
+            }
         } else if (action instanceof SlotAction.CreatePhysical it) {
             query(sql, CREATE_PHYSICAL, name, it.reserveWal());
             LOG.info("Created replication slot '{}'", name);
@@ -214,7 +213,7 @@ public final class SlotExecutor {
             case ACTIVE -> troubles.tell(active(name), "slot is active");
             case WAL_REMOVED ->
                     troubles.tell(
-                            SlotJobs.subject(name),
+                            SlotJobs.subject(report),
                             "the WAL that its consumer needs has been removed; resynchronize the consumer and drop the slot, which is then created again");
             case REPLACED ->
                     LOG.warn(

@@ -27,10 +27,8 @@ final class SlotJobs {
     private final Supplier<Installation> installation;
     private final Executor executor;
     private final SlotTroubles troubles;
-    private final Set<Key> running = ConcurrentHashMap.newKeySet();
+    private final Set<SlotTroubles.Subject> running = ConcurrentHashMap.newKeySet();
     private final Semaphore connections = new Semaphore(MAX_CONNECTIONS, true);
-
-    private record Key(String slot, Class<?> kind) {}
 
     interface Job {
         void run(Connection sql) throws SQLException;
@@ -42,33 +40,40 @@ final class SlotJobs {
         this.troubles = troubles;
     }
 
-    /** Returns false, and does nothing, while the slot has another job of this kind. */
+    /** Returns false, and does nothing, while the slot has another job with the same subject. */
     boolean start(SlotAction action, String database, Job job) {
-        Key key = new Key(action.name(), action.getClass());
-        boolean started = running.add(key);
+        SlotTroubles.Subject subject = subject(action);
+        boolean started = running.add(subject);
         if (started) {
-            executor.execute(() -> run(key, database, job));
+            executor.execute(() -> run(subject, database, job));
         }
         return started;
     }
 
-    private void run(Key key, String database, Job job) {
+    private void run(SlotTroubles.Subject subject, String database, Job job) {
         Map<String, String> keys = installation.get().login();
         keys.put("dbname", database);
         connections.acquireUninterruptibly();
         try (Connection connection = Sql.unhurried(keys)) {
             Sql.column(connection, QUIET);
             job.run(connection);
-            troubles.over(subject(key.slot()));
+            troubles.over(subject);
         } catch (SQLException e) {
-            troubles.failed(subject(key.slot()), e);
+            troubles.failed(subject, e);
         } finally {
             connections.release();
-            running.remove(key);
+            running.remove(subject);
         }
     }
 
-    static SlotTroubles.Subject subject(String slot) {
+    /** The check of a replacement can run, and fail, beside another job. */
+    static SlotTroubles.Subject subject(SlotAction action) {
+        String slot = action.name();
+        if (action instanceof SlotAction.CheckReplacement) {
+            return new SlotTroubles.Subject(
+                    "could not replace replication slot '" + slot + "'",
+                    "the configuration of replication slot '" + slot + "' is usable again");
+        }
         return new SlotTroubles.Subject(
                 "could not maintain replication slot '" + slot + "'",
                 "maintenance of replication slot '" + slot + "' has recovered");

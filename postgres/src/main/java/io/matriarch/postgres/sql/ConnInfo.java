@@ -2,7 +2,6 @@ package io.matriarch.postgres.sql;
 
 import io.matriarch.engine.config.value.HostPort;
 import io.matriarch.engine.model.PostgresFeature;
-import java.net.URL;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;

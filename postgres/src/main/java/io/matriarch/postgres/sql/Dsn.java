@@ -1,7 +1,6 @@
 package io.matriarch.postgres.sql;
 
 import io.matriarch.engine.config.value.HostPort;
-import java.net.URL;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

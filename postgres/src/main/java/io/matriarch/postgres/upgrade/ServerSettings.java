@@ -56,7 +56,6 @@ record ServerSettings(List<String> lines) {
             throws IOException, SQLException {
         Map<String, String> values = new LinkedHashMap<>();
         Map<String, String> alterSystem = new LinkedHashMap<>();
-
         boolean mainIsGenerated = new ConfigPaths(installation.get()).readInstead().isEmpty();
         try (Statement statement = server.createStatement();
                 ResultSet row = statement.executeQuery(FILES)) {

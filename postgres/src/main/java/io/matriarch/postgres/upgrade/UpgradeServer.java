@@ -83,17 +83,22 @@ record UpgradeServer(
         while (!server.isOpen()) {
             if (!server.isRunning() || deadline.passed()) {
                 server.kill();
-                throw new IOException(
-                        "could not start the new version: "
-                                + UpgradeTools.errorSummary(FileTree.tail(server.log())));
+                throw failure("could not start the new version: ");
             }
             tools.programs().pause(Cancellation.TICK);
         }
         try {
             work.run();
+            if (!server.isRunning()) {
+                throw failure("the new version has exited: ");
+            }
         } finally {
             server.stop();
         }
+    }
+
+    private IOException failure(String what) throws IOException {
+        return new IOException(what + UpgradeTools.errorSummary(FileTree.tail(process().log())));
     }
 
     Map<String, String> address(String database, String user) {

@@ -82,7 +82,6 @@ record UpgradeTools(ProgramRunner programs) {
                         "PGDATA")
                 .forEach(name -> all.put(name, Commands.UNSET));
         all.put("LC_ALL", "C");
-
         all.putAll(environment);
         return programs.execute(words, all, LIMIT);
     }

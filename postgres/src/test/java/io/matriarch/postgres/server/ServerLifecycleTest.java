@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.model.Role;
 import io.matriarch.postgres.server.ServerLifecycle.Event;
-import io.matriarch.postgres.server.ServerLifecycle.Sighting;
+import io.matriarch.postgres.server.ServerLifecycle.ObservedState;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -45,7 +45,7 @@ class ServerLifecycleTest {
     @CsvSource({"false, CRASHED", "true, STOPPED"})
     void anExitIsACrashExceptInMaintenanceMode(boolean paused, MemberState state) {
         ServerLifecycle lifecycle = running(Role.PRIMARY);
-        lifecycle.reportSighting(lifecycle.status(), Sighting.NOT_RUNNING, paused);
+        lifecycle.reportObserved(lifecycle.status(), ObservedState.NOT_RUNNING, paused);
 
         assertThat(lifecycle.state()).isEqualTo(state);
     }
@@ -57,7 +57,7 @@ class ServerLifecycleTest {
         LifecycleView.Status before = lifecycle.status();
         lifecycle.report(Event.PRIMARY_READY);
 
-        assertThat(lifecycle.reportSighting(before, Sighting.STANDBY, false)).isFalse();
+        assertThat(lifecycle.reportObserved(before, ObservedState.STANDBY, false)).isFalse();
         assertThat(lifecycle.role()).isEqualTo(Role.PRIMARY);
     }
 }

@@ -96,7 +96,7 @@ final class FaultChecks {
     private Finding brokenLogin() {
         return Finding.of(
                         ProblemCode.LOGINS_FAILING,
-                        "new connections to %s fail with an error of the server".formatted(name))
+                        "new connections to %s fail with an internal error".formatted(name))
                 .critical()
                 .withRemedy(
                         "fix the cause of this error; if a shared memory segment is missing, set RemoveIPC=no in logind.conf, and restart PostgreSQL",
