@@ -110,6 +110,7 @@ class ReconnectorTest {
             b.mustRun(new PostgresAction.Clone(a.member(Role.PRIMARY), true, a.upstream()));
             Callable<String> receiver =
                     () -> {
+                        b.observe();
                         new Cluster(a).with(b).with("a").apply(b, Map.of("retry_timeout", 3));
                         return b.sql("SELECT coalesce(max(pid), 0) FROM pg_stat_wal_receiver");
                     };
