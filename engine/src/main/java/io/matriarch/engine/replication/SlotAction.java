@@ -34,6 +34,8 @@ public sealed interface SlotAction {
         ACTIVE,
         /** The slot is invalid. A new one would hide the gap from its consumer. */
         WAL_REMOVED,
+        /** A physical slot is invalid, and is created again. Its consumer gets an error. */
+        RECREATED,
         /** The slot gets another definition, so its consumer misses changes. */
         REPLACED,
         /** This primary has begun without the slot, so its consumer misses changes. */

@@ -13,6 +13,7 @@ import java.util.Set;
  * @param now monotonic nanoseconds
  * @param me the name of this member
  * @param primaryTimeline zero unless the last observation has found a primary
+ * @param busy slots with a running statement, which may create them after they were listed
  * @param listed the slots that the daemon puts into {@code synchronized_standby_slots}
  * @param broken slots whose {@link SlotAction.Advance} has failed for lack of WAL since the last
  *     plan
@@ -26,6 +27,7 @@ public record SlotFacts(
         boolean useSlots,
         Settings settings,
         ClusterView view,
+        Set<String> busy,
         Map<String, ReplicationSlot> slots,
         List<String> listed,
         Set<String> broken,

@@ -1,6 +1,7 @@
 package io.matriarch.engine.replication;
 
 import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.SlotName;
@@ -78,7 +79,8 @@ public final class SlotPlanner {
 
         // The name of a dropped slot is forgotten, because the operator may use it for another.
         Set<String> permanent = new TreeSet<>(memory.permanent());
-        permanent.retainAll(facts.slots().keySet());
+        permanent.removeIf(
+                name -> !facts.slots().containsKey(name) && !facts.busy().contains(name));
         wanted.forEach((name, slot) -> slot.decoding().ifPresent(any -> permanent.add(name)));
 
         // The restart waits for all new slots, but only while more of them become available.
@@ -198,10 +200,7 @@ public final class SlotPlanner {
         if (slot.synced() && !primary) {
             return; // PostgreSQL replaces it.
         }
-        if (slot.active()) {
-            actions.add(new SlotAction.Report(name, Notice.ACTIVE, slot.confirmed()));
-            return;
-        }
+
         Optional<SlotAction.CheckReplacement> check =
                 goal.decoding().map(decoding -> new SlotAction.CheckReplacement(name, decoding));
         // A physical slot can always be created, but a standby waits for the leader to do that.
@@ -209,7 +208,7 @@ public final class SlotPlanner {
                 check.map(facts.replaceable()::contains)
                         .orElse(primary || !view.status().logicalSlots().required().contains(name));
         if (ready) {
-            if (primary && slot.decoding().isPresent()) {
+            if (primary && slot.decoding().isPresent() && !slot.active()) {
                 actions.add(new SlotAction.Report(name, Notice.REPLACED, slot.confirmed()));
             }
             drop(name);
@@ -239,6 +238,7 @@ public final class SlotPlanner {
     private void adjustPhysical(String name, Wanted goal, ReplicationSlot slot) {
         if (slot.lost()) {
             if (drop(name)) {
+                actions.add(new SlotAction.Report(name, Notice.RECREATED, Lsn.ZERO));
                 create(name, goal);
             }
             return;

@@ -37,6 +37,7 @@ class SlotPlannerTest {
     private final Map<String, Lsn> published = new TreeMap<>();
     private Set<SlotAction.CheckReplacement> replaceable = Set.of();
     private SlotPlan.Memory memory = SlotPlan.Memory.INITIAL;
+    private Set<String> busy = Set.of();
     private long now;
 
     @Test
@@ -71,6 +72,16 @@ class SlotPlannerTest {
         assertThat(onPrimary(1)).isEmpty();
         document.remove("slots");
         slots.put("manual", slots.get("orders"));
+        assertThat(onPrimary(1)).containsExactly(new SlotAction.Drop("orders"));
+    }
+
+    @Test
+    void aSlotThatAppearsAfterItsEntryWasRemovedIsDropped() {
+        assertThat(onPrimary(1)).containsExactly(CREATE);
+        document.remove("slots");
+        busy = Set.of("orders");
+        assertThat(onPrimary(1)).isEmpty();
+        have("shop", false);
         assertThat(onPrimary(1)).containsExactly(new SlotAction.Drop("orders"));
     }
 
@@ -138,6 +149,7 @@ class SlotPlannerTest {
                                 true,
                                 DynamicConfig.settings(document).settings(),
                                 view,
+                                busy,
                                 slots,
                                 List.of(),
                                 Set.of(),

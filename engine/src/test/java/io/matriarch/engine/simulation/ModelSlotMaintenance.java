@@ -67,6 +67,7 @@ final class ModelSlotMaintenance {
                                 true,
                                 settings,
                                 view,
+                                Set.of(),
                                 list(),
                                 List.of(),
                                 Set.of(),
@@ -156,7 +157,8 @@ final class ModelSlotMaintenance {
             }
         } else if (action instanceof SlotAction.Report it) {
             world.trace(node.name(), "reports slot " + name + ": " + it.notice());
-            if (it.notice() != SlotAction.Notice.ACTIVE) {
+            if (it.notice() == SlotAction.Notice.REPLACED
+                    || it.notice() == SlotAction.Notice.NOT_INHERITED) {
                 permanent.resynchronize(name);
             }
         }

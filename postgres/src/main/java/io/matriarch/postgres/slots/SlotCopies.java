@@ -56,11 +56,9 @@ public final class SlotCopies {
     private boolean myTurn;
     private int attemptsMajor;
 
-    private record Attempt(int number, long at, Decoding decoding) {
-        /** A slot with another definition is a new one. */
-        boolean isOver(long now, Decoding wanted) {
-            return !wanted.equals(decoding)
-                    || now - at >= AGAIN.toNanos() << Math.min(number - 1, MOST_DOUBLED);
+    private record Attempt(int number, long at) {
+        boolean isOver(long now) {
+            return now - at >= AGAIN.toNanos() << Math.min(number - 1, MOST_DOUBLED);
         }
     }
 
@@ -83,6 +81,11 @@ public final class SlotCopies {
         myTurn = !fetched.isEmpty();
     }
 
+    /** The leader has replaced this slot, so its last copy has not failed. */
+    synchronized void forgetAttempts(String name) {
+        attempts.remove(name);
+    }
+
     private Set<String> fresh() {
         return fetched.isEmpty() || System.nanoTime() - fetchedAt > FRESH.toNanos()
                 ? Set.of()
@@ -101,8 +104,11 @@ public final class SlotCopies {
                         .saved(due.keySet(), installation.get().directory().major())
                         .forEach(
                                 (name, saved) -> {
-                                    if (saved.decoding().equals(due.get(name))
-                                            && hasWal(name, saved.restart())) {
+                                    if (!saved.decoding().equals(due.get(name))) {
+                                        troubles.tell(
+                                                subject(name),
+                                                "the leader's slot has another database or plugin than the configuration");
+                                    } else if (hasWal(name, saved.restart())) {
                                         usable.put(name, saved);
                                     }
                                 });
@@ -136,10 +142,15 @@ public final class SlotCopies {
                                             && now - attempt.getValue().at() >= AGAIN.toNanos());
             due.keySet()
                     .removeIf(
-                            name ->
-                                    attempts.containsKey(name)
-                                            && !attempts.get(name).isOver(now, missing.get(name)));
+                            name -> attempts.containsKey(name) && !attempts.get(name).isOver(now));
         }
+        missing.keySet().stream()
+                .filter(name -> !due.containsKey(name))
+                .forEach(
+                        name ->
+                                troubles.tell(
+                                        subject(name),
+                                        "its last copy was lost soon after a restart; the next attempt follows 5 minutes after that restart, and later after each further loss"));
         // Decisions ask what waits, and must not wait for the disk.
         return due.isEmpty() || !isAllowed() ? Map.of() : due;
     }
@@ -170,12 +181,15 @@ public final class SlotCopies {
         return installation.get().dataPath().resolve("pg_replslot");
     }
 
+    private static SlotTroubles.Subject subject(String name) {
+        return new SlotTroubles.Subject(
+                "cannot copy logical replication slot '" + name + "' yet",
+                "logical replication slot '" + name + "' can now be copied");
+    }
+
     /** A slot whose WAL is not here would break its consumer after a failover. */
     private boolean hasWal(String name, Lsn restart) {
-        SlotTroubles.Subject subject =
-                new SlotTroubles.Subject(
-                        "cannot copy logical replication slot '" + name + "' yet",
-                        "logical replication slot '" + name + "' can now be copied");
+        SlotTroubles.Subject subject = subject(name);
         String segment = segment(restart);
         try (Stream<Path> files = Files.list(installation.get().dataPath().resolve("pg_wal"))) {
             if (files.anyMatch(
@@ -234,7 +248,7 @@ public final class SlotCopies {
         fetched = Map.of();
         for (String name : taken.keySet()) {
             int number = attempts.containsKey(name) ? attempts.get(name).number() + 1 : 1;
-            attempts.put(name, new Attempt(number, System.nanoTime(), taken.get(name).decoding()));
+            attempts.put(name, new Attempt(number, System.nanoTime()));
         }
         return taken;
     }

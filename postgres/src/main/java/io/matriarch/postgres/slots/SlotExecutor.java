@@ -74,6 +74,10 @@ public final class SlotExecutor {
         this.jobs = new SlotJobs(installation, background, troubles);
     }
 
+    Set<String> busySlots() {
+        return jobs.busySlots();
+    }
+
     Set<String> takeBroken() {
         return take(broken);
     }
@@ -215,6 +219,10 @@ public final class SlotExecutor {
                     troubles.tell(
                             SlotJobs.subject(report),
                             "the WAL that its consumer needs has been removed; resynchronize the consumer and drop the slot, which is then created again");
+            case RECREATED ->
+                    LOG.warn(
+                            "replication slot '{}' was invalidated, and is created again; its consumer lacks the WAL that was removed",
+                            name);
             case REPLACED ->
                     LOG.warn(
                             "logical replication slot '{}' is replaced, because it differs from its configuration; its consumer misses the changes after {} and must be resynchronized",

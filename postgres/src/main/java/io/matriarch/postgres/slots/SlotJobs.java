@@ -3,8 +3,10 @@ package io.matriarch.postgres.slots;
 import io.matriarch.engine.replication.SlotAction;
 import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.sql.Sql;
+import io.matriarch.spi.Deadline;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -20,6 +22,9 @@ final class SlotJobs {
     /** Many slots must not use up the connections of the clients. */
     private static final int MAX_CONNECTIONS = 8;
 
+    /** After a failure or a check. The HA loop can have several cycles in a second. */
+    private static final Duration RETRY = Duration.ofSeconds(3);
+
     /** The server would log several lines each time that a slot advances. */
     private static final String QUIET =
             "SELECT pg_catalog.set_config('log_min_messages', 'error', false) FROM pg_catalog.pg_roles WHERE rolname = current_user AND rolsuper";
@@ -27,7 +32,8 @@ final class SlotJobs {
     private final Supplier<Installation> installation;
     private final Executor executor;
     private final SlotTroubles troubles;
-    private final Set<SlotTroubles.Subject> running = ConcurrentHashMap.newKeySet();
+    private final Map<SlotTroubles.Subject, String> running = new ConcurrentHashMap<>();
+    private final Map<SlotAction, Deadline> postponed = new ConcurrentHashMap<>();
     private final Semaphore connections = new Semaphore(MAX_CONNECTIONS, true);
 
     interface Job {
@@ -40,17 +46,25 @@ final class SlotJobs {
         this.troubles = troubles;
     }
 
-    /** Returns false, and does nothing, while the slot has another job with the same subject. */
+    Set<String> busySlots() {
+        return Set.copyOf(running.values());
+    }
+
+    /** Returns false, and does nothing, if this job is running or has to wait for its retry. */
     boolean start(SlotAction action, String database, Job job) {
-        SlotTroubles.Subject subject = subject(action);
-        boolean started = running.add(subject);
+        postponed.values().removeIf(Deadline::passed);
+        boolean started =
+                !postponed.containsKey(action)
+                        && running.putIfAbsent(subject(action), action.name()) == null;
         if (started) {
-            executor.execute(() -> run(subject, database, job));
+            executor.execute(() -> run(action, database, job));
         }
         return started;
     }
 
-    private void run(SlotTroubles.Subject subject, String database, Job job) {
+    private void run(SlotAction action, String database, Job job) {
+        SlotTroubles.Subject subject = subject(action);
+        boolean waits = action instanceof SlotAction.CheckReplacement;
         Map<String, String> keys = installation.get().login();
         keys.put("dbname", database);
         connections.acquireUninterruptibly();
@@ -60,7 +74,11 @@ final class SlotJobs {
             troubles.over(subject);
         } catch (SQLException e) {
             troubles.failed(subject, e);
+            waits = true;
         } finally {
+            if (waits) {
+                postponed.put(action, Deadline.after(System::nanoTime, RETRY));
+            }
             connections.release();
             running.remove(subject);
         }

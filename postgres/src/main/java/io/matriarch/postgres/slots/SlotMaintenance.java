@@ -89,6 +89,7 @@ public final class SlotMaintenance {
                             installation.get().config().useSlots(),
                             settings,
                             view,
+                            executor.busySlots(),
                             SlotQuery.list(sql),
                             overrides.failoverSlots().list().orElse(List.of()),
                             executor.takeBroken(),

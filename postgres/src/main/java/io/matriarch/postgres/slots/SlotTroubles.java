@@ -1,5 +1,6 @@
 package io.matriarch.postgres.slots;
 
+import io.matriarch.postgres.sql.SqlErrors;
 import java.sql.SQLException;
 import java.util.Map;
 import java.util.Optional;
@@ -26,7 +27,7 @@ public final class SlotTroubles {
     record Subject(String failure, String recovery) {}
 
     void failed(Subject subject, SQLException e) {
-        tell(subject, e.getSQLState() + " " + advice(e), e.getMessage() + "; " + advice(e));
+        tell(subject, e.getSQLState() + " " + advice(e), SqlErrors.text(e) + "; " + advice(e));
     }
 
     void tell(Subject subject, String why) {
@@ -65,7 +66,8 @@ public final class SlotTroubles {
             case "28P01", "28000" ->
                     "check postgresql.authentication.superuser and pg_hba.conf for local"
                             + " connections";
-            case "3D000" -> "create the database, or correct the slot in the dynamic configuration";
+            case "3D000" ->
+                    "if the database was renamed, put its new name into the slot's definition; otherwise create the database";
             case "55000" ->
                     "a logical slot needs wal_level: logical in the dynamic configuration, and a"
                             + " restart of the members";
