@@ -118,10 +118,16 @@ public final class SlotCopies {
             troubles.tell(SUBJECT, e.getMessage() + "; will retry");
         }
         synchronized (this) {
+            // A restart may have loaded an earlier copy during this query.
+            usable.keySet().removeIf(this::wasJustCopied);
             fetched = usable;
             myTurn &= !usable.isEmpty();
             fetchedAt = System.nanoTime();
         }
+    }
+
+    private synchronized boolean wasJustCopied(String name) {
+        return attempts.containsKey(name) && !attempts.get(name).isOver(System.nanoTime());
     }
 
     private Map<String, Decoding> due(Map<String, Decoding> missing) {
@@ -140,9 +146,7 @@ public final class SlotCopies {
                             attempt ->
                                     !missing.containsKey(attempt.getKey())
                                             && now - attempt.getValue().at() >= AGAIN.toNanos());
-            due.keySet()
-                    .removeIf(
-                            name -> attempts.containsKey(name) && !attempts.get(name).isOver(now));
+            due.keySet().removeIf(this::wasJustCopied);
         }
         missing.keySet().stream()
                 .filter(name -> !due.containsKey(name))
