@@ -101,7 +101,7 @@ public final class Launcher {
 
     /**
      * After this every start whose action was cancelled before has either become a server that the
-     * instance knows, or never will.
+     * tracker knows, or never will.
      */
     synchronized void settle() {
         // Whoever gave the word has left the lock.

@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Watches a copy grow, and says so in the log and in the picture of the instance. It has a thread
- * of its own, for which nobody waits: neither a slow disk nor a silent source delays anything else.
+ * Watches a copy grow, and says so in the log and in the member's state. It has a thread of its
+ * own, for which nobody waits: neither a slow disk nor a silent source delays anything else.
  */
 public final class CopyMeter implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(CopyMeter.class);

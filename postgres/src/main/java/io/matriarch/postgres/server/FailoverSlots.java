@@ -46,10 +46,6 @@ public final class FailoverSlots {
                 : Optional.empty();
     }
 
-    public boolean isListed(String slot) {
-        return list().filter(slots -> slots.contains(slot)).isPresent();
-    }
-
     /**
      * Whether the server has the list that goes with its synchronous standbys. If the user's own
      * {@code synchronous_standby_names} is still in effect, the list follows that value.
