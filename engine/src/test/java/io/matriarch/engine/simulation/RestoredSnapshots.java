@@ -46,7 +46,9 @@ final class RestoredSnapshots implements Observer {
             return;
         }
         sampledAt = now;
-        if (primary.filter(this::waitsForListedStandby).isEmpty()) {
+        if (primary.filter(this::waitsForListedStandby)
+                .filter(RestoredSnapshots::readsDcs)
+                .isEmpty()) {
             samples.clear();
             return;
         }
@@ -56,6 +58,10 @@ final class RestoredSnapshots implements Observer {
 
     private boolean waitsForListedStandby(Node primary) {
         return primary.server().commits().enforced() && !syncKey().voters().isEmpty();
+    }
+
+    private static boolean readsDcs(Node primary) {
+        return primary.control().flatMap(it -> it.report().view()).isPresent();
     }
 
     private SyncState syncKey() {

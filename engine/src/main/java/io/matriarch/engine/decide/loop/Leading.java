@@ -97,16 +97,27 @@ final class Leading {
     private static Optional<Move> awaitLaterPrimary(Situation s, Set<Member> others) {
         for (Member other : others) {
             Optional<PeerStatus> status = s.peers().get(other.name()).status();
-            if (status.filter(PeerStatus::runningAsPrimary).isPresent()
+            if (status.filter(it -> isSuccessor(s, other, it)).isPresent()
                     && RunningServer.isSuperseded(s)) {
                 String message =
-                        "not beginning a term, because %s runs a primary on a later timeline; stop one of the two"
+                        "not beginning a term, because %s has been the primary on a later timeline; stop one of the two"
                                 .formatted(other.name());
                 Check again = new Check.Ask(new Answers(s, Answers.FRESH).missing(Set.of(other)));
                 return Optional.of(say(s, message).probing(again).lookAgainSoon());
             }
         }
         return Optional.empty();
+    }
+
+    /** The successor may have been demoted since, and still have the only copy of its commits. */
+    private static boolean isSuccessor(Situation s, Member other, PeerStatus status) {
+        int timeline = s.myWal().map(wal -> wal.branch().timeline()).orElse(0);
+        return status.runningAsPrimary()
+                || status.running()
+                        && s.term().filter(term -> term.leader().equals(other.name())).isPresent()
+                        && status.wal()
+                                .filter(wal -> wal.branch().timeline() > timeline)
+                                .isPresent();
     }
 
     /** Begins a term, and lets the next rule run at once. */

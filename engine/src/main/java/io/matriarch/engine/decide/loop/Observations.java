@@ -60,6 +60,7 @@ public final class Observations {
         return new GraceMemory(
                 s.since(last.upstreamStalledSince(), CascadeFallback.isStalled(s)),
                 s.since(last.noSystemIdSince(), DataDirectoryChecks.lacksSystemId(s)),
+                s.since(last.unfencedMissingSince(), Maintenance.isUnfencedMissingInStatus(s)),
                 last.confirmedWal().update(s));
     }
 

@@ -13,6 +13,7 @@ import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.model.ScheduledRestart;
 import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.Agreement;
+import io.matriarch.engine.port.PostgresAction;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -35,13 +36,20 @@ final class Requests {
                         && reinit.force()
                         && e.situation().filter(Requests::canReinitialize).isPresent()
                         && !memory.requests().shutdown();
-        if (!cancelsAction && (e.running().isPresent() || !memory.requests().isFree())) {
+        boolean blocked = e.running().filter(it -> !canWaitFor(e.order(), it.action())).isPresent();
+        if (!cancelsAction && (blocked || !memory.requests().isFree())) {
             String busy = e.running().map(a -> a.action().title()).orElse("restart");
             return Step.of(memory, new Effect.Respond(e.id(), 503, busy + " already in progress"));
         }
         boolean restarts = memory.requests().hasRestart();
         return complete(memory, 503, restarts ? "restart failed" : "replaced by a later request")
                 .then(free -> Step.of(accept(free, e.id(), e.order()), new Effect.Poll()));
+    }
+
+    /** A standby that cannot stream repeats this short check, which must not block its remedy. */
+    private static boolean canWaitFor(Order order, PostgresAction action) {
+        return order instanceof Order.Reinitialize
+                && action instanceof PostgresAction.CheckDivergence;
     }
 
     /** A request that the rules would refuse must not cancel the running action first. */

@@ -30,7 +30,7 @@ public final class Maintenance {
     public static final Rule EXIT =
         rule(301, "The daemon is shutting down in maintenance mode: exit and leave PostgreSQL running",
             Situation::paused,
-            s -> say(s, "Leader key is not deleted and Postgresql is not stopped due paused state").then(new Effect.Exit(0, "")));
+            Maintenance::exit);
 
     public static final Rule KEEP_EMPTY_DIRECTORY =
         rule(411, "The data directory is empty in maintenance mode: do nothing",
@@ -121,6 +121,25 @@ public final class Maintenance {
     /** Only the candidate of a request is promoted, so that request must stay until then. */
     public static boolean requiresCandidate(Situation s) {
         return s.paused();
+    }
+
+    /** The member key ends with the daemon. After that, only {@code /status} shows the mode. */
+    private static Move exit(Situation s) {
+        if (s.isWithin(s.memory().grace().unfencedMissingSince(), s.settings().retryTimeout())) {
+            return say(s, "recording maintenance mode in the DCS before the daemon exits")
+                    .lookAgainSoon();
+        }
+        return say(s, "Leader key is not deleted and Postgresql is not stopped due paused state")
+                .then(new Effect.Exit(0, ""));
+    }
+
+    /** Whether this leader is not fenced, and {@code /status} does not say so yet. */
+    public static boolean isUnfencedMissingInStatus(Situation s) {
+        Optional<ClusterStatus.Unfenced> own = unfencedInStatus(s);
+        return s.leading()
+                && s.primary()
+                && own.isPresent()
+                && s.view().filter(view -> !view.status().unfenced().equals(own)).isPresent();
     }
 
     private static Move reportChangedSystemId(Situation s) {

@@ -508,6 +508,8 @@ class ProblemChecksTest {
                                                                                         .empty(),
                                                                                 OptionalLong
                                                                                         .empty(),
+                                                                                OptionalLong
+                                                                                        .empty(),
                                                                                 new ConfirmedWal(
                                                                                         new Lsn(
                                                                                                 5000),

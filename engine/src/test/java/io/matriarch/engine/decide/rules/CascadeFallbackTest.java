@@ -40,7 +40,11 @@ class CascadeFallbackTest {
     private static Memory stalledFor(int seconds) {
         long since = Situations.NOW - Duration.ofSeconds(seconds).toNanos();
         return Memory.START.withGrace(
-                new GraceMemory(OptionalLong.of(since), OptionalLong.empty(), ConfirmedWal.NONE));
+                new GraceMemory(
+                        OptionalLong.of(since),
+                        OptionalLong.empty(),
+                        OptionalLong.empty(),
+                        ConfirmedWal.NONE));
     }
 
     private static Situations pastGrace() {

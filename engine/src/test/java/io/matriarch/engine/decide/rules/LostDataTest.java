@@ -32,7 +32,11 @@ class LostDataTest {
     private static Memory since(int seconds) {
         long start = Situations.NOW - Duration.ofSeconds(seconds).toNanos();
         return Memory.START.withGrace(
-                new GraceMemory(OptionalLong.empty(), OptionalLong.of(start), ConfirmedWal.NONE));
+                new GraceMemory(
+                        OptionalLong.empty(),
+                        OptionalLong.of(start),
+                        OptionalLong.empty(),
+                        ConfirmedWal.NONE));
     }
 
     private static Situations leader(LocalState local, int seconds) {
