@@ -197,7 +197,8 @@ class PlannedStopTest {
     void aShutdownThatMeetsMaintenanceModeResumesThePoolersBeforeItExits() {
         cycle(shutdown());
 
-        assertThat(cycle(shutdown().paused()).effects()).containsExactly(new Effect.Exit(0, ""));
+        Situations paused = shutdown().paused().unfencedMissingFor(Duration.ofMinutes(1));
+        assertThat(cycle(paused).effects()).containsExactly(new Effect.Exit(0, ""));
         assertThat(calls).containsExactly("try to pause", "cancel");
     }
 

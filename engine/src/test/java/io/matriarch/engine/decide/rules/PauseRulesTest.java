@@ -133,8 +133,15 @@ class PauseRulesTest {
                         Effect.Start.class),
                 row(
                         301,
-                        "the end of the daemon",
+                        "a shutdown before /status shows the mode",
                         leading().ordered(new Order.Shutdown()),
+                        Void.class),
+                row(
+                        301,
+                        "a shutdown while /status cannot be written",
+                        leading()
+                                .unfencedMissingFor(Duration.ofMinutes(1))
+                                .ordered(new Order.Shutdown()),
                         Effect.Exit.class));
     }
 

@@ -8,6 +8,8 @@ import io.matriarch.engine.decide.lease.LeaseState;
 import io.matriarch.engine.decide.lease.LeaseStatus;
 import io.matriarch.engine.decide.loop.Decider;
 import io.matriarch.engine.decide.loop.Decision;
+import io.matriarch.engine.decide.state.ConfirmedWal;
+import io.matriarch.engine.decide.state.GraceMemory;
 import io.matriarch.engine.decide.state.Memory;
 import io.matriarch.engine.decide.state.Order;
 import io.matriarch.engine.decide.state.PeerAnswer;
@@ -419,6 +421,17 @@ public final class Situations {
 
     public Situations paused() {
         return pausedUnpublished().publishingPause("a");
+    }
+
+    /** For this long, {@code /status} has not shown that the leader is unfenced. */
+    public Situations unfencedMissingFor(Duration time) {
+        return remembering(
+                memory.withGrace(
+                        new GraceMemory(
+                                OptionalLong.empty(),
+                                OptionalLong.empty(),
+                                OptionalLong.of(NOW - time.toNanos()),
+                                ConfirmedWal.NONE)));
     }
 
     /** It has heard of maintenance mode, and nobody knows that. */
