@@ -46,9 +46,7 @@ final class RestoredSnapshots implements Observer {
             return;
         }
         sampledAt = now;
-        if (primary.filter(this::waitsForListedStandby)
-                .filter(RestoredSnapshots::readsDcs)
-                .isEmpty()) {
+        if (primary.filter(it -> waitsForListedStandby(it) && !failsToReadDcs(it)).isEmpty()) {
             samples.clear();
             return;
         }
@@ -60,8 +58,8 @@ final class RestoredSnapshots implements Observer {
         return primary.server().commits().enforced() && !syncKey().voters().isEmpty();
     }
 
-    private static boolean readsDcs(Node primary) {
-        return primary.control().flatMap(it -> it.report().view()).isPresent();
+    private static boolean failsToReadDcs(Node primary) {
+        return primary.control().filter(it -> it.report().view().isEmpty()).isPresent();
     }
 
     private SyncState syncKey() {
