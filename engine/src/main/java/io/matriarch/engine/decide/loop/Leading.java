@@ -100,7 +100,8 @@ final class Leading {
             if (status.filter(it -> isSuccessor(s, other, it)).isPresent()
                     && RunningServer.isSuperseded(s)) {
                 String message =
-                        "not beginning a term, because %s has been the primary on a later timeline; stop one of the two"
+                        ("not beginning a term, because %s has been the primary on a later timeline;"
+                                        + " stop this member, which may lack the commits of that timeline")
                                 .formatted(other.name());
                 Check again = new Check.Ask(new Answers(s, Answers.FRESH).missing(Set.of(other)));
                 return Optional.of(say(s, message).probing(again).lookAgainSoon());
