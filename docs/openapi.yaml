@@ -586,6 +586,48 @@ paths:
         '422': {$ref: '#/components/responses/InvalidConfig'}
         '500': {$ref: '#/components/responses/InternalError'}
         '503': {$ref: '#/components/responses/Unavailable'}
+  /restart-check:
+    post:
+      operationId: checkRestart
+      tags: [configuration]
+      summary: Check whether this member's PostgreSQL would start again.
+      security: [{}, {basicAuth: []}]
+      responses:
+        '200':
+          description: The known reasons why it would not.
+          content: {application/json: {schema: {type: object, required: [errors], properties: {errors: {type: array, items: {type: string}}}}}}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '503': {$ref: '#/components/responses/Unavailable'}
+  /login-check:
+    post:
+      operationId: checkLogins
+      tags: [configuration]
+      summary: Log in to the other members, as after a failover.
+      security: [{}, {basicAuth: []}]
+      requestBody:
+        content: {application/json: {schema: {type: object, properties: {servers: {type: array, items: {type: string}, description: Only these members.}}}}}
+      responses:
+        '200':
+          description: The rejected logins. A member that is down is not listed.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [rejections]
+                properties:
+                  rejections:
+                    type: array
+                    items:
+                      type: object
+                      required: [client, server, role, error]
+                      properties: {client: {type: string}, server: {type: string}, role: {type: string, enum: [replication, rewind]}, error: {type: string}}
+        '400': {$ref: '#/components/responses/BadRequest'}
+        '401': {$ref: '#/components/responses/Unauthorized'}
+        '403': {$ref: '#/components/responses/Forbidden'}
+        '413': {$ref: '#/components/responses/TooLarge'}
+        '503': {$ref: '#/components/responses/Unavailable'}
   /reload:
     post:
       operationId: reload
@@ -1322,6 +1364,7 @@ components:
             bytes_at_risk: {type: integer, description: WAL that would be lost.}
             within_seconds: {type: number, description: The longest time until a successor takes over.}
             sentence: {type: string}
+        hints: {type: array, items: {type: string}, description: Advice that raises no alert. Only the primary has any.}
         if_store_is_silent: {type: string, description: What would happen during a DCS outage.}
         if_site_is_lost:
           type: object

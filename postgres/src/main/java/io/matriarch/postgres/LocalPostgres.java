@@ -2,6 +2,7 @@ package io.matriarch.postgres;
 
 import io.matriarch.engine.config.PostgresConfig;
 import io.matriarch.engine.config.value.ConfigException;
+import io.matriarch.engine.model.LoginRejection;
 import io.matriarch.engine.model.Role;
 import io.matriarch.engine.port.Fault;
 import io.matriarch.engine.port.LocalState;
@@ -9,6 +10,7 @@ import io.matriarch.engine.port.ObservationPort;
 import io.matriarch.engine.port.PostgresPorts;
 import io.matriarch.engine.port.Scheduler;
 import io.matriarch.engine.port.ServerDiagnostics;
+import io.matriarch.postgres.conf.RestartCheck;
 import io.matriarch.postgres.diagnostics.Diagnostics;
 import io.matriarch.postgres.lifecycle.Guardian;
 import io.matriarch.postgres.monitor.HealthProbes;
@@ -22,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * The entry point of the module. PostgreSQL runs in a session of its own, and outlives the daemon.
@@ -126,6 +129,28 @@ public final class LocalPostgres {
             parts.database.refusal(next.database()).ifPresent(problems::add);
         }
         return problems;
+    }
+
+    /**
+     * See {@link RestartCheck#error}. Empty if the server is down, because nothing is stopped then.
+     */
+    public Optional<String> restartError() {
+        return parts.tracker
+                .postmaster()
+                .flatMap(
+                        any ->
+                                new RestartCheck(parts.installation.get(), parts.files.main())
+                                        .error());
+    }
+
+    /** See {@link Diagnostics#rejectedLogins}. */
+    public List<LoginRejection> rejectedLogins(Predicate<String> selected) {
+        return parts.diagnostics.rejectedLogins(selected);
+    }
+
+    /** See {@link Diagnostics#isPrimaryWithoutArchiving}. */
+    public boolean isPrimaryWithoutArchiving() {
+        return parts.diagnostics.isPrimaryWithoutArchiving();
     }
 
     /** Ends the threads and closes the connections. PostgreSQL keeps running. */

@@ -22,7 +22,7 @@ import java.util.Set;
  * Waits until members have applied the dynamic configuration. Before that, a member does not know
  * that it has a pending restart.
  */
-final class AppliedConfig {
+public final class AppliedConfig {
     /** The first reading may be older than the change, and Patroni applies it after the second. */
     private static final int PATRONI_READINGS = 3;
 
@@ -30,13 +30,14 @@ final class AppliedConfig {
     private final CtlSession session;
     private final Map<String, Set<Long>> readings = new HashMap<>();
 
-    AppliedConfig(Surroundings surroundings, CtlSession session) {
+    public AppliedConfig(Surroundings surroundings, CtlSession session) {
         this.surroundings = surroundings;
         this.session = session;
     }
 
     /** Returns the members that are running and have not applied it within three HA loop cycles. */
-    List<Member> await(ClusterPicture picture, List<Member> members) throws InterruptedException {
+    public List<Member> await(ClusterPicture picture, List<Member> members)
+            throws InterruptedException {
         Map<String, Object> wanted =
                 MaintenanceRunCodec.without(picture.view().config().orElse(Map.of()));
         Duration limit = picture.settings().loopWait().multipliedBy(3).plusSeconds(10);

@@ -14,8 +14,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** The status of all members at one moment, and whether one of them can be taken down. */
-record ClusterHealth(ClusterView view, Map<String, MemberStatus> statuses) {
-    static ClusterHealth of(MemberApi api, ClusterView view) {
+public record ClusterHealth(ClusterView view, Map<String, MemberStatus> statuses) {
+    public static ClusterHealth of(MemberApi api, ClusterView view) {
         List<Member> members = List.copyOf(view.members().values());
         List<MemberStatus> responses = AtOnce.ask(members, member -> MemberStatus.of(api, member));
         Map<String, MemberStatus> statuses = new TreeMap<>();
@@ -45,7 +45,17 @@ record ClusterHealth(ClusterView view, Map<String, MemberStatus> statuses) {
         return problems;
     }
 
-    private Optional<String> problem(String name) {
+    /** The parameters for which any member needs a restart. */
+    public List<String> pendingParameters() {
+        return statuses.values().stream().flatMap(it -> it.pendingParameters().stream()).toList();
+    }
+
+    public boolean responds(String name) {
+        return statuses.containsKey(name) && status(name).failure().isEmpty();
+    }
+
+    /** Why the member is not healthy. */
+    public Optional<String> problem(String name) {
         MemberStatus status = statuses.get(name);
         if (status == null) {
             return Optional.of(name + " is missing from the DCS");

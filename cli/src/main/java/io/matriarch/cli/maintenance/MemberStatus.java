@@ -12,7 +12,8 @@ import io.matriarch.engine.model.PeerStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 
@@ -102,12 +103,15 @@ record MemberStatus(Map<String, Object> fields, Optional<String> failure) {
         return Boolean.TRUE.equals(fields.get("pending_restart"));
     }
 
+    Set<String> pendingParameters() {
+        return new TreeSet<>(section("pending_restart_reason").keySet());
+    }
+
     /** Such as {@code max_connections: 100 -> 200}. */
     String pendingChanges() {
-        return new TreeMap<>(section("pending_restart_reason"))
-                .keySet().stream()
-                        .map(name -> name + ": " + value(name, "old") + " -> " + value(name, "new"))
-                        .collect(Collectors.joining(", "));
+        return pendingParameters().stream()
+                .map(name -> name + ": " + value(name, "old") + " -> " + value(name, "new"))
+                .collect(Collectors.joining(", "));
     }
 
     /** The pending changes that must reach the primary before the standbys. */

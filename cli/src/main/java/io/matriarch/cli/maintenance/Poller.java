@@ -4,7 +4,7 @@ import io.matriarch.cli.client.Surroundings;
 import java.time.Duration;
 
 /** Paces a polling loop and ends it at a time limit. */
-final class Poller {
+public final class Poller {
     private static final Duration INTERVAL = Duration.ofMillis(500);
 
     private final Surroundings.Nap nap;
@@ -12,13 +12,13 @@ final class Poller {
     private final long start = System.nanoTime();
     private Duration slept = Duration.ZERO;
 
-    Poller(Surroundings.Nap nap, Duration limit) {
+    public Poller(Surroundings.Nap nap, Duration limit) {
         this.nap = nap;
         this.limit = limit;
     }
 
     /** Sleeps until the next poll. Returns false, without sleeping, once the time is up. */
-    boolean next() throws InterruptedException {
+    public boolean next() throws InterruptedException {
         if (elapsed().compareTo(limit) >= 0) {
             return false;
         }
@@ -28,7 +28,7 @@ final class Poller {
     }
 
     /** A sleep counts in full, also where a test makes it return immediately. */
-    Duration elapsed() {
+    public Duration elapsed() {
         Duration measured = Duration.ofNanos(System.nanoTime() - start);
         return measured.compareTo(slept) > 0 ? measured : slept;
     }

@@ -6,8 +6,8 @@ import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.LogicalSlots;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.PeerStatus;
+import io.matriarch.engine.model.RemovedMembers;
 import io.matriarch.engine.model.Settings.SynchronousMode;
-import io.matriarch.engine.model.SlotName;
 import io.matriarch.engine.model.SyncSites;
 import java.util.Comparator;
 import java.util.List;
@@ -210,13 +210,12 @@ final class RestartOrder {
 
     /** The key of a member that is down expires, but the leader still retains its slot. */
     private void refuseAbsentMembers(Plan plan) {
-        List<String> present = view.members().keySet().stream().map(SlotName::of).toList();
-        view.status().retainSlots().stream()
-                .filter(slot -> !present.contains(slot))
+        RemovedMembers.of(picture.settings())
+                .slotsOfDownMembers(view)
                 .forEach(
                         slot ->
                                 plan.obstacle(
-                                        "the member with the replication slot \"%s\" is down; start it, or if it was removed, wait for member_slots_ttl or lower that setting"
+                                        "the member with the replication slot \"%s\" is down; start it, or if it was removed, run the command that \"matriarchctl explain\" shows, or wait for member_slots_ttl"
                                                 .formatted(slot)));
     }
 }

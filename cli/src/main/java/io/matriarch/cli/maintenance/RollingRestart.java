@@ -7,6 +7,7 @@ import io.matriarch.cli.client.CtlSession;
 import io.matriarch.cli.client.MemberApi;
 import io.matriarch.cli.client.Surroundings;
 import io.matriarch.engine.codec.Json;
+import io.matriarch.engine.model.LoginRejection;
 import io.matriarch.engine.model.MaintenanceRun;
 import io.matriarch.engine.model.Member;
 import java.time.Duration;
@@ -25,6 +26,7 @@ import java.util.TreeSet;
  * also right after a failover, a manual restart or another change of the configuration.
  */
 public final class RollingRestart implements Procedure {
+
     /** For each member, the start time of the postmaster to replace, or an empty text. */
     private static final String TO_REPLACE = "postmasters";
 
@@ -92,9 +94,32 @@ public final class RollingRestart implements Procedure {
         if (selected.isEmpty()) {
             return plan.note("no member needs a restart");
         }
+        checkRestarts(plan, members, selected);
         RestartSteps steps = new RestartSteps(session.api(), health.statuses().keySet(), timeout);
         new RestartOrder(picture, health, selected, steps).addTo(plan);
         return plan.data(TO_REPLACE, toReplace);
+    }
+
+    /** A restarted server must start, and must be able to replicate again. */
+    private void checkRestarts(Plan plan, List<Member> members, Set<String> selected) {
+        MemberCheckApi checks = new MemberCheckApi(session.api());
+        List<Member> restarting =
+                members.stream().filter(it -> selected.contains(it.name())).toList();
+        for (Member member : restarting) {
+            checks.restartErrors(member)
+                    .forEach(
+                            error ->
+                                    plan.obstacle(
+                                            "PostgreSQL on %s would not start again: %s"
+                                                    .formatted(member.name(), error)));
+        }
+        for (LoginRejection rejection : checks.rejectedLogins(members)) {
+            if (rejection.stopsReplication()) {
+                plan.obstacle(rejection.text() + "; correct pg_hba or the password first");
+            } else {
+                plan.note(rejection.text());
+            }
+        }
     }
 
     private Map<String, Object> select(ClusterHealth health) {

@@ -5,11 +5,13 @@ import io.matriarch.cli.maintenance.Plan;
 import io.matriarch.cli.maintenance.ProcedureApi;
 import io.matriarch.engine.codec.UpgradeCodec;
 import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.RemovedMembers;
 import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.model.SlotName;
 import io.matriarch.engine.model.SyncSites;
 import io.matriarch.engine.model.UpgradeFindings;
 import io.matriarch.engine.model.UpgradePlan;
+import io.matriarch.engine.rest.ClusterSettings;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -20,7 +22,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Checks the cluster and all members before a new upgrade, and chooses the spare standby. */
 final class Preflight {
@@ -110,12 +111,9 @@ final class Preflight {
                                 + (view.isLeader(name) ? "running as a primary" : "streaming"));
             }
         }
-        Set<String> accounted =
-                Stream.concat(view.members().keySet().stream(), options.skipped().stream())
-                        .map(SlotName::of)
-                        .collect(Collectors.toSet());
-        for (String slot : view.status().retainSlots()) {
-            if (!accounted.contains(slot)) {
+        List<String> skipped = options.skipped().stream().map(SlotName::of).toList();
+        for (String slot : RemovedMembers.of(ClusterSettings.of(view)).slotsOfDownMembers(view)) {
+            if (!skipped.contains(slot)) {
                 plan.obstacle(
                         "the member with slot \"%s\" is down; start it, or leave it out with --skip MEMBER"
                                 .formatted(slot));

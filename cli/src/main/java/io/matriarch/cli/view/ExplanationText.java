@@ -69,6 +69,7 @@ public final class ExplanationText {
         }
         lines.add("");
         lines.addAll(members(told, member));
+        list(told.get("hints")).forEach(hint -> lines.addAll(List.of("", "Hint: " + hint)));
         return lines;
     }
 

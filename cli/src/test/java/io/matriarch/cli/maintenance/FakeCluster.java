@@ -47,6 +47,7 @@ final class FakeCluster implements MemberApi, AutoCloseable {
         boolean watchdogFailed;
         List<String> logicalSlots = List.of();
         Map<String, Object> tags = Map.of();
+        String checkResult = "{}";
         int accessStatus = 200;
 
         Server pending(String parameter, int running, int configured) {
@@ -167,6 +168,8 @@ final class FakeCluster implements MemberApi, AutoCloseable {
                                             session.picture().view().config().orElse(Map.of()))
                                     : "{}");
             case "POST /config-check" -> new ApiAnswer(server.accessStatus, "not authenticated");
+            case "POST /restart-check", "POST /login-check" ->
+                    new ApiAnswer(200, server.checkResult);
             case "POST /restart" -> restart(member.name());
             case "POST /switchover" -> switchOver();
             default -> throw new AssertionError("unexpected request " + method + " " + path);

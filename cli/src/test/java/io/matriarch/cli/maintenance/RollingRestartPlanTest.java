@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.cli.client.ClusterPicture;
 import io.matriarch.cli.terminal.Verdict;
+import io.matriarch.engine.codec.Json;
+import io.matriarch.engine.model.LoginRejection;
 import io.matriarch.engine.model.Member;
 import java.time.Duration;
 import java.util.List;
@@ -232,5 +234,27 @@ class RollingRestartPlanTest {
 
         cluster.server("pg1").pending("shared_buffers", 1, 2);
         assertRuns(true, "switchover");
+    }
+
+    @Test
+    void aMemberThatWouldNotStartOrReplicateIsAnObstacle() throws Exception {
+        cluster.server("pg2").checkResult = "{\"errors\": [\"no library\"]}";
+        cluster.server("pg3").checkResult =
+                Json.compact(
+                        LoginRejection.document(
+                                List.of(
+                                        new LoginRejection(
+                                                "pg3", "pg1", "replication", "no entry"))));
+        assertThat(run(false)).isEqualTo(Verdict.REFUSED);
+        assertThat(cluster.output()).contains("pg2 would not start again: no library", "no entry");
+        assertThat(cluster.actions).isEmpty();
+    }
+
+    @Test
+    void aRemovedMemberIsNoObstacle() throws Exception {
+        cluster.put("status", "{'optime':1,'retain_slots':['pg_4']}");
+        assertThat(cluster.runner().dryRun(procedure(false))).isEqualTo(Verdict.REFUSED);
+        cluster.put("config", "{'removed_members':['pg-4/0123abcd']}");
+        assertThat(cluster.runner().dryRun(procedure(false))).isEqualTo(Verdict.DONE);
     }
 }

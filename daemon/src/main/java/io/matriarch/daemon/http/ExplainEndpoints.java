@@ -38,6 +38,7 @@ final class ExplainEndpoints {
     private static final Duration YOUNG = Duration.ofSeconds(1);
 
     private final Insight insight;
+    private final MemberChecks checks;
     private final ClusterStore store;
     private final StoreThreads threads;
     private final Clock clock;
@@ -53,6 +54,7 @@ final class ExplainEndpoints {
 
     ExplainEndpoints(RestServer.Parts parts, StoreThreads threads) {
         this.insight = parts.control().insight();
+        this.checks = parts.checks();
         this.store = parts.store();
         this.threads = threads;
         this.clock = parts.clock();
@@ -85,13 +87,11 @@ final class ExplainEndpoints {
     private synchronized Shared latest() {
         long now = ticker.nanos();
         if (shared.filter(last -> last.isValid(now)).isEmpty()) {
-            CompletionStage<Explanation> explanation = insight.explain();
+            CompletionStage<Explanation> explanation = withTimeout(insight.explain());
             shared =
                     Optional.of(
                             new Shared(
-                                    answer(
-                                            explanation,
-                                            it -> Response.json(200, ExplanationDocument.of(it))),
+                                    answer(explanation, this::withHints),
                                     answer(
                                             explanation,
                                             it ->
@@ -113,9 +113,7 @@ final class ExplainEndpoints {
     /** Carries out what is asked for, unless {@code dry_run} is. */
     Endpoint unlessDry(boolean failover, Endpoint real) {
         return request ->
-                request.target().asksFor("dry_run") || request.target().asksFor("dry-run")
-                        ? rehearse(request, failover)
-                        : real.answer(request);
+                DryRunFlag.isSet(request) ? rehearse(request, failover) : real.answer(request);
     }
 
     private CompletionStage<Response> rehearse(Request request, boolean failover) {
@@ -144,21 +142,39 @@ final class ExplainEndpoints {
                     Response.json(refusal.get().status(), ExplanationDocument.of(refused)));
         }
         return answer(
-                insight.rehearse(order.toStore(Optional.empty())),
+                withTimeout(insight.rehearse(order.toStore(Optional.empty())))
+                        .thenCompose(it -> withLogins(it, view, order.leader().isPresent())),
                 rehearsal ->
                         Response.json(
                                 rehearsal.possible() ? 200 : 412,
                                 ExplanationDocument.of(rehearsal)));
     }
 
+    private CompletionStage<Rehearsal> withLogins(
+            Rehearsal result, ClusterView view, boolean switchover) {
+        return result.possible()
+                ? checks.rejectedLogins(view, result.successors())
+                        .thenApply(rejections -> result.with(rejections, switchover))
+                : CompletableFuture.completedFuture(result);
+    }
+
+    private Response withHints(Explanation explanation) {
+        Map<String, Object> document = ExplanationDocument.of(explanation);
+        List<String> hints = checks.hints();
+        if (!hints.isEmpty()) {
+            document.put("hints", hints);
+        }
+        return Response.json(200, document);
+    }
+
+    private static <T> CompletionStage<T> withTimeout(CompletionStage<T> result) {
+        return result.toCompletableFuture().copy().orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    }
+
     /** The decision lane has better things to do than to write JSON. */
     private static <T> CompletionStage<Response> answer(
             CompletionStage<T> awaited, Function<T, Response> document) {
-        return awaited.toCompletableFuture()
-                .copy()
-                .orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS)
-                .thenApplyAsync(document)
-                .exceptionally(ExplainEndpoints::failed);
+        return awaited.thenApplyAsync(document).exceptionally(ExplainEndpoints::failed);
     }
 
     private static Response failed(Throwable failure) {

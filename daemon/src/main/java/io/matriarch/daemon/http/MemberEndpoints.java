@@ -1,5 +1,6 @@
 package io.matriarch.daemon.http;
 
+import io.matriarch.engine.model.LoginRejection;
 import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.MemberControl;
 import io.matriarch.engine.port.MemberReport;
@@ -7,11 +8,14 @@ import io.matriarch.engine.port.PostgresStatus;
 import io.matriarch.engine.rest.RestartRequest;
 import java.time.Clock;
 import java.time.OffsetDateTime;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,11 +25,13 @@ final class MemberEndpoints {
     private static final Set<String> YES = Set.of("true", "on", "yes", "1");
 
     private final MemberControl control;
+    private final MemberChecks checks;
     private final Runnable reload;
     private final Clock clock;
 
-    MemberEndpoints(MemberControl control, Runnable reload, Clock clock) {
+    MemberEndpoints(MemberControl control, MemberChecks checks, Runnable reload, Clock clock) {
         this.control = control;
+        this.checks = checks;
         this.reload = reload;
         this.clock = clock;
     }
@@ -43,6 +49,15 @@ final class MemberEndpoints {
         if (order.refusal().isPresent()) {
             return now(Response.of(order.refusal().get()));
         }
+        Optional<String> error =
+                report.health().isHung() ? Optional.empty() : checks.restartError();
+        if (error.isPresent()) {
+            return now(
+                    Response.text(
+                            503,
+                            "restart refused, because PostgreSQL would not start again: "
+                                    + error.get()));
+        }
         if (order.at().isPresent()) {
             return control.scheduleRestart(order.plan(order.at().get(), startTime(report)))
                     .thenApply(Response::of);
@@ -54,6 +69,22 @@ final class MemberEndpoints {
                             LOG.error("the restart failed", failure);
                             return Response.text(400, "restart failed");
                         });
+    }
+
+    CompletionStage<Response> checkRestart(Request request) {
+        return now(Response.json(200, Map.of("errors", checks.restartError().stream().toList())));
+    }
+
+    CompletionStage<Response> checkLogins(Request request) {
+        RequestBody body = RequestBody.optional(request);
+        if (body.refusal().isPresent()) {
+            return now(body.refusal().get());
+        }
+        Predicate<String> servers =
+                body.object().get("servers") instanceof List<?> names
+                        ? names::contains
+                        : name -> true;
+        return now(Response.json(200, LoginRejection.document(checks.rejectedLogins(servers))));
     }
 
     private static String startTime(MemberReport report) {

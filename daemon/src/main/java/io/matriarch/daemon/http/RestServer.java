@@ -42,6 +42,7 @@ public final class RestServer implements DcsListener, AutoCloseable {
      * @param peers asks other members
      * @param client fetches the documents of other members for the status page
      * @param parameters checks those of PostgreSQL before they are stored
+     * @param checks of restarts and logins
      * @param reload reads the local configuration again
      * @param ticker the clock of {@code MemberReport.nextRun}
      * @param clock wall time, for scheduled requests
@@ -54,6 +55,7 @@ public final class RestServer implements DcsListener, AutoCloseable {
             PeerQuestion peers,
             Supplier<RestClient> client,
             ParameterCheck parameters,
+            MemberChecks checks,
             Runnable reload,
             Ticker ticker,
             Clock clock,
@@ -89,7 +91,8 @@ public final class RestServer implements DcsListener, AutoCloseable {
                 new StatusEndpoints(control, parts.freshness(), parts.ticker(), failsafe::isActive);
         ClusterEndpoints cluster =
                 new ClusterEndpoints(control, store, parts.parameters(), threads);
-        MemberEndpoints member = new MemberEndpoints(control, parts.reload(), parts.clock());
+        MemberEndpoints member =
+                new MemberEndpoints(control, parts.checks(), parts.reload(), parts.clock());
         SwitchoverEndpoints switchover = new SwitchoverEndpoints(parts, threads, changes);
         ExplainEndpoints explain = new ExplainEndpoints(parts, threads);
         routes = new Routes(status::health, this::guarded);
@@ -102,7 +105,7 @@ public final class RestServer implements DcsListener, AutoCloseable {
                 .add("POST", "failsafe", ofLeader(failsafe::agree));
         routes.open("GET", "explain", explain::explain)
                 .open("GET", "problems", explain::problems)
-                .guarded("POST", "explain", explain::rehearse);
+                .withDryRun("POST", "explain", explain::rehearse);
         overview = new Overview(control, parts.client(), parts.ticker(), parts.clock());
         StatusPage page = new StatusPage(overview, status::status, () -> config);
         routes.open("GET", "ui", page::file).open("GET", "overview", page::overview);
@@ -112,9 +115,11 @@ public final class RestServer implements DcsListener, AutoCloseable {
                 .open("GET", "config", cluster::config)
                 .guarded("PATCH", "config", cluster::patchConfig)
                 .guarded("PUT", "config", cluster::putConfig)
-                .guarded("POST", "config-check", cluster::checkConfig)
-                .guarded("POST", "switchover", explain.unlessDry(false, switchover::switchover))
-                .guarded("POST", "failover", explain.unlessDry(true, switchover::failover))
+                .withDryRun("POST", "config-check", cluster::checkConfig)
+                .withDryRun("POST", "restart-check", member::checkRestart)
+                .withDryRun("POST", "login-check", member::checkLogins)
+                .withDryRun("POST", "switchover", explain.unlessDry(false, switchover::switchover))
+                .withDryRun("POST", "failover", explain.unlessDry(true, switchover::failover))
                 .guarded("DELETE", "switchover", switchover::cancel)
                 .guarded("POST", "restart", upgrade.unlessHeld(member::restart))
                 .guarded("DELETE", "restart", member::cancelRestart)

@@ -33,8 +33,13 @@ final class Routes implements RequestHandler {
         return add(method, segment, (head, body) -> endpoint.answer(head));
     }
 
-    /** A route that changes something. */
+    /** A route that changes something, and has no dry run. */
     Routes guarded(String method, String segment, Endpoint endpoint) {
+        return withDryRun(method, segment, DryRunFlag.refused(endpoint));
+    }
+
+    /** A protected route whose endpoint changes nothing if {@link DryRunFlag} is set. */
+    Routes withDryRun(String method, String segment, Endpoint endpoint) {
         return add(method, segment, protection.apply(endpoint));
     }
 

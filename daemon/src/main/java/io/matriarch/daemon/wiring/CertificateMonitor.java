@@ -1,14 +1,13 @@
 package io.matriarch.daemon.wiring;
 
 import io.matriarch.engine.port.Fault;
+import io.matriarch.engine.rest.CertificateCheck;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.security.cert.X509Certificate;
-import java.time.Duration;
 import java.time.Instant;
-import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
@@ -31,10 +30,6 @@ import org.slf4j.LoggerFactory;
  */
 final class CertificateMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(CertificateMonitor.class);
-    private static final Duration WARNING_PERIOD = Duration.ofDays(30);
-
-    /** Short-lived certificates are usually renewed when a third of their lifetime is left. */
-    private static final int LIFETIME_DIVISOR = 4;
 
     /**
      * @param versions the inode and change time of each file
@@ -94,7 +89,7 @@ final class CertificateMonitor {
                                     report.accept(
                                             Fault.Kind.EXPIRED_CERTIFICATE,
                                             file + " expired at " + end);
-                                } else if (now.isAfter(end.minus(warningPeriod(certificate)))) {
+                                } else if (CertificateCheck.expiresSoon(certificate, now)) {
                                     report.accept(
                                             Fault.Kind.EXPIRING_CERTIFICATE,
                                             file + " expires at " + end);
@@ -104,14 +99,6 @@ final class CertificateMonitor {
         return evidence.entrySet().stream()
                 .map(entry -> Fault.of(entry.getKey(), String.join("; ", entry.getValue())))
                 .toList();
-    }
-
-    private static Duration warningPeriod(X509Certificate certificate) {
-        Duration lifetime =
-                Duration.between(
-                        certificate.getNotBefore().toInstant(),
-                        certificate.getNotAfter().toInstant());
-        return Collections.min(List.of(WARNING_PERIOD, lifetime.dividedBy(LIFETIME_DIVISOR)));
     }
 
     private State refresh(TlsFileSet set, Optional<State> previous, Instant now) {

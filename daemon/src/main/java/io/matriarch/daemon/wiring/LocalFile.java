@@ -11,9 +11,12 @@ import io.matriarch.engine.config.dynamic.PostgresSettings;
 import io.matriarch.engine.config.dynamic.SettingsWithoutEffect;
 import io.matriarch.engine.config.load.ConfigLoader;
 import io.matriarch.engine.config.value.ConfigException;
+import io.matriarch.engine.config.value.Words;
 import io.matriarch.engine.model.Placement;
 import io.matriarch.engine.port.MemberOptions;
 import io.matriarch.spi.DcsException;
+import io.matriarch.spi.ErrorText;
+import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
@@ -38,6 +41,7 @@ public final class LocalFile implements MemberOptions.Source {
     private final List<String> firstWarnings;
     private final Placement placement;
     private volatile LocalConfig config;
+    private volatile Optional<HostSize> hostSize;
     private volatile Optional<String> reloadError = Optional.empty();
     private volatile Map<String, Object> dynamic = Map.of();
     private volatile Supplier<List<TlsFileSet>> tlsFiles = List::of;
@@ -60,6 +64,23 @@ public final class LocalFile implements MemberOptions.Source {
         this.firstWarnings = loaded.warnings();
         this.config = complete(loaded.config());
         this.placement = placement(config);
+        this.hostSize = hostSize(config);
+    }
+
+    private static Optional<HostSize> hostSize(LocalConfig config) {
+        if (!Words.on(config.postgresqlSection().get("auto_tune"))) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(
+                    HostSize.measure(
+                            Path.of("/"), Path.of(config.postgresql().orElseThrow().dataDir())));
+        } catch (IOException e) {
+            LOG.warn(
+                    "could not measure this host, so postgresql.auto_tune has no effect: {}",
+                    ErrorText.of(e));
+            return Optional.empty();
+        }
     }
 
     private static Placement placement(LocalConfig config) {
@@ -126,7 +147,8 @@ public final class LocalFile implements MemberOptions.Source {
 
     /** The section postgresql in force under a dynamic document. */
     PostgresConfig postgresql(Map<String, Object> document) {
-        return PostgresSettings.effective(config, document);
+        return PostgresSettings.effective(
+                config, hostSize.map(size -> size.below(document)).orElse(document));
     }
 
     @Override
@@ -173,6 +195,7 @@ public final class LocalFile implements MemberOptions.Source {
             if (same(before, next)) {
                 LOG.info("No local configuration items changed.");
             }
+            hostSize = hostSize(next);
             config = next;
             reloadError = Optional.empty();
         } catch (ConfigException e) {

@@ -258,6 +258,7 @@ public final class MemberProcess {
                                 peers::ask,
                                 () -> diagnosticClient,
                                 postgres::problems,
+                                new DaemonChecks(postgres, () -> diagnosticClient),
                                 this::reload,
                                 decision,
                                 Clock.systemUTC(),

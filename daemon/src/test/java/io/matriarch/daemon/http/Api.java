@@ -52,6 +52,7 @@ final class Api implements AutoCloseable {
                             Optional.empty()));
 
     final FakeMember member = new FakeMember();
+    final FakeChecks checks = new FakeChecks();
     final MemoryStore memory;
     final ClusterStore store;
     final RestServer server;
@@ -124,6 +125,7 @@ final class Api implements AutoCloseable {
                                         after.toString().contains("8gb")
                                                 ? List.of("work_mem is refused: no")
                                                 : List.of(),
+                                checks,
                                 member::reload,
                                 Ticker.system(),
                                 Clock.systemUTC(),

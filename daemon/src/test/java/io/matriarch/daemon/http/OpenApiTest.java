@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.matriarch.conformance.memory.MemoryGate;
 import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.config.dynamic.DynamicConfig;
+import io.matriarch.engine.model.LoginRejection;
 import io.matriarch.engine.model.MemberState;
 import io.matriarch.engine.model.Reason;
 import io.matriarch.engine.model.Role;
@@ -122,6 +123,10 @@ class OpenApiTest {
             expect(400, operation, "{");
         }
         expect(202, "POST /reload", null);
+        api.checks.rejections = List.of(new LoginRejection("pg1", "pg9", "rewind", "no entry"));
+        expect(200, "POST /restart-check", null);
+        expect(200, "POST /login-check", "{'servers': ['pg9']}");
+        expect(400, "POST /login-check", "{");
         api.memory.delete(Api.SCOPE, "config");
         api.seen();
         expect(502, "GET /config", null);

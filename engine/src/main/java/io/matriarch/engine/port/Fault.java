@@ -15,6 +15,7 @@ public record Fault(Kind kind, String evidence, Optional<String> fix) {
         READ_ONLY_DATABASES,
         NO_FREE_CONNECTION,
         BROKEN_LOGIN,
+        REJECTED_LOGIN,
         LOCK_OF_SESSION,
         LOCK_OF_PREPARED_TRANSACTION,
         REPLAY_CONFLICT,

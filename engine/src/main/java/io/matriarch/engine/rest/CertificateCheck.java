@@ -5,6 +5,8 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Optional;
@@ -14,7 +16,20 @@ import java.util.Optional;
  * message names the file.
  */
 public final class CertificateCheck {
+    private static final Duration WARNING_PERIOD = Duration.ofDays(30);
+
+    /** Short-lived certificates are usually renewed when a third of their lifetime is left. */
+    private static final int LIFETIME_DIVISOR = 4;
+
     private CertificateCheck() {}
+
+    /** Whether the certificate has expired, or should be renewed now. */
+    public static boolean expiresSoon(X509Certificate certificate, Instant now) {
+        Instant end = certificate.getNotAfter().toInstant();
+        Duration lifetime = Duration.between(certificate.getNotBefore().toInstant(), end);
+        return now.isAfter(end.minus(WARNING_PERIOD))
+                && now.isAfter(end.minus(lifetime.dividedBy(LIFETIME_DIVISOR)));
+    }
 
     /** Returns the first certificate of a chain. */
     public static X509Certificate ofChain(Path file) {

@@ -1,7 +1,6 @@
 package io.matriarch.postgres.conf;
 
 import io.matriarch.postgres.os.Commands;
-import io.matriarch.postgres.server.DataDirectory;
 import io.matriarch.postgres.server.Installation;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,9 +16,7 @@ import java.util.regex.Pattern;
  * Has the installed PostgreSQL parse a {@code pg_hba.conf} or {@code pg_ident.conf}.
  *
  * <p>Only a postmaster parses these files, and the valid syntax depends on its version and build
- * options. So a postmaster is started in a temporary directory that holds little more than a copy
- * of {@code pg_control}. It loads the files, and then exits because there is no WAL. It opens no
- * TCP port. This needs no connection, so it also works while the real server is down.
+ * options. So a {@link ScratchPostmaster} loads them.
  */
 final class AuthFileCheck {
     private static final Pattern MESSAGE = Pattern.compile("\\b(LOG|FATAL|CONTEXT): +(.*)");
@@ -31,17 +28,6 @@ final class AuthFileCheck {
     /** Before version 16, these errors in pg_ident.conf have no CONTEXT line. */
     private static final Pattern IDENT_ERROR =
             Pattern.compile("missing entry|multiple values|invalid regular expression");
-
-    private static final List<String> SETTINGS =
-            List.of(
-                    "listen_addresses=",
-                    "lc_messages=C",
-                    "shared_buffers=1MB",
-                    "max_connections=10",
-                    "huge_pages=off",
-                    // At least two segments of the largest possible size.
-                    "min_wal_size=2GB",
-                    "max_wal_size=2GB");
 
     private final Supplier<Installation> installation;
 
@@ -64,39 +50,14 @@ final class AuthFileCheck {
         // Files that it includes are relative to its directory.
         Path candidate =
                 Path.of(installation.get().configured().configDir(), file.fileName() + ".check");
-        Path scratch = Files.createTempDirectory("matriarch-hba");
         try {
             installation.get().files().write(candidate, content);
-            return firstError(file, run(file, candidate, scratch));
+            return firstError(
+                    file,
+                    ScratchPostmaster.run(installation.get(), file.parameter() + "=" + candidate));
         } finally {
             Files.deleteIfExists(candidate);
-            DataDirectory.deleteTree(scratch);
         }
-    }
-
-    private Commands.Result run(AuthFile file, Path candidate, Path scratch) throws IOException {
-        if (installation.get().commands().hasPrefix()) {
-            Files.setOwner(scratch, Files.getOwner(installation.get().dataPath()));
-        }
-        installation
-                .get()
-                .files()
-                .copy(
-                        installation.get().dataPath().resolve("PG_VERSION"),
-                        scratch.resolve("PG_VERSION"));
-        for (String directory : List.of("global", "base", "pg_tblspc", "pg_notify")) {
-            installation.get().files().createDirectory(scratch.resolve(directory));
-        }
-        Path control = scratch.resolve("pg_control");
-        Files.copy(installation.get().dataPath().resolve("global/pg_control"), control);
-        installation.get().files().moveDurably(control, scratch.resolve("global/pg_control"));
-        installation.get().files().write(scratch.resolve("pg_hba.conf"), "local all all reject\n");
-        installation.get().files().write(scratch.resolve("pg_ident.conf"), "");
-        installation.get().files().write(scratch.resolve("postgresql.conf"), "");
-        List<String> words = new ArrayList<>(List.of("-D", scratch.toString()));
-        words.addAll(List.of("-k", scratch.toString(), "-c", file.parameter() + "=" + candidate));
-        SETTINGS.forEach(setting -> words.addAll(List.of("-c", setting)));
-        return installation.get().runTool("postgres", words);
     }
 
     private static Optional<SyntaxError> firstError(AuthFile file, Commands.Result result)

@@ -1,7 +1,9 @@
 package io.matriarch.postgres.diagnostics;
 
 import io.matriarch.engine.model.DiscardedCommits;
+import io.matriarch.engine.model.LoginRejection;
 import io.matriarch.engine.model.Lsn;
+import io.matriarch.engine.model.Role;
 import io.matriarch.engine.port.ArchiveGap;
 import io.matriarch.engine.port.Fault;
 import io.matriarch.engine.port.LocalState;
@@ -26,12 +28,14 @@ import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.postgres.sql.SqlErrors;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,6 +60,8 @@ public final class Diagnostics {
     private final CommitWaits commitWaits = new CommitWaits();
     private final FaultCheck faultCheck;
     private final BackgroundCheck<List<Fault>> faults;
+    private final MemberLogins memberLogins;
+    private final BackgroundCheck<Optional<Fault>> logins;
     private final ArchiverCheck archiverCheck;
     private final ReplicationCheck replicationCheck;
     private final BackgroundCheck<Optional<ReplicationFailure>> replication;
@@ -88,6 +94,9 @@ public final class Diagnostics {
         this.threads = lanes.readers();
         this.faultCheck = new FaultCheck(installation, overrides);
         this.faults = new BackgroundCheck<>("the sessions and settings", List.of(), threads);
+        this.memberLogins = new MemberLogins(installation, dcs);
+        this.logins =
+                new BackgroundCheck<>("the logins to other members", Optional.empty(), threads);
         this.archiverCheck = new ArchiverCheck(installation, tracker, dcs, overrides);
         this.replicationCheck = new ReplicationCheck(installation, tracker, files);
         this.replication = new BackgroundCheck<>("replication", Optional.empty(), threads);
@@ -113,6 +122,17 @@ public final class Diagnostics {
                             to.accept(collect(gap));
                         },
                         threads);
+    }
+
+    /** Logs in to the selected members now, which can take some seconds for each. */
+    public List<LoginRejection> rejectedLogins(Predicate<String> selected) {
+        return memberLogins.check(selected);
+    }
+
+    /** Whether the server was last seen as a primary with {@code archive_mode = off}. */
+    public boolean isPrimaryWithoutArchiving() {
+        return lifecycle.role() == Role.PRIMARY
+                && activity().filter(it -> !it.archiving()).isPresent();
     }
 
     /** Closes the connection to PostgreSQL. */
@@ -148,6 +168,8 @@ public final class Diagnostics {
                 state.flatMap(LocalState::status)
                         .map(status -> status.replayed().max(status.position()))
                         .orElse(Lsn.ZERO);
+        // Not awaited, because it waits for members that are down.
+        logins.start(() -> activity.flatMap(any -> memberLogins.poll()));
         return CompletableFuture.allOf(
                 replication.start(
                         () ->
@@ -183,6 +205,16 @@ public final class Diagnostics {
                 guardian.unprotected().map(SqlErrors::oneLine),
                 disks.result(),
                 discarded.result(),
-                login.flatMap(FaultCheck::ofLogin).map(List::of).orElseGet(faults::result));
+                login.flatMap(FaultCheck::ofLogin).map(List::of).orElseGet(this::faults));
+    }
+
+    /** Omits rejected logins if another problem has their cause. */
+    private List<Fault> faults() {
+        List<Fault> all = new ArrayList<>(faults.result());
+        if (replication.result().isEmpty()
+                && all.stream().noneMatch(it -> it.kind() == Fault.Kind.EXPIRED_PASSWORD)) {
+            logins.result().ifPresent(all::add);
+        }
+        return all;
     }
 }

@@ -13,6 +13,7 @@ final class PostgresTables {
             data_dir | text | required | restart | PostgreSQL data directory.
             config_dir | text | | restart | Directory of the PostgreSQL configuration files. The default is `data_dir`.
             pgpass | text | ~/pgpass | restart | Password file that the daemon writes for replication, base backups and `pg_rewind`.
+            auto_tune | boolean | off | reload | [Size the memory parameters and the WAL of slots](generated-settings.md#sized-for-each-host) for this host, unless `parameters` sets them.
             authentication | section | | each | PostgreSQL roles that Matriarch uses.
             """;
 

@@ -43,8 +43,7 @@ public final class ConfigText {
 
     /** Each value of such a document with the place that it comes from. */
     public static String withSources(Map<String, Object> document, Places places) {
-        Map<String, Object> values = new LinkedHashMap<>();
-        flatten("", shown(document), values);
+        Map<String, Object> values = flat(shown(document));
         StringBuilder text = new StringBuilder();
         values.forEach(
                 (path, value) ->
@@ -53,6 +52,13 @@ public final class ConfigText {
                                 .append(places.nearest(path))
                                 .append('\n'));
         return text.toString();
+    }
+
+    /** The values of a document by their dotted paths. A list is one value. */
+    public static Map<String, Object> flat(Map<String, Object> document) {
+        Map<String, Object> values = new LinkedHashMap<>();
+        flatten("", document, values);
+        return values;
     }
 
     private static void flatten(String at, Map<?, ?> from, Map<String, Object> to) {

@@ -5,6 +5,7 @@ import io.matriarch.engine.config.PlugIns;
 import io.matriarch.engine.config.dynamic.ConfigChange;
 import io.matriarch.engine.config.schema.ConfigSchema;
 import io.matriarch.engine.config.value.Problem;
+import io.matriarch.engine.config.value.YamlText;
 import io.matriarch.spi.Section;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -118,6 +119,21 @@ public final class ConfigLoader {
                 Optional.empty(),
                 Optional.empty(),
                 PlugIns.NONE);
+    }
+
+    /** The environment with which this text is loaded in place of a file. */
+    public static Map<String, String> inline(String config) {
+        return Map.of("MATRIARCH_CONFIGURATION", config);
+    }
+
+    /** Reads any YAML file with the encodings, limits and errors of a configuration file. */
+    public static String text(Path file) {
+        return ConfigSources.text(file);
+    }
+
+    /** Parses the result of {@link #text}. */
+    public static YamlText parse(Path file, String text) {
+        return ConfigSources.parsed(file.toString(), text);
     }
 
     /** What the environment says, as a document. */

@@ -109,7 +109,7 @@ record ConfigSources(Map<String, Object> values, Places places, List<String> war
         }
     }
 
-    private static String text(Path file) {
+    static String text(Path file) {
         try {
             return EncodedText.readLimited(file);
         } catch (IOException e) {
@@ -128,7 +128,7 @@ record ConfigSources(Map<String, Object> values, Places places, List<String> war
     }
 
     /** What looks like a blank and is none leads to errors that nobody sees in the file. */
-    private static YamlText parsed(String source, String text) {
+    static YamlText parsed(String source, String text) {
         try {
             return YamlText.parse(source, text);
         } catch (ConfigException e) {

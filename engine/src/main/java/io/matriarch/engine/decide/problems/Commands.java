@@ -39,13 +39,8 @@ final class Commands {
     /** Adds a member of the term to {@code removed_members}, and drops the outdated entries. */
     static String markRemoved(Situation s, String member) {
         Term term = s.term().orElseThrow();
-        String added = RemovedMembers.entry(member, term.idOf(member));
-        List<?> listed = RemovedMembers.of(s.settings()).entries();
         String entries =
-                term.members().keySet().stream()
-                        .map(name -> RemovedMembers.entry(name, term.idOf(name)))
-                        .filter(entry -> entry.equals(added) || listed.contains(entry))
-                        .collect(Collectors.joining(", "));
+                String.join(", ", RemovedMembers.of(s.settings()).with(List.of(member), term));
         return ctl(s, "edit-config", "-s", RemovedMembers.KEY + "=[" + entries + "]");
     }
 

@@ -33,6 +33,7 @@ final class FaultChecks {
                             "unless that is intended, reset the parameter; open sessions must then reconnect");
             case NO_FREE_CONNECTION -> noFreeConnection();
             case BROKEN_LOGIN -> brokenLogin();
+            case REJECTED_LOGIN -> rejectedLogin();
             case LOCK_OF_SESSION ->
                     withFix(
                             blocked("an idle"),
@@ -103,6 +104,16 @@ final class FaultChecks {
                         Commands.ctl(s, "restart", name));
     }
 
+    private Finding rejectedLogin() {
+        return Finding.of(
+                        ProblemCode.MEMBER_LOGIN_REJECTED,
+                        "%s cannot log in to another member, so it may not replicate after a failover or a restart"
+                                .formatted(name))
+                .withRemedy(
+                        "correct the pg_hba rules of that member, or postgresql.authentication on %s; open connections keep working, so do not switch over or restart before that"
+                                .formatted(name));
+    }
+
     private Finding blocked(String kind) {
         return Finding.of(
                 ProblemCode.SESSIONS_BLOCKED,
@@ -149,7 +160,7 @@ final class FaultChecks {
     private Finding renewal(ProblemCode code, String state) {
         return Finding.of(code, "a TLS certificate of %s %s".formatted(name, state))
                 .withRemedy(
-                        "replace the file, which needs no restart; for a generated cluster, run \"matriarchctl generate certificates DIR\", and install each member's directory again");
+                        "replace the file, which needs no restart; for a generated cluster, run \"matriarchctl apply DIR\"");
     }
 
     private Finding unusableCertificate() {

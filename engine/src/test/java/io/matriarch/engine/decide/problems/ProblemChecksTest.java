@@ -575,16 +575,17 @@ class ProblemChecksTest {
                 fault(
                         Fault.Kind.EXPIRING_CERTIFICATE,
                         "warning certificate_expiring",
-                        "generate certificates"),
+                        "matriarchctl apply"),
                 fault(
                         Fault.Kind.EXPIRED_CERTIFICATE,
                         "critical certificate_expired",
-                        "generate certificates"),
+                        "matriarchctl apply"),
                 fault(
                         Fault.Kind.UNUSABLE_CERTIFICATE,
                         "warning certificate_unusable",
                         "its own key"),
                 fault(Fault.Kind.BROKEN_LOGIN, "critical logins_failing", "RemoveIPC"),
+                fault(Fault.Kind.REJECTED_LOGIN, "warning member_login_rejected", "pg_hba"),
                 fault(Fault.Kind.MISSING_SLOT, "warning slot_missing", "edit-config"),
                 fault(Fault.Kind.LOST_SLOT, "warning slot_invalidated", "resynchronize"),
                 fault(

@@ -1,0 +1,85 @@
+package io.matriarch.daemon.wiring;
+
+import io.matriarch.engine.codec.Json;
+import io.matriarch.engine.config.dynamic.DynamicConfig;
+import io.matriarch.engine.config.value.Words;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The memory and the WAL disk of this host, in bytes, for {@code postgresql.auto_tune}. */
+record HostSize(long memory, long walDisk) {
+    private static final long MB = 1 << 20;
+    private static final Pattern TOTAL = Pattern.compile("MemTotal: +(\\d+) kB");
+
+    /**
+     * @param root of the file system that has {@code proc} and {@code sys}
+     */
+    static HostSize measure(Path root, Path dataDir) throws IOException {
+        Matcher total = TOTAL.matcher(Files.readString(root.resolve("proc/meminfo")));
+        if (!total.find()) {
+            throw new IOException("/proc/meminfo has no MemTotal");
+        }
+        Path wal = dataDir.toAbsolutePath().resolve("pg_wal");
+        while (!Files.exists(wal)) {
+            wal = wal.getParent();
+        }
+        return new HostSize(
+                Math.min(Long.parseLong(total.group(1)) << 10, cgroupLimit(root)),
+                wal.toFile().getTotalSpace());
+    }
+
+    /** The lowest memory limit of this process's control group and its parents, in v1 or v2. */
+    private static long cgroupLimit(Path root) throws IOException {
+        long limit = Long.MAX_VALUE;
+        for (String line : Files.readAllLines(root.resolve("proc/self/cgroup"))) {
+            String[] fields = line.split(":", 3);
+            Path top = root.resolve("sys/fs/cgroup").resolve(fields[1]);
+            String name = fields[1].isEmpty() ? "memory.max" : "memory.limit_in_bytes";
+            for (Path group = Path.of(top + fields[2]);
+                    group.startsWith(top);
+                    group = group.getParent()) {
+                if (Files.isReadable(group.resolve(name))) {
+                    limit =
+                            Math.min(
+                                    limit,
+                                    Words.integer(Files.readString(group.resolve(name)).strip())
+                                            .orElse(limit));
+                }
+            }
+        }
+        return limit;
+    }
+
+    /** The parameters for this size. {@code docs/generated-settings.md} gives the reasons. */
+    Map<String, Object> parameters() {
+        return Map.of(
+                "shared_buffers", size(memory / 4, 128),
+                "effective_cache_size", size(memory / 4 * 3, 128),
+                "maintenance_work_mem", size(Math.min(memory / 16, 1024 * MB), 64),
+                "max_slot_wal_keep_size", size(Math.min(walDisk / 4, MB * MB), 1024));
+    }
+
+    /** A multiple of the step, so that a small change of the memory causes no pending restart. */
+    private static String size(long bytes, int stepInMb) {
+        return Math.max(1, bytes / MB / stepInMb) * stepInMb + "MB";
+    }
+
+    /** The dynamic configuration with these parameters as defaults. */
+    Map<String, Object> below(Map<String, Object> dynamic) {
+        Map<String, Object> postgresql = section(dynamic.get("postgresql"));
+        Map<String, Object> all = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        all.putAll(section(postgresql.get("parameters")));
+        Map<String, Object> missing = new TreeMap<>(parameters());
+        missing.keySet().removeIf(name -> all.get(name) != null);
+        return DynamicConfig.patch(dynamic, Map.of("postgresql", Map.of("parameters", missing)));
+    }
+
+    private static Map<String, Object> section(Object value) {
+        return value instanceof Map<?, ?> map ? Json.keyed(map) : Map.of();
+    }
+}

@@ -1,0 +1,48 @@
+package io.matriarch.daemon.wiring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.engine.config.dynamic.ConfigText;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class HostSizeTest {
+    @ParameterizedTest
+    @CsvSource({
+        "0::/a/b, a/memory.max, max, 5888MB",
+        "0::/a/b, a/memory.max, 4294967296, 1024MB",
+        "4:memory:/outside, memory/memory.limit_in_bytes, 268435456, 128MB"
+    })
+    void aControlGroupLimitsTheMemory(
+            String group, String file, String limit, String buffers, @TempDir Path root)
+            throws IOException {
+        Map<String, String> files =
+                Map.of(
+                        "proc/meminfo",
+                        "MemTotal:  24200000 kB",
+                        "proc/self/cgroup",
+                        group,
+                        "sys/fs/cgroup/" + file,
+                        limit);
+        for (String name : files.keySet()) {
+            Files.createDirectories(root.resolve(name).getParent());
+            Files.writeString(root.resolve(name), files.get(name) + "\n");
+        }
+        assertThat(HostSize.measure(root, root.resolve("not/yet")).parameters())
+                .containsEntry("shared_buffers", buffers);
+    }
+
+    @Test
+    void theOperatorsParametersWin() {
+        Map<String, Object> dynamic =
+                Map.of("postgresql", Map.of("parameters", Map.of("Shared_Buffers", "1GB")));
+        assertThat(ConfigText.flat(new HostSize(64L << 30, 100L << 30).below(dynamic)).values())
+                .containsExactlyInAnyOrder("1GB", "49152MB", "1024MB", "25600MB");
+    }
+}

@@ -1,0 +1,120 @@
+package io.matriarch.postgres.diagnostics;
+
+import io.matriarch.engine.config.PostgresConfig;
+import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.LoginRejection;
+import io.matriarch.engine.model.Member;
+import io.matriarch.engine.model.Role;
+import io.matriarch.engine.port.Fault;
+import io.matriarch.postgres.server.DcsCache;
+import io.matriarch.postgres.server.Installation;
+import io.matriarch.postgres.sql.Addresses;
+import io.matriarch.postgres.sql.Sql;
+import io.matriarch.postgres.sql.SqlErrors;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Logs in to the other members as this member would after a failover. A replication connection
+ * outlives a change of the rules or of a password, so it does not show that a new one would fail.
+ */
+final class MemberLogins {
+    private static final Logger log = LoggerFactory.getLogger(MemberLogins.class);
+
+    /** Finds what this member cannot see: a changed role, or another member's own rules. */
+    private static final Duration INTERVAL = Duration.ofMinutes(5);
+
+    private static final Duration RETRY = Duration.ofSeconds(9);
+
+    private final Supplier<Installation> installation;
+    private final DcsCache dcs;
+    private List<Object> checked = List.of();
+    private List<LoginRejection> rejections = List.of();
+    private long dueAt;
+
+    MemberLogins(Supplier<Installation> installation, DcsCache dcs) {
+        this.installation = installation;
+        this.dcs = dcs;
+    }
+
+    /** Checks if that is due, and returns the last result. Calls must not overlap. */
+    Optional<Fault> poll() {
+        PostgresConfig config = installation.get().config();
+        List<Object> inputs =
+                List.of(
+                        config.pgHba(Role.PRIMARY),
+                        config.pgIdent(Role.PRIMARY),
+                        config.replication(),
+                        Addresses.rewind(config),
+                        servers().stream().map(Member::connUrl).toList());
+        boolean changed = !inputs.equals(checked);
+        if (changed || System.nanoTime() - dueAt >= 0) {
+            checked = inputs;
+            rejections = check(name -> true);
+            // The other members may not have applied a change yet.
+            dueAt =
+                    System.nanoTime()
+                            + (changed || !rejections.isEmpty() ? RETRY : INTERVAL).toNanos();
+        }
+        return rejections.isEmpty()
+                ? Optional.empty()
+                : Optional.of(Fault.of(Fault.Kind.REJECTED_LOGIN, LoginRejection.text(rejections)));
+    }
+
+    /** Checks the selected members now, on any thread. An unreachable member is no rejection. */
+    List<LoginRejection> check(Predicate<String> selected) {
+        PostgresConfig config = installation.get().config();
+        List<LoginRejection> found = new ArrayList<>();
+        for (Member server : servers().stream().filter(it -> selected.test(it.name())).toList()) {
+            String url = server.connUrl().orElseThrow();
+            String role = LoginRejection.REPLICATION;
+            try {
+                Sql.replication(
+                                Addresses.remote(config, url, config.replication()),
+                                Sql.REPLICATION_CHECK)
+                        .close();
+                if (config.usePgRewind()) {
+                    role = "rewind";
+                    Sql.regularMonitor(Addresses.remote(config, url, Addresses.rewind(config)))
+                            .close();
+                }
+            } catch (SQLException e) {
+                log.debug("the {} login to {} failed: {}", role, server.name(), SqlErrors.text(e));
+                if (SqlErrors.loginRejected(e)) {
+                    found.add(
+                            new LoginRejection(
+                                    installation.get().memberName(),
+                                    server.name(),
+                                    role,
+                                    SqlErrors.text(e)));
+                }
+            }
+        }
+        return found;
+    }
+
+    private List<Member> servers() {
+        return dcs.view().map(this::servers).orElse(List.of());
+    }
+
+    /** The leader, and the standbys that could take over with the rules that they have now. */
+    private List<Member> servers(ClusterView view) {
+        String me = installation.get().memberName();
+        PostgresConfig config = installation.get().config();
+        boolean sameRules = config.pgHba(Role.PRIMARY).equals(config.pgHba(Role.REPLICA));
+        if (view.members().getOrDefault(me, Member.named(me)).tags().nostream()) {
+            return List.of();
+        }
+        return view.members().values().stream()
+                .filter(it -> !it.name().equals(me) && it.isRunning() && it.connUrl().isPresent())
+                .filter(it -> view.isLeader(it.name()) || sameRules && !it.tags().nofailover())
+                .toList();
+    }
+}
