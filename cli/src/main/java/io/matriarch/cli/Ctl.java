@@ -12,14 +12,12 @@ import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine;
@@ -54,11 +52,7 @@ public final class Ctl {
                         console,
                         environment,
                         new LocalClock(),
-                        new ConfiguredSessions(
-                                environment,
-                                console,
-                                Optional.ofNullable(System.getProperty("matriarch.home"))
-                                        .map(Path::of)),
+                        new ConfiguredSessions(environment, console, ConfiguredSessions.home()),
                         Ctl::nap);
         System.exit(run(surroundings, arguments));
     }

@@ -24,10 +24,14 @@ record GeneratedFiles(Lab lab, LabStore store, Scratch scratch) {
     private static final String HOST = "127.0.0.1";
     private static final Duration VALIDITY = Duration.ofDays(365);
 
+    /** Added to the generated files, because a cluster with its own ttl gets no short lease. */
+    private static final Map<String, Object> TTL =
+            Map.of("bootstrap", Map.of("dcs", Map.of("ttl", LabPlan.LEAST_TTL)));
+
     void write() throws IOException {
         ClusterSpec cluster = cluster();
         Path directory = scratch.file("generated");
-        new ClusterDirectory(directory, Instant.now(), VALIDITY).create(cluster, file -> {});
+        new ClusterDirectory(directory, Instant.now(), VALIDITY).create(cluster);
         scratch.ownTree(directory);
         ClusterConfigs configs = new ClusterConfigs(cluster);
         List<String> urls =
@@ -38,7 +42,9 @@ record GeneratedFiles(Lab lab, LabStore store, Scratch scratch) {
         for (LabMember member : lab.members()) {
             Map<String, Object> generated =
                     configs.ofNode(node(member), directory.resolve(member.name()));
-            write(member.name(), List.of(generated, plainHttp, onThisHost(member), dcs(member)));
+            write(
+                    member.name(),
+                    List.of(generated, TTL, plainHttp, onThisHost(member), dcs(member)));
         }
         Map<String, Object> dcs =
                 cluster.usesRaft() ? Map.of() : new Yaml().load(store.sectionOfTool());
@@ -56,8 +62,6 @@ record GeneratedFiles(Lab lab, LabStore store, Scratch scratch) {
         Map<String, Object> small = Map.of("max_connections", 50, "shared_buffers", "32MB");
         Map<String, Object> dynamic =
                 Map.of(
-                        "ttl",
-                        LabPlan.LEAST_TTL,
                         "loop_wait",
                         plan.loopWait(),
                         "retry_timeout",
@@ -86,19 +90,34 @@ record GeneratedFiles(Lab lab, LabStore store, Scratch scratch) {
         ClusterNode.Ports ports =
                 new ClusterNode.Ports(
                         member.publicPostgresPort(), member.publicRestPort(), member.storePort());
-        return new ClusterNode(member.name(), HOST, Optional.empty(), false, ports);
+        return new ClusterNode(member.name(), HOST, Optional.empty(), false, ports, Map.of());
     }
 
     private Map<String, Object> onThisHost(LabMember member) {
         Map<String, Object> restapi = new HashMap<>(Map.of("listen", address(member.restPort())));
         restapi.put("certfile", null); // removes the setting
+        Path files = scratch.file("generated").resolve(member.name());
+        String pem = files.resolve(ClusterConfigs.MEMBER_PEM).toString();
         Map<String, Object> postgresql =
                 Map.of(
-                        "listen", address(member.postgresPort()),
-                        "bin_dir", lab.binaries().postgres().toString(),
-                        "data_dir", scratch.file(member.name()).toString(),
-                        "pgpass", scratch.file(member.name() + ".pgpass").toString(),
-                        "parameters", Map.of("unix_socket_directories", ""));
+                        "auto_tune",
+                        false,
+                        "authentication",
+                        Map.of("superuser", Map.of("sslcert", pem, "sslkey", pem)),
+                        "listen",
+                        address(member.postgresPort()),
+                        "bin_dir",
+                        lab.binaries().postgres().toString(),
+                        "data_dir",
+                        scratch.file(member.name()).toString(),
+                        "pgpass",
+                        scratch.file(member.name() + ".pgpass").toString(),
+                        "parameters",
+                        Map.of(
+                                "unix_socket_directories",
+                                "",
+                                "ssl_ca_file",
+                                files.resolve(ClusterConfigs.CA_CERTIFICATE).toString()));
         return Map.of("restapi", restapi, "postgresql", postgresql);
     }
 

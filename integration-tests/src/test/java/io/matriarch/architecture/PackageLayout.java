@@ -28,7 +28,7 @@ record PackageLayout(String name, List<String> layers, Set<String> entryTypes) {
                             "LocalPostgres LocalPostgresSetup DirectoryLock RunningServer StartupGuard Poolers LocalProcedures ProcedureCluster MemberUpgrade UpgradeCluster MemberRestore RestoreCluster"),
                     of(
                             "cli",
-                            "terminal client view generate option flow maintenance upgrade restore command .",
+                            "terminal client view generate option flow maintenance upgrade restore apply command .",
                             "Ctl ClusterConfigs ClusterDirectory ClusterNode ClusterSpec"),
                     of(
                             "engine.decide",
@@ -51,7 +51,7 @@ record PackageLayout(String name, List<String> layers, Set<String> entryTypes) {
                             GucNumber HostPort LocalConfig LogConfig LogFormat NearMiss Places
                             PlugIns PostgresConfig PostgresParameters PostgresSettings Problem
                             RestApiConfig Setting SettingsWithoutEffect Type WatchdogConfig Words
-                            YamlLimits PoolersConfig RestoreConfig
+                            YamlLimits PoolersConfig RestoreConfig YamlText
                             """));
 
     private static PackageLayout of(String name, String layers, String entryTypes) {

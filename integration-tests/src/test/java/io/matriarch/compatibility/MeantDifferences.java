@@ -117,10 +117,20 @@ final class MeantDifferences {
                             Section.REST,
                             "POST /config-check",
                             ANY,
-                            "validates a dynamic configuration without storing it"));
+                            "validates a dynamic configuration without storing it"),
+                    added(
+                            Section.REST,
+                            "POST /(restart|login)-check",
+                            ANY,
+                            "a [check](rest-api.md#dry-run) that changes nothing"));
 
     private static final List<Meant> TOOL =
             List.of(
+                    added(
+                            Section.TOOL,
+                            "apply.*",
+                            ONLY_HERE,
+                            "[changes a generated cluster](apply.md)"),
                     general(
                             Section.TOOL,
                             "- refused, exit code 0|\\+ refused, exit code 3",

@@ -170,6 +170,8 @@ final class Stages {
                         "/mpp",
                         "/explain",
                         "/config-check",
+                        "/restart-check",
+                        "/login-check",
                         "/poolers",
                         "/upgrade",
                         "/restore")) {

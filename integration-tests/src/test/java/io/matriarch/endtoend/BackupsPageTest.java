@@ -1,5 +1,6 @@
 package io.matriarch.endtoend;
 
+import static io.matriarch.endtoend.SshHosts.installation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -31,19 +32,6 @@ class BackupsPageTest {
     private static final String CTL = "matriarchctl -c demo/matriarchctl.yml ";
     private static final Duration PATIENCE = Duration.ofMinutes(3);
 
-    /** The installation page assumes that root can log in to each server. */
-    private static final String SSH =
-            """
-            apt-get install -y --no-install-recommends openssh-server
-            # These make each of the many logins expensive.
-            sed -i '/pam_systemd\\|pam_motd/d' /etc/pam.d/*
-            echo KexAlgorithms curve25519-sha256 >>/etc/ssh/sshd_config
-            touch /etc/ssh/sshd_not_to_be_run
-            ssh-keygen -q -t ed25519 -N '' -f .ssh/id_ed25519
-            cp .ssh/id_ed25519.pub .ssh/authorized_keys
-            echo "* $(cat /etc/ssh/ssh_host_ed25519_key.pub)" >.ssh/known_hosts
-            """;
-
     @TempDir private static Path root;
     @TempDir private Path directory;
     private BareMachines machines;
@@ -52,8 +40,8 @@ class BackupsPageTest {
         return Manual.chapter(page, title).stream().map(Manual.Block::text).toList();
     }
 
-    private static List<String> installation() throws IOException {
-        return blocks("install.md", "Set up a three-node cluster");
+    private static List<String> withoutApply() throws IOException {
+        return blocks("install.md", "Install without apply");
     }
 
     private static List<String> pgBackRest() throws IOException {
@@ -68,7 +56,8 @@ class BackupsPageTest {
     static void installPackages() throws Exception {
         BareMachines.createRoot(
                 root,
-                SSH
+                SshHosts.SSH
+                        + "touch /etc/ssh/sshd_not_to_be_run\n"
                         + installation().get(0)
                         + installation().get(1)
                         + pgBackRest().get(0)
@@ -82,9 +71,8 @@ class BackupsPageTest {
                         directory, root, Stream.concat(NODES.stream(), Stream.of(ADMIN)).toList());
         addServer(ADMIN);
         run(ADMIN, installation().get(2));
-        installNodes();
-        startNodes();
-        awaitStandbys();
+        addNodes();
+        run(ADMIN, installation().get(3));
         sql("create table orders as select generate_series(1, 1000) id");
     }
 
@@ -133,7 +121,7 @@ class BackupsPageTest {
                 "tail -n 1 "
                         + crontab
                         + " | { read -r _ _ _ _ _ user job; runuser -l $user -c \"$job\"; }");
-        run(ADMIN, blocks("security.md", "Renew certificates").get(0) + installation().get(3));
+        run(ADMIN, blocks("security.md", "Renew certificates").get(0));
 
         String time = sql("select now()");
         getTableBack(time);
@@ -180,8 +168,8 @@ class BackupsPageTest {
             machines.lose(node);
         }
 
-        installNodes();
-        run(ADMIN, connectServers);
+        addNodes();
+        run(ADMIN, connectServers + withoutApply().get(0));
         startNodes();
         awaitOutput("list", "(?s)node1.*node2.*node3");
         awaitOutput("explain", "restore demo --to-end --promote");
@@ -198,16 +186,15 @@ class BackupsPageTest {
         run(address, "mkdir -p /run/sshd; /usr/sbin/sshd -o ListenAddress=" + address);
     }
 
-    private void installNodes() throws Exception {
+    private void addNodes() throws Exception {
         for (String node : NODES) {
             addServer(node);
         }
-        run(ADMIN, installation().get(3));
     }
 
     private void startNodes() throws Exception {
         for (String node : NODES) {
-            run(node, installation().get(4));
+            run(node, withoutApply().get(1));
         }
     }
 

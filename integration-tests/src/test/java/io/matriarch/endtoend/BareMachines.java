@@ -29,6 +29,7 @@ final class BareMachines implements AutoCloseable {
             """
             ip link set lo up
             for address; do ip address add "$address/32" dev lo; done
+            ip link add hub up type bridge
             echo ready
             while read -r _; do :; done
             """;
@@ -150,10 +151,31 @@ final class BareMachines implements AutoCloseable {
     }
 
     void add(String name) throws Exception {
-        booted = booted && boot(name);
+        booted = booted && boot(name, "");
         if (!booted) {
             machines.put(name, init(machine(name, UNBOOTED, List.of(SYSTEMD))));
         }
+    }
+
+    /** Boots a machine in a network namespace of its own, which a bridge connects to the others. */
+    void addWithAddress(String name, String address) throws Exception {
+        Assumptions.assumeTrue(
+                boot(name, " --private-network"), "systemd-nspawn boots no machine here");
+        Release.succeeded(
+                inNetworkOf(
+                        "",
+                        "ip link add plug%d up master hub type veth peer name eth0 netns %d"
+                                .formatted(inits.size(), machines.get(name))));
+        Release.succeeded(
+                inNetworkOf(
+                        name, "ip link set eth0 up; ip address add " + address + "/24 dev eth0"));
+    }
+
+    /** Runs programs of the real machine in the network of this one, whose files are in $ROOT. */
+    Said inNetworkOf(String name, String command) throws Exception {
+        List<String> words = entrance(name);
+        words.addAll(typed("ROOT=/proc/" + machines.get(name) + "/root; " + command));
+        return run(words);
     }
 
     /** Ends all processes of the machine, and deletes its disk. It can then be added again. */
@@ -178,7 +200,7 @@ final class BareMachines implements AutoCloseable {
         return words;
     }
 
-    private boolean boot(String name) throws Exception {
+    private boolean boot(String name, String options) throws Exception {
         List<String> own =
                 Stream.of("", "systemd", "unified")
                         .map(Path.of("/sys/fs/cgroup")::resolve)
@@ -191,7 +213,7 @@ final class BareMachines implements AutoCloseable {
         groups.addAll(own);
         Path log = folder.resolve(name + ".log");
         Process process =
-                new ProcessBuilder(machine(name, BOOT, own))
+                new ProcessBuilder(machine(name, BOOT.strip() + options, own))
                         .redirectErrorStream(true)
                         .redirectOutput(log.toFile())
                         .start();

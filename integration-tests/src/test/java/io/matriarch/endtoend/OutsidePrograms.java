@@ -144,9 +144,10 @@ final class OutsidePrograms {
         return Manual.chapter(PAGE, chapter).get(0).text();
     }
 
-    /** The three nodes of the manual are those of the lab. */
+    /** The three nodes of the manual are those of the lab, whose REST API has no TLS. */
     String here(String text) {
-        String mapped = text;
+        String mapped =
+                text.replace("https", "http").replaceAll(" --ca_file \\S+| +tls_config:.*\n", "");
         for (int i = 0; i < 3; i++) {
             mapped =
                     mapped.replace(

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 class PackageTest {
     private static final String PAGE = "install.md";
     private static final String START = "Set up a three-node cluster";
+    private static final String BY_HAND = "Install without apply";
     private static final String FILE = "/etc/matriarch/matriarch.yml";
     private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final Pattern COPY_AND_RUN =
@@ -66,16 +67,11 @@ class PackageTest {
         checks.refusesClientsWithoutCredentials();
         checks.renewsUnderLoad(
                 () -> {
-                    good(
-                            machines.type(
-                                    "node1",
-                                    Manual.chapter("security.md", "Renew certificates")
-                                            .get(0)
-                                            .text()));
-                    distribute(page.get(3));
+                    good(machines.type("node1", "matriarchctl generate certificates demo"));
+                    distribute(Manual.chapter(PAGE, BY_HAND).get(0));
                 });
         failover(page);
-        upgrade(Manual.chapter(PAGE, "Upgrade"));
+        upgrade(Manual.chapter(PAGE, "Upgrade").subList(1, 4));
         remove();
     }
 
@@ -109,11 +105,11 @@ class PackageTest {
 
     private void start(List<Manual.Block> page, String options) throws Exception {
         good(machines.type("node1", page.get(2).text().strip() + options));
-        distribute(page.get(3));
+        distribute(Manual.chapter(PAGE, BY_HAND).get(0));
         assertThat(good(machines.type("node2", "stat -c %a:%G " + FILE))).contains("640:postgres");
-        onEach(page.get(4));
+        onEach(Manual.chapter(PAGE, BY_HAND).get(1));
         awaitWhole("node1");
-        assertThat(good(machines.type("node1", page.get(5).text()))).contains("Leader");
+        assertThat(good(machines.type("node1", page.get(4).text()))).contains("Leader");
     }
 
     private static String good(Said said) {
@@ -180,10 +176,10 @@ class PackageTest {
     private void failover(List<Manual.Block> page) throws Exception {
         String first = leader(list("node1"));
         String other = first.equals("node1") ? "node2" : "node1";
-        good(machines.type(first, page.get(6).text()));
+        good(machines.type(first, page.get(5).text()));
         await().atMost(PATIENCE)
                 .until(() -> leader(list(other)), next -> !next.isEmpty() && !next.equals(first));
-        good(machines.type(first, page.get(7).text()));
+        good(machines.type(first, page.get(6).text()));
         awaitWhole(other);
     }
 

@@ -128,7 +128,9 @@ public final class PoolerHosts {
         return text.replaceAll(
                         "/etc/(pgbouncer|haproxy|matriarch)|/var/(lib|run)/postgresql",
                         file(host, "").toString())
-                .replace("node1:8008", rest)
+                .replace(
+                        "--cacert demo/ca.crt --user admin https://192.168.1.11:8008",
+                        "http://" + rest)
                 .replaceAll("(?<=listen_port = |-p )6432", ports.get(host).toString())
                 .replace("listen_addr = *", "listen_addr = 127.0.0.1")
                 .replace("port=5000", "port=" + haproxy.get(0))

@@ -15,7 +15,7 @@ import java.util.concurrent.FutureTask;
  */
 record SecureClusterChecks(BareMachines machines, String network) {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
-    private static final String PASSWORD =
+    static final String PASSWORD =
             "export PGPASSWORD=$(sed -n '/superuser:/,$s/ *password: //p' demo/cluster.yml | head -n 1); ";
 
     /** The commands that renew and install the certificates. */

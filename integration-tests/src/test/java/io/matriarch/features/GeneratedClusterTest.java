@@ -16,10 +16,31 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** One generated member, which requires client certificates. PackageTest has three hosts. */
+/** One generated member, which requires client certificates, is started and changed by apply. */
 @Tag("real")
 class GeneratedClusterTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+    /** The machine's own services are out of bounds. The long suites have OpenSSH and systemd. */
+    private static final String STUBS =
+            """
+            mkdir stubs
+            mkfifo start
+            echo 0 >pid
+            printf '#!/bin/sh\\nexec sh\\n' >stubs/ssh
+            cat >stubs/systemctl <<END
+            #!/bin/sh
+            cd $PWD
+            case \\$* in
+                *MainPID*) cat pid ;;
+                *UnitFileState*) echo enabled ;;
+                show*) echo "matriarch $PWD/etc/matriarch.yml" ;;
+                restart*) echo >start ;;
+                reload*) kill -HUP \\$(cat pid) ;;
+            esac
+            END
+            chmod +x stubs/*
+            """;
 
     private Lab lab;
 
@@ -36,18 +57,20 @@ class GeneratedClusterTest {
                 echo "postgresql: {pgpass: $PWD/pgpass, parameters: {unix_socket_directories: ''}}" >>more.yml
                 matriarchctl generate cluster demo a=127.0.0.1 --settings more.yml --config-dir "$PWD/etc" \\
                     --data-dir "$PWD/data" --bin-dir '%s' --postgres-port %d --rest-port %d --raft-port %d
-                sh demo/a/install.sh
                 """
                             .formatted(
                                     lab.binaries().postgres(),
                                     ports.get(0),
                                     ports.get(1),
                                     ports.get(2)));
-            start("exec matriarch etc/matriarch.yml", "daemon.log");
+            run(STUBS);
+            start("read -r _ <start; echo $$ >pid; exec matriarch etc/matriarch.yml", "daemon.log");
+            run("matriarchctl apply demo --force");
             awaitCertificate(ports);
             String postmaster = run("head -n 1 data/postmaster.pid");
 
-            run("matriarchctl generate certificates demo; sh demo/a/install.sh");
+            run(
+                    "sed -i 's/ password: /&new/' demo/cluster.yml; matriarchctl apply demo --force --renew-certificates");
             awaitCertificate(ports);
             assertThat(run("head -n 1 data/postmaster.pid")).isEqualTo(postmaster);
             assertThat(run("matriarchctl -c demo/matriarchctl.yml reload demo --force"))
@@ -84,7 +107,7 @@ class GeneratedClusterTest {
                 List.of(
                         "bash",
                         "-ec",
-                        "cd \"$0\"; PATH=$1:$PATH; " + script,
+                        "cd \"$0\"; PATH=$0/stubs:$1:$PATH; " + script,
                         lab.directory().toString(),
                         programs.toString()),
                 log);

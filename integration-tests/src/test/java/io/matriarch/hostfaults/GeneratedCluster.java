@@ -27,7 +27,8 @@ final class GeneratedCluster {
             postgresql:
               pgpass: %s/pgpass
               authentication: {superuser: {password: %s}}
-              parameters: {unix_socket_directories: ''}
+              parameters: {unix_socket_directories: '', shared_buffers: 128MB}
+              pg_hba: [hostssl all all all scram-sha-256, hostssl replication all all scram-sha-256]
             """
                     .formatted(HOST_DISK, NetworkCluster.PASSWORD);
 

@@ -37,6 +37,7 @@ public final class ConfiguredSessions implements Sessions {
     private final Map<String, String> environment;
     private final Console console;
     private final Optional<Path> home;
+    private final boolean usesDefaultFile;
     private Optional<DcsProviders> providers = Optional.empty();
 
     /**
@@ -44,9 +45,28 @@ public final class ConfiguredSessions implements Sessions {
      */
     public ConfiguredSessions(
             Map<String, String> environment, Console console, Optional<Path> home) {
+        this(environment, console, home, true);
+    }
+
+    private ConfiguredSessions(
+            Map<String, String> environment,
+            Console console,
+            Optional<Path> home,
+            boolean usesDefaultFile) {
+        this.usesDefaultFile = usesDefaultFile;
         this.environment = Map.copyOf(environment);
         this.console = console;
         this.home = home;
+    }
+
+    /** Sessions for this configuration. No file and no variable has an effect on them. */
+    public static Sessions ofText(String config, Console console) {
+        return new ConfiguredSessions(ConfigLoader.inline(config), console, home(), false);
+    }
+
+    /** The directory of the distribution, which the launcher passes on. */
+    public static Optional<Path> home() {
+        return Optional.ofNullable(System.getProperty("matriarch.home")).map(Path::of);
     }
 
     @Override
@@ -237,7 +257,7 @@ public final class ConfiguredSessions implements Sessions {
                                             + " not existing or no read rights. Check the"
                                             + " -c/--config-file parameter");
                         });
-        return named.or(this::defaultFile);
+        return usesDefaultFile ? named.or(this::defaultFile) : named;
     }
 
     private Optional<Path> defaultFile() {

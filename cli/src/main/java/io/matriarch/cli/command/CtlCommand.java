@@ -46,4 +46,8 @@ abstract class CtlCommand implements Callable<Integer> {
     final CtlSession open(Optional<String> cluster) {
         return surroundings().sessions().open(options(), cluster);
     }
+
+    final void warn(String text) {
+        console().errorLine("Warning: " + text);
+    }
 }

@@ -1,6 +1,7 @@
 package io.matriarch.cli.command;
 
 import io.matriarch.cli.generate.ClusterDirectory;
+import io.matriarch.cli.generate.ClusterSpec;
 import io.matriarch.cli.terminal.Verdict;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;
@@ -25,9 +26,14 @@ final class GenerateCertificatesCommand extends CtlCommand {
     @Override
     Verdict act() {
         ClusterDirectory directory = validity.open(path, surroundings().clock());
-        directory.renew();
+        ClusterSpec cluster = directory.read(false, this::warn);
+        for (String file : directory.renew(cluster)) {
+            warn(
+                    "\"%s\" does not match cluster.yml, so its addresses may not match the certificates; \"matriarchctl generate files\" writes it again"
+                            .formatted(path.resolve(file)));
+        }
         console().line("Renewed the certificates. They expire at " + directory.expiry() + ".");
-        console().line(InstallSteps.of(path, directory.read().nodes()));
+        console().line(InstallSteps.of(path, cluster.nodes()));
         console().line("The members then load them without a reload or restart.");
         return Verdict.DONE;
     }

@@ -1,26 +1,23 @@
 package io.matriarch.cli.command;
 
+import io.matriarch.cli.generate.ClusterCheck;
 import io.matriarch.cli.generate.ClusterDirectory;
 import io.matriarch.cli.generate.ClusterNode;
 import io.matriarch.cli.generate.ClusterSpec;
+import io.matriarch.cli.generate.NewClusterSettings;
 import io.matriarch.cli.generate.PostgresPaths;
+import io.matriarch.cli.generate.SettingsFile;
 import io.matriarch.cli.terminal.CtlError;
 import io.matriarch.cli.terminal.Verdict;
-import io.matriarch.cli.terminal.YamlText;
-import io.matriarch.engine.codec.FileErrors;
-import io.matriarch.engine.config.PlugIns;
-import io.matriarch.engine.config.declared.Declarations;
 import io.matriarch.engine.config.dynamic.DynamicConfig;
-import io.matriarch.engine.config.load.ConfigLoader;
-import io.matriarch.engine.config.value.EncodedText;
+import io.matriarch.engine.config.value.Places;
 import io.matriarch.engine.config.value.Problem;
-import io.matriarch.engine.plugin.DcsProviders;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -105,32 +102,40 @@ final class GenerateClusterCommand extends CtlCommand {
             names = "--postgres-port",
             paramLabel = "PORT",
             description = "Port of PostgreSQL (default: 5432).")
-    private int postgresPort = 5432;
+    private int postgresPort = ClusterNode.Ports.DEFAULT.postgres();
 
     @Option(
             names = "--rest-port",
             paramLabel = "PORT",
             description = "Port of the REST API (default: 8008).")
-    private int restPort = 8008;
+    private int restPort = ClusterNode.Ports.DEFAULT.rest();
 
     @Option(
             names = "--raft-port",
             paramLabel = "PORT",
             description = "Port of embedded Raft (default: 2222).")
-    private int raftPort = 2222;
+    private int raftPort = ClusterNode.Ports.DEFAULT.raft();
 
     @Mixin private CertificateValidity validity;
 
     @Override
     Verdict act() {
-        ClusterSpec cluster = cluster();
+        SettingsFile dcs = read(dcsFile);
+        SettingsFile settings = read(settingsFile);
+        ClusterSpec cluster =
+                cluster(dcs.values(), NewClusterSettings.of(settings.values(), this::warn));
+        Places places = dcs.places().with(settings.places().byPath());
+        ClusterCheck.report(
+                ClusterCheck.problems(cluster, key -> places.byPath().getOrDefault(key, "")),
+                Set.of(Problem.Grade.ERROR),
+                this::warn);
         if (cluster.usesRaft() && cluster.nodes().size() == 2) {
             throw new CtlError(
                     "With two Raft voters, the loss of either one stops all writes; add a third member or --witness NAME=HOST, or use --dcs");
         }
         Path path = output == null ? Path.of(name) : output;
         ClusterDirectory directory = validity.open(path, surroundings().clock());
-        directory.create(cluster, file -> validate(file, cluster.dcs()));
+        directory.create(cluster);
         Map<?, ?> postgresql = (Map<?, ?>) cluster.settings().get("postgresql");
         console()
                 .line(
@@ -154,12 +159,11 @@ final class GenerateClusterCommand extends CtlCommand {
         return Verdict.DONE;
     }
 
-    private ClusterSpec cluster() {
+    private ClusterSpec cluster(Map<String, Object> dcs, Map<String, Object> written) {
         ClusterNode.Ports ports = new ClusterNode.Ports(postgresPort, restPort, raftPort);
         List<ClusterNode> nodes = new ArrayList<>();
         members.forEach(argument -> nodes.add(ClusterNode.parse(argument, false, ports)));
         witnesses.forEach(argument -> nodes.add(ClusterNode.parse(argument, true, ports)));
-        Map<String, Object> dcs = read(dcsFile);
         if (dcsFile.isPresent() && dcs.size() != 1) {
             throw new CtlError(
                     "\"%s\" must have exactly one section, such as etcd3; use --settings for anything else"
@@ -167,7 +171,7 @@ final class GenerateClusterCommand extends CtlCommand {
         }
         String section = dcs.keySet().stream().findFirst().orElse(ClusterSpec.RAFT);
         Map<String, Object> settings =
-                DynamicConfig.patch(DynamicConfig.patch(paths(), dcs), read(settingsFile));
+                DynamicConfig.patch(DynamicConfig.patch(paths(), dcs), written);
         return new ClusterSpec(name, nodes, clientHosts, configDir, section, settings)
                 .withDefaults(!asynchronous);
     }
@@ -187,34 +191,8 @@ final class GenerateClusterCommand extends CtlCommand {
                 "postgresql", Map.of("bin_dir", programs.toString(), "data_dir", data.toString()));
     }
 
-    private static Map<String, Object> read(Optional<Path> file) {
-        if (file.isEmpty()) {
-            return Map.of();
-        }
-        try {
-            return YamlText.parseMapping(
-                    EncodedText.readLimited(file.get()), file.get().toString());
-        } catch (IOException e) {
-            throw new CtlError(
-                    "Could not read \"%s\": %s".formatted(file.get(), FileErrors.reason(e)), e);
-        }
-    }
-
-    /** Reports a mistake in --dcs or --settings before the files are copied to the members. */
-    private void validate(Path memberFile, String dcs) {
-        Optional<Path> home =
-                Optional.ofNullable(System.getProperty("matriarch.home")).map(Path::of);
-        PlugIns plugIns =
-                Declarations.stores().contains(dcs)
-                        ? PlugIns.NONE
-                        : DcsProviders.find(home).plugIns();
-        for (Problem problem :
-                ConfigLoader.check(Optional.of(memberFile), Map.of(), plugIns).problems()) {
-            if (problem.grade() == Problem.Grade.ERROR) {
-                throw new CtlError(
-                        "The members' configuration would be invalid: " + problem.text());
-            }
-            console().errorLine("Warning: " + problem.text());
-        }
+    private SettingsFile read(Optional<Path> file) {
+        return file.map(path -> SettingsFile.read(path, this::warn))
+                .orElse(new SettingsFile(Map.of(), new Places(Map.of(), "")));
     }
 }

@@ -39,6 +39,7 @@ final class GenerateCommand extends CtlCommand {
     static final List<Class<? extends CtlCommand>> SUBCOMMANDS =
             List.of(
                     GenerateClusterCommand.class,
+                    GenerateFilesCommand.class,
                     GenerateMemberCommand.class,
                     GenerateCertificatesCommand.class);
 

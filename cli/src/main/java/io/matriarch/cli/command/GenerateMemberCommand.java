@@ -34,15 +34,15 @@ final class GenerateMemberCommand extends CtlCommand {
     @Override
     Verdict act() {
         ClusterDirectory directory = validity.open(path, surroundings().clock());
-        ClusterNode node =
-                ClusterNode.parse(member, witness, directory.read().nodes().get(0).ports());
-        for (String file : directory.add(node)) {
+        ClusterSpec before = directory.read(false, this::warn);
+        ClusterNode node = ClusterNode.parse(member, witness, before.nodes().get(0).ports());
+        for (String file : directory.add(before, node)) {
             console()
                     .errorLine(
                             "Warning: kept \"%s\", because it does not match cluster.yml; add the new member to any address lists in it."
                                     .formatted(path.resolve(file)));
         }
-        ClusterSpec cluster = directory.read();
+        ClusterSpec cluster = before.with(node);
         console()
                 .line(
                         "Added member \"%s\". Its certificate expires at %s."

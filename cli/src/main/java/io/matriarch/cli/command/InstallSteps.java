@@ -16,14 +16,18 @@ final class InstallSteps {
                 .collect(
                         Collectors.joining(
                                 "",
-                                "Copy each directory to its host, and run \"sh install.sh\" in it as root:",
+                                "To apply this over SSH, run:\n  matriarchctl apply %s\n\nWithout SSH, copy each directory to its host, and run \"sh install.sh\" in it as root:"
+                                        .formatted(word(directory)),
                                 ""));
     }
 
     /** The start of a command line for the generated cluster. */
     static String ctl(Path directory) {
-        String file = directory.resolve(ClusterDirectory.CTL_CONFIG).toString();
-        return "matriarchctl -c "
-                + (file.matches("[\\w./-]+") ? file : "'" + file.replace("'", "'\\''") + "'");
+        return "matriarchctl -c " + word(directory.resolve(ClusterDirectory.CTL_CONFIG));
+    }
+
+    private static String word(Path path) {
+        String file = path.toString();
+        return file.matches("[\\w./-]+") ? file : "'" + file.replace("'", "'\\''") + "'";
     }
 }

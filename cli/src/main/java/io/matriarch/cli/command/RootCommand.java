@@ -31,6 +31,7 @@ public final class RootCommand implements Callable<Integer> {
     /** In the order of the help. */
     private static final List<Class<? extends CtlCommand>> COMMANDS =
             List.of(
+                    ApplyCommand.class,
                     CheckCommand.class,
                     DemoteClusterCommand.class,
                     DsnCommand.class,

@@ -17,10 +17,13 @@ import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Date;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.X500NameBuilder;
 import org.bouncycastle.asn1.x500.style.BCStyle;
@@ -66,7 +69,7 @@ final class CertificateAuthority {
         X500Name name =
                 new X500NameBuilder()
                         .addRDN(BCStyle.O, cluster)
-                        .addRDN(BCStyle.CN, "Matriarch CA")
+                        .addRDN(BCStyle.CN, "Matriarch CA " + now.truncatedTo(ChronoUnit.SECONDS))
                         .build();
         X509v3CertificateBuilder draft =
                 draft(name, name, keys.getPublic(), now, now.plus(LIFETIME))
@@ -78,19 +81,49 @@ final class CertificateAuthority {
         return new CertificateAuthority(sign(draft, keys.getPrivate()), keys.getPrivate());
     }
 
-    static CertificateAuthority read(Path certificateFile, Path keyFile)
+    /** Empty if the key belongs to no certificate of the bundle. */
+    static Optional<CertificateAuthority> find(List<X509Certificate> bundle, Path keyFile)
             throws GeneralSecurityException, IOException {
-        return new CertificateAuthority(
-                CertificateCheck.ofKeyPair(certificateFile, keyFile, Optional.empty()),
-                Pem.key(keyFile));
+        PrivateKey key = Pem.key(keyFile);
+        for (X509Certificate certificate : bundle) {
+            if (Pem.matches(key, certificate)) {
+                return Optional.of(new CertificateAuthority(certificate, key));
+            }
+        }
+        return Optional.empty();
     }
 
-    boolean isIn(List<X509Certificate> bundle) {
-        return bundle.contains(certificate);
+    /**
+     * Whether the file has a key and a certificate of this CA for these hosts, which lasts a while.
+     */
+    boolean hasIssued(Path file, List<String> hosts, Instant now) {
+        try {
+            X509Certificate issued = CertificateCheck.ofKeyPair(file, file, Optional.empty());
+            issued.verify(certificate.getPublicKey());
+            Set<Object> names =
+                    Optional.ofNullable(issued.getSubjectAlternativeNames())
+                            .orElse(List.of())
+                            .stream()
+                            .filter(name -> name.get(0).equals(GeneralName.dNSName))
+                            .map(name -> name.get(1))
+                            .collect(Collectors.toSet());
+            return names.equals(Set.copyOf(hosts)) && !CertificateCheck.expiresSoon(issued, now);
+        } catch (GeneralSecurityException | IllegalArgumentException e) {
+            // The file is missing, damaged or from another CA.
+            return false;
+        }
     }
 
-    String certificatePem() throws GeneralSecurityException, IOException {
-        return pem("CERTIFICATE", certificate.getEncoded());
+    X509Certificate certificate() {
+        return certificate;
+    }
+
+    static String pem(List<X509Certificate> bundle) throws GeneralSecurityException, IOException {
+        StringBuilder text = new StringBuilder();
+        for (X509Certificate certificate : bundle) {
+            text.append(pem("CERTIFICATE", certificate.getEncoded()));
+        }
+        return text.toString();
     }
 
     String keyPem() throws IOException {

@@ -12,10 +12,10 @@ import java.util.stream.Stream;
 
 /** The configuration documents of a generated cluster. */
 public record ClusterConfigs(ClusterSpec cluster) {
-    static final String CA_CERTIFICATE = "ca.crt";
+    public static final String CA_CERTIFICATE = "ca.crt";
 
     /** A key and its certificate share a file, so that one rename replaces both. */
-    static final String MEMBER_PEM = "member.pem";
+    public static final String MEMBER_PEM = "member.pem";
 
     static final String CTL_PEM = "matriarchctl.pem";
 
@@ -43,14 +43,17 @@ public record ClusterConfigs(ClusterSpec cluster) {
             config.put(ClusterSpec.RAFT, raft);
         }
         if (node.witness()) {
-            return DynamicConfig.patch(config, common("namespace", "log", ClusterSpec.RAFT));
+            return DynamicConfig.patch(
+                    DynamicConfig.patch(config, common("namespace", "log", ClusterSpec.RAFT)),
+                    node.settings());
         }
         Map<String, Object> restapi = addresses(node, node.ports().rest());
         restapi.putAll(Map.of("cafile", ca, "certfile", pem));
         config.put("restapi", restapi);
         config.put("ctl", ctl(ca, pem));
         config.put("postgresql", postgresql(node, ca, pem));
-        return DynamicConfig.patch(config, cluster.settings());
+        return DynamicConfig.patch(
+                DynamicConfig.patch(config, cluster.settings()), node.settings());
     }
 
     /** The operator's configuration, whose TLS files are in this directory. */
@@ -67,6 +70,29 @@ public record ClusterConfigs(ClusterSpec cluster) {
             config.put(ClusterSpec.RAFT, raft(node -> true, ca, pem));
         }
         return config;
+    }
+
+    /** A configuration of Prometheus, which finds the two other files beside it. */
+    Map<String, Object> ofPrometheus() {
+        List<String> targets =
+                cluster.members().stream().map(node -> node.address(node.ports().rest())).toList();
+        Map<String, Object> job =
+                Map.of(
+                        "job_name",
+                        "matriarch",
+                        "scheme",
+                        "https",
+                        "tls_config",
+                        Map.of("ca_file", CA_CERTIFICATE),
+                        "static_configs",
+                        List.of(Map.of("targets", targets)));
+        return Map.of(
+                "global",
+                Map.of("scrape_interval", "15s", "evaluation_interval", "15s"),
+                "rule_files",
+                List.of("alarms.yml"),
+                "scrape_configs",
+                List.of(job));
     }
 
     /** YAML that begins with the names of the cluster and the member. */

@@ -6,50 +6,67 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 
-/** The settings that all members of a new cluster get. Decision 0057 gives the reasons. */
+/** The settings of a new cluster. {@code docs/generated-settings.md} gives the reasons. */
 final class ClusterDefaults {
     private static final int PASSWORD_BYTES = 24;
     private static final int SHORT_TTL_SECONDS = 10;
     private static final String SCRAM = "scram-sha-256";
-    private static final List<String> PG_HBA =
+    private static final String SUPERUSER = "postgres";
+
+    static final List<Object> INITDB =
             List.of(
-                    "local all all peer",
-                    "local replication all peer",
-                    "hostssl replication all all " + SCRAM,
-                    "hostssl all all all " + SCRAM);
+                    Map.of("encoding", "UTF8"),
+                    "data-checksums",
+                    Map.of("auth-local", "peer"),
+                    Map.of("auth-host", SCRAM));
+
+    private static final Map<String, Object> PARAMETERS =
+            Map.of(
+                    "password_encryption", SCRAM,
+                    "log_line_prefix", "%m [%p] %q%u@%d ",
+                    "log_checkpoints", "on",
+                    "log_lock_waits", "on",
+                    "log_min_duration_statement", "1s",
+                    "log_autovacuum_min_duration", "10s",
+                    "log_temp_files", "10MB");
 
     private ClusterDefaults() {}
 
     static Map<String, Object> of(ClusterSpec cluster, boolean synchronous) {
-        List<Object> initdb =
-                List.of(
-                        Map.of("encoding", "UTF8"),
-                        "data-checksums",
-                        Map.of("auth-local", "peer"),
-                        Map.of("auth-host", SCRAM));
+        String pem = cluster.configDir().resolve(ClusterConfigs.MEMBER_PEM).toString();
+        String ca = cluster.configDir().resolve(ClusterConfigs.CA_CERTIFICATE).toString();
+        Map<String, Object> superuser = new HashMap<>(login(SUPERUSER));
+        superuser.putAll(Map.of("sslcert", pem, "sslkey", pem));
         Map<String, Object> roles =
                 Map.of(
                         "superuser",
-                        login("postgres"),
+                        superuser,
                         "replication",
                         login("replicator"),
                         "rewind",
                         login("rewind_user"));
+        Map<String, Object> postgresql =
+                Map.of(
+                        "authentication",
+                        roles,
+                        "auto_tune",
+                        true,
+                        "basebackup",
+                        Map.of("checkpoint", "fast"),
+                        "parameters",
+                        Map.of("ssl_ca_file", ca));
         return Map.of(
                 "restapi", Map.of("authentication", login("admin")),
-                "bootstrap", Map.of("dcs", dynamic(cluster, synchronous), "initdb", initdb),
-                "postgresql",
-                        Map.of(
-                                "authentication",
-                                roles,
-                                "basebackup",
-                                Map.of("checkpoint", "fast")));
+                "bootstrap", Map.of("dcs", dynamic(cluster, synchronous), "initdb", INITDB),
+                "postgresql", postgresql);
     }
 
     private static Map<String, Object> dynamic(ClusterSpec cluster, boolean synchronous) {
         Map<String, Object> settings = new HashMap<>();
+        boolean hasTtl =
+                NewClusterSettings.valueAt(cluster.settings(), "bootstrap.dcs.ttl").isPresent();
         // By default, Consul grants no lease below 20 s.
-        if (!cluster.dcs().equals("consul")) {
+        if (!hasTtl && !cluster.dcs().equals("consul")) {
             settings.put("short_ttl", SHORT_TTL_SECONDS);
         }
         // Embedded Raft runs in the members, so it has a quorum whenever all of them respond.
@@ -62,14 +79,26 @@ final class ClusterDefaults {
         }
         settings.put(
                 "postgresql",
-                Map.of(
-                        "use_pg_rewind",
-                        true,
-                        "pg_hba",
-                        PG_HBA,
-                        "parameters",
-                        Map.of("password_encryption", SCRAM)));
+                Map.of("use_pg_rewind", true, "pg_hba", pgHba(cluster), "parameters", PARAMETERS));
         return settings;
+    }
+
+    /** No rule names a member's address, so the rules stay right when the members change. */
+    private static List<String> pgHba(ClusterSpec cluster) {
+        String name =
+                NewClusterSettings.valueAt(
+                                cluster.settings(), "postgresql.authentication.superuser.username")
+                        .map(Object::toString)
+                        .orElse(SUPERUSER);
+        String superuser = name.equals(SUPERUSER) ? name : '"' + name.replace("\"", "\"\"") + '"';
+        return List.of(
+                "local all all peer",
+                "local replication all peer",
+                "hostssl all,replication %s samehost %s".formatted(superuser, SCRAM),
+                "hostssl all,replication %s all %s clientcert=verify-ca"
+                        .formatted(superuser, SCRAM),
+                "hostssl replication all all " + SCRAM,
+                "hostssl all all all " + SCRAM);
     }
 
     private static Map<String, Object> login(String username) {

@@ -1,7 +1,8 @@
 package io.matriarch.cli.generate;
 
 import io.matriarch.cli.terminal.CtlError;
-import io.matriarch.engine.codec.FileErrors;
+import io.matriarch.engine.config.value.EncodedText;
+import io.matriarch.engine.config.value.Problem;
 import io.matriarch.spi.ErrorText;
 import io.matriarch.spi.tls.Pem;
 import java.io.IOException;
@@ -14,18 +15,19 @@ import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * The operator's directory of a generated cluster: the CA, {@code cluster.yml}, the files of
  * matriarchctl, and a subdirectory for each node. After an interruption, the same call can be
- * repeated. Every failure is a {@link CtlError}.
+ * repeated.
  */
 public final class ClusterDirectory {
     /** The operator's configuration file. */
@@ -34,8 +36,7 @@ public final class ClusterDirectory {
     /** The configuration file in a node's subdirectory. */
     public static final String MEMBER_CONFIG = "matriarch.yml";
 
-    private static final String CA_KEY = "ca.key";
-    private static final String INSTALLER = "install.sh";
+    static final String INSTALLER = "install.sh";
 
     private final Path directory;
     private final Instant now;
@@ -50,46 +51,90 @@ public final class ClusterDirectory {
         this.expiry = now.plus(validity).truncatedTo(ChronoUnit.SECONDS);
     }
 
+    public Path path() {
+        return directory;
+    }
+
     /** When the new certificates expire. */
     public Instant expiry() {
         return expiry;
     }
 
-    /**
-     * Creates the directory, which must not exist.
-     *
-     * @param check gets a member's configuration file before that, and may throw
-     */
-    public void create(ClusterSpec cluster, Consumer<Path> check) {
+    /** Creates the directory, which must not exist. */
+    public void create(ClusterSpec cluster) {
         if (Files.exists(directory, LinkOption.NOFOLLOW_LINKS)) {
             throw new CtlError(
-                    "\"%s\" already exists; choose another --output, or use \"generate member\" or \"generate certificates\" for an existing cluster"
+                    "\"%s\" already exists; choose another --output, or edit its cluster.yml and run \"matriarchctl apply\""
                             .formatted(directory));
         }
         try {
-            CertificateAuthority ca = CertificateAuthority.create(cluster.name(), now);
-            Map<String, String> files = derivedFiles(cluster, ca);
-            files.putAll(issueAll(cluster, ca));
-            files.put(CA_KEY, ca.keyPem());
-            files.put(ClusterConfigs.CA_CERTIFICATE, ca.certificatePem());
+            Map<String, String> files =
+                    render(cluster, CaFiles.create(cluster.name(), now), true).changed();
             files.put(ClusterSpecFile.NAME, ClusterSpecFile.text(cluster));
-            String sample = fileOf(cluster.members().get(0), MEMBER_CONFIG);
-            PrivateFiles.create(directory, files, staged -> check.accept(staged.resolve(sample)));
+            PrivateFiles.create(directory, files);
         } catch (IOException | GeneralSecurityException e) {
             throw failure("create the cluster's files", e);
         }
     }
 
-    /** Reads {@code cluster.yml}. */
-    public ClusterSpec read() {
+    /**
+     * Reads and checks {@code cluster.yml}.
+     *
+     * @param strict whether a wrong setting or an unknown key is an error, and not a warning
+     */
+    public ClusterSpec read(boolean strict, Consumer<String> warnings) {
         Path file = directory.resolve(ClusterSpecFile.NAME);
-        try {
-            return ClusterSpecFile.parse(Files.readString(file));
-        } catch (IOException e) {
+        if (!Files.exists(file)) {
             throw new CtlError(
-                    "Could not read \"%s\": %s; name the directory that \"generate cluster\" has created"
-                            .formatted(file, FileErrors.reason(e)),
-                    e);
+                    "Could not read \"%s\": it does not exist or is not accessible; name the directory that \"generate cluster\" has created"
+                            .formatted(file));
+        }
+        return ClusterSpecFile.read(
+                file,
+                strict ? Set.of(Problem.Grade.ERROR, Problem.Grade.UNKNOWN) : Set.of(),
+                warnings);
+    }
+
+    /**
+     * Computes the directory's files, and writes nothing. A certificate that still fits is kept.
+     */
+    public ClusterFiles render(ClusterSpec cluster, Renewal renewal) {
+        try {
+            return render(
+                    cluster,
+                    readCa(cluster).after(renewal, cluster.name(), now),
+                    renewal == Renewal.CERTIFICATES);
+        } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
+            throw failure("read the files", e);
+        }
+    }
+
+    /** Writes the changed files, and deletes the generated files of removed nodes. */
+    public void update(ClusterFiles files) {
+        write(files.changed());
+        try (Stream<Path> entries = Files.list(directory)) {
+            if (files.caStep() != Renewal.ADD_CA) {
+                Files.deleteIfExists(directory.resolve(CaFiles.NEXT_KEY));
+            }
+            for (Path entry : entries.toList()) {
+                if (!files.contents().containsKey(entry.getFileName() + "/" + MEMBER_CONFIG)) {
+                    deleteIfOfNode(entry);
+                }
+            }
+        } catch (IOException e) {
+            throw failure("delete the files that are no longer used", e);
+        }
+    }
+
+    /** Keeps a copy that the operator has made, and a directory with other files. */
+    private static void deleteIfOfNode(Path entry) throws IOException {
+        String[] names = entry.toFile().list();
+        if (names != null
+                && Set.of(names).equals(Set.copyOf(ClusterFiles.OF_NODE))
+                && ConfigFile.of(EncodedText.readLimited(entry.resolve(MEMBER_CONFIG)))
+                        .get("name")
+                        .equals(entry.getFileName().toString())) {
+            PrivateFiles.deleteTree(entry);
         }
     }
 
@@ -98,87 +143,124 @@ public final class ClusterDirectory {
      *
      * @return the files that were kept as they are, because they do not match {@code cluster.yml}
      */
-    public List<String> add(ClusterNode node) {
-        ClusterSpec before = read();
-        ClusterSpec after = before.with(node);
-        try {
-            CertificateAuthority ca = readCa(before);
-            Map<String, String> previous = derivedFiles(before, ca);
-            Map<String, String> files = derivedFiles(after, ca);
-            List<String> edited = new ArrayList<>();
-            for (String name : files.keySet()) {
-                if (differs(name, files) && differs(name, previous)) {
-                    edited.add(name);
-                }
-            }
-            if (!previous.keySet().containsAll(edited)) {
-                throw new CtlError(
-                        "\"%s\" already has other files; move it away"
-                                .formatted(directory.resolve(node.name())));
-            }
-            edited.forEach(files::remove);
-            // First, so that no address list changes if the subdirectory cannot be written.
-            PrivateFiles.write(
-                    directory,
-                    Map.of(fileOf(node, ClusterConfigs.MEMBER_PEM), issue(after, node, ca)));
-            // Last, so that the node counts as added only when all its files exist.
-            files.put(ClusterSpecFile.NAME, ClusterSpecFile.text(after));
-            PrivateFiles.write(directory, files);
-            return edited;
-        } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
-            throw failure("add the member", e);
+    public List<String> add(ClusterSpec cluster, ClusterNode node) {
+        ClusterFiles before = render(cluster, Renewal.NONE);
+        ClusterFiles after = render(cluster.with(node), Renewal.NONE);
+        if (after.differs(ClusterFiles.path(node, MEMBER_CONFIG))) {
+            throw new CtlError(
+                    "\"%s\" already has other files; move it away"
+                            .formatted(directory.resolve(node.name())));
         }
+        // First, so that no address list changes if the subdirectory cannot be written.
+        Map<String, String> files = new LinkedHashMap<>();
+        ClusterFiles.OF_NODE.forEach(
+                name -> files.put(ClusterFiles.path(node, name), after.of(node, name)));
+        List<String> kept = outdated(before).stream().filter(after::differs).toList();
+        after.changed()
+                .forEach(
+                        (name, text) -> {
+                            if (name.endsWith(".yml")
+                                    ? !kept.contains(name)
+                                    : !after.current().containsKey(name)) {
+                                files.put(name, text);
+                            }
+                        });
+        // Last, so that the node counts as added only when all its files exist.
+        files.put(ClusterSpecFile.NAME, ClusterSpecFile.text(after.cluster()));
+        write(files);
+        return kept;
     }
 
-    /** Replaces all keys and certificates except the CA's, and writes missing files again. */
-    public void renew() {
-        ClusterSpec cluster = read();
-        try {
-            CertificateAuthority ca = readCa(cluster);
-            Map<String, String> files = derivedFiles(cluster, ca);
-            files.keySet().removeIf(name -> Files.exists(directory.resolve(name)));
-            files.putAll(issueAll(cluster, ca));
-            PrivateFiles.write(directory, files);
-        } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
-            throw failure("renew the certificates", e);
-        }
+    /**
+     * Replaces all keys and certificates except the CA's, and writes missing files again.
+     *
+     * @return the files that do not match {@code cluster.yml}
+     */
+    public List<String> renew(ClusterSpec cluster) {
+        ClusterFiles renewed = render(cluster, Renewal.CERTIFICATES);
+        Map<String, String> files = renewed.changed();
+        files.keySet()
+                .removeIf(name -> !name.endsWith(".pem") && renewed.current().containsKey(name));
+        write(files);
+        return outdated(renewed);
     }
 
-    private boolean differs(String name, Map<String, String> expected) throws IOException {
-        Path file = directory.resolve(name);
-        return Files.exists(file) && !Files.readString(file).equals(expected.get(name));
+    private static List<String> outdated(ClusterFiles files) {
+        return files.contents().keySet().stream()
+                .filter(name -> name.endsWith(".yml") && files.differs(name))
+                .toList();
+    }
+
+    private void write(Map<String, String> files) {
+        try {
+            PrivateFiles.write(directory, files);
+        } catch (IOException e) {
+            throw failure("write the files", e);
+        }
     }
 
     /** Refuses a replaced CA, because its certificates would disconnect the members. */
-    private CertificateAuthority readCa(ClusterSpec cluster)
-            throws GeneralSecurityException, IOException {
-        Path file = directory.resolve(ClusterConfigs.CA_CERTIFICATE);
-        CertificateAuthority ca = CertificateAuthority.read(file, directory.resolve(CA_KEY));
+    private CaFiles readCa(ClusterSpec cluster) throws GeneralSecurityException, IOException {
+        CaFiles ca = CaFiles.read(directory);
         for (ClusterNode node : cluster.nodes()) {
-            Path trusted = directory.resolve(fileOf(node, ClusterConfigs.CA_CERTIFICATE));
-            if (Files.exists(trusted) && !ca.isIn(Pem.certificates(trusted))) {
+            Path trusted =
+                    directory.resolve(ClusterFiles.path(node, ClusterConfigs.CA_CERTIFICATE));
+            if (Files.exists(trusted)
+                    && !Pem.certificates(trusted).contains(ca.signer().certificate())) {
                 throw new CtlError(
                         "\"%s\" does not contain the CA in \"%s\", so that member would refuse the new certificates; restore the cluster's ca.crt and ca.key"
-                                .formatted(trusted, file));
+                                .formatted(
+                                        trusted, directory.resolve(ClusterConfigs.CA_CERTIFICATE)));
             }
         }
         return ca;
     }
 
-    /** The files that are the same each time they are generated. */
-    private Map<String, String> derivedFiles(ClusterSpec cluster, CertificateAuthority ca)
+    private ClusterFiles render(ClusterSpec cluster, CaFiles ca, boolean renew)
             throws GeneralSecurityException, IOException {
         ClusterConfigs configs = new ClusterConfigs(cluster);
         Map<String, String> files = new LinkedHashMap<>();
-        files.put(CTL_CONFIG, ClusterConfigs.text(configs.ofCtl(directory)));
+        ca.changes().forEach(change -> files.put(change.getKey(), change.getValue()));
+        files.put(CTL_CONFIG, ConfigFile.generate(configs.ofCtl(directory)));
+        files.put("prometheus.yml", ConfigFile.generate(configs.ofPrometheus()));
+        files.put(
+                ClusterConfigs.CTL_PEM,
+                certificate(ca, renew, ClusterConfigs.CTL_PEM, "matriarchctl", List.of()));
         for (ClusterNode node : cluster.nodes()) {
+            String pem = ClusterFiles.path(node, ClusterConfigs.MEMBER_PEM);
+            files.put(pem, certificate(ca, renew, pem, node.name(), hosts(cluster, node)));
             files.put(
-                    fileOf(node, MEMBER_CONFIG),
-                    ClusterConfigs.text(configs.ofNode(node, cluster.configDir())));
-            files.put(fileOf(node, ClusterConfigs.CA_CERTIFICATE), ca.certificatePem());
-            files.put(fileOf(node, INSTALLER), installer(cluster, node));
+                    ClusterFiles.path(node, MEMBER_CONFIG),
+                    ConfigFile.generate(configs.ofNode(node, cluster.configDir())));
+            files.put(
+                    ClusterFiles.path(node, ClusterConfigs.CA_CERTIFICATE),
+                    CertificateAuthority.pem(ca.trusted()));
+            files.put(ClusterFiles.path(node, INSTALLER), installer(cluster, node));
         }
-        return files;
+        Map<String, String> current = new HashMap<>();
+        for (String name : files.keySet()) {
+            if (Files.exists(directory.resolve(name))) {
+                current.put(name, EncodedText.readLimited(directory.resolve(name)));
+            }
+        }
+        Renewal step =
+                ca.next().isPresent()
+                        ? Renewal.ADD_CA
+                        : ca.isSwitched() ? Renewal.SWITCH_CA : Renewal.NONE;
+        return new ClusterFiles(
+                cluster,
+                files,
+                current,
+                CertificateAuthority.pem(List.of(ca.signer().certificate())),
+                step);
+    }
+
+    private String certificate(
+            CaFiles ca, boolean renew, String file, String name, List<String> hosts)
+            throws GeneralSecurityException, IOException {
+        return !renew && ca.signer().hasIssued(directory.resolve(file), hosts, now)
+                ? EncodedText.readLimited(directory.resolve(file))
+                : ca.signer().issue(name, hosts, now, expiry);
     }
 
     private static String installer(ClusterSpec cluster, ClusterNode node) throws IOException {
@@ -189,29 +271,14 @@ public final class ClusterDirectory {
         }
     }
 
-    private Map<String, String> issueAll(ClusterSpec cluster, CertificateAuthority ca)
-            throws GeneralSecurityException, IOException {
-        Map<String, String> files = new LinkedHashMap<>();
-        files.put(ClusterConfigs.CTL_PEM, ca.issue("matriarchctl", List.of(), now, expiry));
-        for (ClusterNode node : cluster.nodes()) {
-            files.put(fileOf(node, ClusterConfigs.MEMBER_PEM), issue(cluster, node, ca));
-        }
-        return files;
-    }
-
-    private String issue(ClusterSpec cluster, ClusterNode node, CertificateAuthority ca)
-            throws GeneralSecurityException, IOException {
+    private static List<String> hosts(ClusterSpec cluster, ClusterNode node) {
         Set<String> hosts = new LinkedHashSet<>(List.of(node.host()));
         if (!node.witness()) {
             hosts.addAll(cluster.clientHosts());
             // The daemon connects to this name if PostgreSQL listens on all addresses.
             hosts.add("localhost");
         }
-        return ca.issue(node.name(), List.copyOf(hosts), now, expiry);
-    }
-
-    private static String fileOf(ClusterNode node, String name) {
-        return node.name() + "/" + name;
+        return List.copyOf(hosts);
     }
 
     private CtlError failure(String action, Exception cause) {

@@ -4,6 +4,7 @@ import io.matriarch.cli.terminal.CtlError;
 import io.matriarch.engine.config.value.HostPort;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -15,9 +16,15 @@ import org.bouncycastle.util.IPAddress;
  *
  * @param name also the name of its directory
  * @param host a host name, or an IP address without brackets
+ * @param settings override the common ones
  */
 public record ClusterNode(
-        String name, String host, Optional<String> site, boolean witness, Ports ports) {
+        String name,
+        String host,
+        Optional<String> site,
+        boolean witness,
+        Ports ports,
+        Map<String, Object> settings) {
     private static final Pattern ARGUMENT = Pattern.compile("([^=@]+)=([^=@]+)(?:@([^=@]+))?");
     private static final String LABEL_END = "([a-z0-9-]{0,61}[a-z0-9])?";
     private static final Pattern HOST_NAME =
@@ -25,6 +32,8 @@ public record ClusterNode(
 
     /** The ports that a node listens on. */
     public record Ports(int postgres, int rest, int raft) {
+        public static final Ports DEFAULT = new Ports(5432, 8008, 2222);
+
         public Ports {
             if (IntStream.of(postgres, rest, raft)
                             .filter(port -> port > 0 && port < 65536)
@@ -56,7 +65,8 @@ public record ClusterNode(
                 parts.group(2),
                 Optional.ofNullable(parts.group(3)),
                 witness,
-                ports);
+                ports,
+                Map.of());
     }
 
     static void checkName(String kind, String name) {
@@ -68,7 +78,7 @@ public record ClusterNode(
     }
 
     /** Returns the host in lower case and without brackets. No name is resolved. */
-    static String checkedHost(String text) {
+    public static String checkedHost(String text) {
         String host = text.toLowerCase(Locale.ROOT).replaceFirst("^\\[(.*)]$", "$1");
         boolean valid =
                 IPAddress.isValid(host)

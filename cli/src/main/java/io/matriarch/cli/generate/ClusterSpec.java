@@ -39,9 +39,10 @@ public record ClusterSpec(
                             .formatted(configDir));
         }
         for (String key : List.of("scope", "name", "site")) {
-            if (settings.containsKey(key)) {
+            if (settings.containsKey(key)
+                    || nodes.stream().anyMatch(node -> node.settings().containsKey(key))) {
                 throw new CtlError(
-                        "The common settings cannot contain \"%s\"; it comes from the command's arguments"
+                        "The settings cannot contain \"%s\"; it comes from the name of the cluster and the list of members"
                                 .formatted(key));
             }
         }
@@ -74,7 +75,7 @@ public record ClusterSpec(
         }
         if (withSite.size() > 1) {
             throw new CtlError(
-                    "Only some members have a site; write NAME=HOST@SITE for all members or for none");
+                    "Only some members have a site; give a site to all members or to none");
         }
     }
 
@@ -87,7 +88,7 @@ public record ClusterSpec(
         return nodes.stream().filter(node -> !node.witness()).toList();
     }
 
-    ClusterSpec with(ClusterNode node) {
+    public ClusterSpec with(ClusterNode node) {
         List<ClusterNode> all = Stream.concat(nodes.stream(), Stream.of(node)).toList();
         return new ClusterSpec(name, all, clientHosts, configDir, dcs, settings);
     }

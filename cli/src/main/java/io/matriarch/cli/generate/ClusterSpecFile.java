@@ -1,25 +1,37 @@
 package io.matriarch.cli.generate;
 
 import io.matriarch.cli.terminal.CtlError;
+import io.matriarch.cli.terminal.Suggestion;
 import io.matriarch.cli.terminal.YamlText;
 import io.matriarch.engine.codec.Json;
+import io.matriarch.engine.config.value.Places;
+import io.matriarch.engine.config.value.Problem;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
-/** The format of {@code cluster.yml}, which operators may edit. */
+/** The format of {@code cluster.yml}, which operators edit. */
 final class ClusterSpecFile {
     static final String NAME = "cluster.yml";
 
     private static final String HEADER =
             """
-            # "matriarchctl generate member" and "generate certificates" read this file. The daemons do not.
-            # Update it when you change a password or bin_dir, or remove a member.
+            # The source of the members' files. After a change, run "matriarchctl apply" on this directory.
+            # "bootstrap" counts only for the first start. After that, use "matriarchctl edit-config".
             """;
 
-    private ClusterSpecFile() {}
+    private final Places places;
+    private final List<Problem> problems = new ArrayList<>();
+
+    private ClusterSpecFile(Places places) {
+        this.places = places;
+    }
 
     static String text(ClusterSpec cluster) {
         return HEADER
@@ -45,42 +57,123 @@ final class ClusterSpecFile {
         document.put("postgres_port", node.ports().postgres());
         document.put("rest_port", node.ports().rest());
         document.put("raft_port", node.ports().raft());
+        if (!node.settings().isEmpty()) {
+            document.put("settings", node.settings());
+        }
         return document;
     }
 
-    static ClusterSpec parse(String text) {
-        Map<String, Object> document = YamlText.parseMapping(text, NAME);
-        List<?> members = field(document, "members", List.class);
-        List<?> clientHosts = field(document, "client_hosts", List.class);
-        Map<?, ?> settings = field(document, "settings", Map.class);
+    /**
+     * @param refused the grades of the problems that are errors, and not warnings
+     */
+    static ClusterSpec read(Path path, Set<Problem.Grade> refused, Consumer<String> warnings) {
+        SettingsFile file = SettingsFile.read(path, warnings);
+        ClusterSpecFile reader = new ClusterSpecFile(file.places());
+        ClusterSpec cluster = reader.cluster(file.values());
+        reader.problems.addAll(ClusterCheck.problems(cluster, reader::placeOfSetting));
+        ClusterCheck.report(reader.problems, refused, warnings);
+        return cluster;
+    }
+
+    private String placeOfSetting(String path) {
+        return places.byPath()
+                .getOrDefault("members.settings." + path, places.of("settings." + path));
+    }
+
+    private ClusterSpec cluster(Map<String, Object> document) {
+        Fields fields =
+                new Fields("", document, "cluster members client_hosts config_dir dcs settings");
+        List<?> members = fields.required("members", List.class);
+        List<?> clientHosts = fields.optional("client_hosts", List.class).orElse(List.of());
         return new ClusterSpec(
-                field(document, "cluster", String.class),
-                members.stream().map(ClusterSpecFile::node).toList(),
+                fields.required("cluster", String.class),
+                members.stream().map(this::node).toList(),
                 clientHosts.stream().map(String::valueOf).toList(),
-                Path.of(field(document, "config_dir", String.class)),
-                field(document, "dcs", String.class),
-                Json.keyed(settings));
+                Path.of(fields.required("config_dir", String.class)),
+                fields.required("dcs", String.class),
+                Json.keyed(fields.required("settings", Map.class)));
     }
 
-    private static ClusterNode node(Object entry) {
-        Map<?, ?> document = entry instanceof Map<?, ?> map ? map : Map.of();
+    private ClusterNode node(Object entry) {
+        Fields fields =
+                new Fields(
+                        "members.",
+                        entry instanceof Map<?, ?> map ? Json.keyed(map) : Map.of(),
+                        "name host site witness postgres_port rest_port raft_port settings");
+        ClusterNode.Ports usual = ClusterNode.Ports.DEFAULT;
         return new ClusterNode(
-                field(document, "name", String.class),
-                field(document, "host", String.class),
-                Optional.ofNullable(document.get("site")).map(String::valueOf),
-                field(document, "witness", Boolean.class),
+                fields.required("name", String.class),
+                fields.required("host", String.class),
+                fields.optional("site", String.class),
+                fields.optional("witness", Boolean.class).orElse(false),
                 new ClusterNode.Ports(
-                        field(document, "postgres_port", Integer.class),
-                        field(document, "rest_port", Integer.class),
-                        field(document, "raft_port", Integer.class)));
+                        fields.optional("postgres_port", Integer.class).orElse(usual.postgres()),
+                        fields.optional("rest_port", Integer.class).orElse(usual.rest()),
+                        fields.optional("raft_port", Integer.class).orElse(usual.raft())),
+                Json.keyed(fields.optional("settings", Map.class).orElse(Map.of())));
     }
 
-    private static <T> T field(Map<?, ?> document, String key, Class<T> type) {
-        if (!type.isInstance(document.get(key))) {
-            throw new CtlError(
-                    "Could not read %s: \"%s\" is missing or has the wrong type"
-                            .formatted(NAME, key));
+    /** The top level of the file, or one member. */
+    private final class Fields {
+        private static final Map<Class<?>, String> TYPES =
+                Map.of(
+                        String.class,
+                        "text",
+                        Integer.class,
+                        "a number",
+                        Boolean.class,
+                        "true or false",
+                        List.class,
+                        "a list",
+                        Map.class,
+                        "a mapping");
+
+        private final Map<String, Object> values;
+        private final String owner;
+
+        Fields(String prefix, Map<String, Object> values, String keys) {
+            this.values = values;
+            this.owner =
+                    prefix.isEmpty()
+                            ? ""
+                            : " of member "
+                                    + values.getOrDefault(
+                                            "name", values.getOrDefault("host", "without a name"));
+            List<String> known = List.of(keys.split(" "));
+            for (String key : values.keySet()) {
+                if (!known.contains(key)) {
+                    String hint =
+                            Suggestion.of(key, known)
+                                    .orElse(
+                                            " A member's configuration belongs under \"settings\".");
+                    problems.add(
+                            new Problem(
+                                    Problem.Grade.UNKNOWN,
+                                    key,
+                                    prefix + key + ": unknown key." + hint,
+                                    places.of(prefix + key)));
+                }
+            }
         }
-        return type.cast(document.get(key));
+
+        <T> Optional<T> optional(String key, Class<T> type) {
+            if (values.get(key) != null && !type.isInstance(values.get(key))) {
+                throw error(key, "must be " + TYPES.get(type));
+            }
+            return Optional.ofNullable(type.cast(values.get(key)));
+        }
+
+        <T> T required(String key, Class<T> type) {
+            return optional(key, type).orElseThrow(() -> error(key, "is missing"));
+        }
+
+        private CtlError error(String key, String reason) {
+            return new CtlError(
+                    "Could not read %s: \"%s\"%s %s"
+                                    .formatted(places.otherwise(), key, owner, reason)
+                            + problems.stream()
+                                    .map(it -> "\n  " + it)
+                                    .collect(Collectors.joining()));
+        }
     }
 }

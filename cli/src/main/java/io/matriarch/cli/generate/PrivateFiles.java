@@ -7,7 +7,6 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Comparator;
 import java.util.Map;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -36,20 +35,14 @@ final class PrivateFiles {
         }
     }
 
-    /**
-     * Creates a directory with all of these files, or nothing.
-     *
-     * @param check gets the complete directory under a temporary name, and may throw
-     */
-    static void create(Path directory, Map<String, String> files, Consumer<Path> check)
-            throws IOException {
+    /** Creates a directory with all of these files, or nothing. */
+    static void create(Path directory, Map<String, String> files) throws IOException {
         Files.createDirectories(directory.getParent());
         Path staged =
                 Files.createTempDirectory(
                         directory.getParent(), "." + directory.getFileName() + ".new");
         try {
             write(staged, files);
-            check.accept(staged);
             // This fails if another call has filled the directory in the meantime.
             Files.move(staged, directory, StandardCopyOption.ATOMIC_MOVE);
         } finally {
@@ -59,7 +52,7 @@ final class PrivateFiles {
         }
     }
 
-    private static void deleteTree(Path directory) throws IOException {
+    static void deleteTree(Path directory) throws IOException {
         try (Stream<Path> files = Files.walk(directory)) {
             for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(file);

@@ -1,6 +1,6 @@
 #!/bin/sh
 # Installs the files of this directory on the member's host. Run it as root, or as the user that runs the daemon.
-# Run it again after "matriarchctl generate certificates" or "generate member". It keeps a configuration file that you have edited.
+# Run it again after "matriarchctl generate files". It keeps a configuration file that you have edited, unless you pass --overwrite.
 set -eu
 target='@TARGET@'
 role='@ROLE@'
@@ -34,6 +34,11 @@ digest() {
     sha256sum <"$1"
 }
 
+# Prints one line for each. While a CA is replaced, the old and the new bundle have one certificate in common.
+certificates() {
+    tr -d '\r\n' <"$1" | grep -o 'BEGIN CERTIFICATE-----[^-]*'
+}
+
 # An interrupted copy must not replace a working key.
 incomplete='is missing or incomplete; copy the directory again'
 grep -q -e '-END CERTIFICATE-----' ca.crt || fail "$PWD/ca.crt $incomplete"
@@ -41,7 +46,7 @@ grep -q -e '-END .*PRIVATE KEY-----' member.pem || fail "$PWD/member.pem $incomp
 [ -s matriarch.yml ] || fail "$PWD/matriarch.yml $incomplete"
 
 if is_configured; then
-    if [ ! -e "$target/ca.crt" ] || [ "$(digest ca.crt)" != "$(digest "$target/ca.crt")" ]; then
+    if [ ! -e "$target/ca.crt" ] || ! certificates ca.crt | grep -qxF -e "$(certificates "$target/ca.crt")"; then
         fail "this host is configured for another cluster or CA; to replace that configuration, move $config away first"
     fi
     grep -qxF "$(grep '^name:' matriarch.yml)" "$config" ||
@@ -54,6 +59,9 @@ put ca.crt
 put member.pem
 if ! is_configured || { [ -e "$checksum" ] && [ "$(digest "$config")" = "$(cat "$checksum")" ]; }; then
     put matriarch.yml
+elif [ "${1-}" = --overwrite ]; then
+    cp -p "$config" "$config.edited"
+    put matriarch.yml
 fi
 if [ "$(digest "$config")" = "$(digest matriarch.yml)" ]; then
     (umask 077 && digest "$config" >"$checksum")
@@ -61,9 +69,13 @@ else
     echo "kept $config, because it was edited; compare it with $PWD/matriarch.yml"
 fi
 
-if [ "$role" = witness ] && [ "$(id -u)" = 0 ] && [ -d /run/systemd/system ]; then
+override=/etc/systemd/system/matriarch.service.d/witness.conf
+if [ "$role" = member ] && grep -qsF "witness $config" "$override" && grep -q '^postgresql:' "$config"; then
+    rm "$override"
+    systemctl daemon-reload
+    echo "removed $override"
+elif [ "$role" = witness ] && [ "$(id -u)" = 0 ] && [ -d /run/systemd/system ]; then
     program=$(command -v matriarch) || fail "could not find \"matriarch\" on the PATH; install it, and run this script again"
-    override=/etc/systemd/system/matriarch.service.d/witness.conf
     mkdir -p "${override%/*}"
     printf '%s\n' '[Service]' Type=simple WatchdogSec=0 ExecReload= ExecStart= "ExecStart=$program witness $config" >"$override"
     systemctl daemon-reload

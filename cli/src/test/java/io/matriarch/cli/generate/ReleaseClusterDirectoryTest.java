@@ -9,12 +9,14 @@ import io.matriarch.engine.rest.CertificateCheck;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +29,7 @@ class ReleaseClusterDirectoryTest {
     @TempDir private Path directory;
     private X509Certificate ca;
     private ClusterDirectory cluster;
+    private ClusterSpec spec;
 
     @BeforeEach
     void copySample() throws IOException {
@@ -43,6 +46,7 @@ class ReleaseClusterDirectoryTest {
         // The time of the recording, so that the test outlives the CA.
         cluster =
                 new ClusterDirectory(directory, ca.getNotBefore().toInstant(), Duration.ofDays(1));
+        spec = cluster.read(true, Assertions::fail);
     }
 
     private ConfigCheck config(String member) {
@@ -57,7 +61,6 @@ class ReleaseClusterDirectoryTest {
 
     @Test
     void theClusterAndItsMembersAreRead() {
-        ClusterSpec spec = cluster.read();
         assertThat(spec.name()).isEqualTo("throwaway");
         assertThat(spec.clientHosts()).containsExactly("db.invalid");
         assertThat(spec.members()).extracting(ClusterNode::name).containsExactly("pg1", "pg2");
@@ -71,8 +74,9 @@ class ReleaseClusterDirectoryTest {
 
     @Test
     void aNewMemberGetsThePasswordsAndTheCaAndIsKnownToTheOthers() throws Exception {
-        ClusterNode.Ports ports = cluster.read().nodes().get(0).ports();
-        List<String> kept = cluster.add(ClusterNode.parse("pg3=127.0.0.14@west", false, ports));
+        ClusterNode.Ports ports = spec.nodes().get(0).ports();
+        List<String> kept =
+                cluster.add(spec, ClusterNode.parse("pg3=127.0.0.14@west", false, ports));
 
         assertThat(kept).isEmpty();
         for (String file : List.of("pg1/matriarch.yml", "w/matriarch.yml", "matriarchctl.yml")) {
@@ -86,12 +90,31 @@ class ReleaseClusterDirectoryTest {
     @Test
     void theCertificatesAreRenewedWithTheSameCaAndNames() throws Exception {
         X509Certificate before = certificate("pg1");
-        cluster.renew();
+        cluster.renew(spec);
 
         X509Certificate after = certificate("pg1");
         after.verify(ca.getPublicKey());
         assertThat(after.getPublicKey()).isNotEqualTo(before.getPublicKey());
         assertThat(after.getSubjectAlternativeNames())
                 .containsAll(before.getSubjectAlternativeNames());
+    }
+
+    @Test
+    void writingTheFilesAgainChangesNoSettingAndNoKey() {
+        ClusterFiles files = cluster.render(spec, Renewal.NONE);
+        assertThat(files.contents().keySet().stream().filter(files::differs))
+                .allMatch(name -> name.endsWith("install.sh"));
+    }
+
+    @Test
+    void aSectionThatWasAddedToAMembersFileIsNotDropped() throws IOException {
+        Files.writeString(
+                directory.resolve("pg1/matriarch.yml"),
+                "restore: {tool: barman}\n",
+                StandardOpenOption.APPEND);
+        assertThat(cluster.render(spec, Renewal.NONE).edits())
+                .singleElement()
+                .asString()
+                .contains("restore.tool: barman");
     }
 }

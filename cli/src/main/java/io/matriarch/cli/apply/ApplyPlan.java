@@ -1,0 +1,77 @@
+package io.matriarch.cli.apply;
+
+import io.matriarch.cli.apply.Step.Kind;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/** What {@code apply} is going to do, or why it cannot start. */
+final class ApplyPlan {
+    final Set<String> obstacles = new LinkedHashSet<>();
+    final Set<String> warnings = new LinkedHashSet<>();
+    final List<Step> steps = new ArrayList<>();
+
+    /** The nodes on which each setting or file changes. */
+    final Map<String, List<String>> changes = new LinkedHashMap<>();
+
+    /** The steps only bring the cluster back. The rest can be planned when it has a leader. */
+    boolean partial;
+
+    void refuse(String format, Object... arguments) {
+        obstacles.add(format.formatted(arguments));
+    }
+
+    void warn(String format, Object... arguments) {
+        warnings.add(format.formatted(arguments));
+    }
+
+    void add(Kind kind, String... targets) {
+        Step step = new Step(kind, List.of(targets));
+        if (steps.isEmpty() || !steps.get(steps.size() - 1).equals(step)) {
+            steps.add(step);
+        }
+    }
+
+    /** Adds a step for the nodes that meet the condition, if there are any. */
+    void addFor(Kind kind, List<Node> nodes, Predicate<Node> condition) {
+        String[] names =
+                nodes.stream().filter(condition).map(Node::name).sorted().toArray(String[]::new);
+        if (names.length > 0) {
+            add(kind, names);
+        }
+    }
+
+    boolean has(Kind... kinds) {
+        return steps.stream().anyMatch(step -> List.of(kinds).contains(step.kind()));
+    }
+
+    boolean affectsCluster() {
+        return steps.stream().anyMatch(step -> step.kind() != Kind.WRITE);
+    }
+
+    List<String> lines(String cluster) {
+        List<String> lines = new ArrayList<>();
+        if (!obstacles.isEmpty()) {
+            lines.add("Cannot apply cluster.yml to cluster " + cluster + ":");
+            obstacles.forEach(obstacle -> lines.add("  - " + obstacle));
+            return lines;
+        }
+        changes.forEach(
+                (change, nodes) ->
+                        lines.add("Change on %s: %s".formatted(String.join(", ", nodes), change)));
+        lines.add(
+                (steps.isEmpty()
+                                ? "Nothing to do: cluster %s matches cluster.yml."
+                                : "Plan for cluster %s:")
+                        .formatted(cluster));
+        for (int i = 0; i < steps.size(); i++) {
+            lines.add("  %d. %s".formatted(i + 1, steps.get(i).title()));
+        }
+        warnings.forEach(warning -> lines.add("Warning: " + warning));
+        return lines;
+    }
+}

@@ -1,0 +1,128 @@
+package io.matriarch.cli.apply;
+
+import io.matriarch.cli.apply.HostFacts.Fact;
+import io.matriarch.cli.generate.ClusterConfigs;
+import io.matriarch.cli.generate.ConfigFile;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/** Adds the changes of each host to a plan, and refuses those that are not safe. Pure. */
+record HostChecks(Facts facts, ApplyPlan plan, boolean overwrite) {
+    private static final List<String> FIXED =
+            List.of("namespace", "postgresql.data_dir", "postgresql.config_dir", "raft.data_dir");
+
+    void check(Node node) {
+        HostFacts host = node.host();
+        String where = "%s (%s)".formatted(node.name(), host.address());
+        host.get(Fact.ERROR).lines().forEach(error -> plan.refuse("%s: %s", where, error));
+        if (facts.nodes().stream().filter(it -> it.host().address().equals(host.address())).count()
+                > 1) {
+            plan.refuse("several members have the host %s; each needs its own", host.address());
+        } else if (host.has(Fact.UNREACHABLE)) {
+            plan.refuse(
+                    "could not inspect %s at %s (if this host is lost, remove or replace it in cluster.yml)",
+                    node.name(), host.get(Fact.UNREACHABLE));
+        } else if (host.belongsTo(facts.files())) {
+            checkTls(node, where);
+            checkSettings(node, where);
+        } else if (host.has(Fact.CONFIG) || node.runs()) {
+            plan.refuse(
+                    "%s is configured for another cluster or CA, or its matriarch.yml is unreadable; check the address, or stop the daemon there and move that file away",
+                    where);
+        }
+    }
+
+    /** Needs the facts of the cluster. */
+    void checkData(Node node) {
+        HostFacts host = node.host();
+        if (!node.stays()
+                && host.has(Fact.SYSTEM_ID)
+                && !facts.systemId().equals(Optional.of(host.get(Fact.SYSTEM_ID)))) {
+            plan.refuse(
+                    "%s on %s has a database that is not from this cluster; move it away",
+                    node.wanted().get("postgresql.data_dir"), host.address());
+        }
+        facts.nodes().stream()
+                .filter(Node::stays)
+                .map(it -> it.host().get(Fact.DATA_VERSION))
+                .max(Comparator.naturalOrder())
+                .filter(
+                        version ->
+                                !version.isEmpty()
+                                        && host.has(Fact.VERSION)
+                                        && !version.equals(host.get(Fact.VERSION)))
+                .ifPresent(
+                        version ->
+                                plan.refuse(
+                                        "postgresql.bin_dir has PostgreSQL %s, but the cluster has %s; correct it in cluster.yml, or run \"matriarchctl upgrade\" first",
+                                        host.get(Fact.VERSION), version));
+    }
+
+    private void checkTls(Node node, String where) {
+        List<String> trusted = HostFacts.certificates(node.host().get(Fact.CA));
+        if (!trusted.containsAll(HostFacts.certificates(facts.files().signer()))) {
+            plan.refuse(
+                    "%s does not trust the new CA yet; repeat the run with --add-ca first", where);
+        }
+        if (!overwrite && !node.certificates(ClusterConfigs.CA_CERTIFICATE).containsAll(trusted)) {
+            plan.refuse(
+                    "ca.crt on %s has a CA that this directory lacks; use the newest copy of the directory, or remove that CA with --overwrite",
+                    where);
+        }
+        node.tlsChanges().forEach(file -> show(node, "new " + file));
+    }
+
+    private void checkSettings(Node node, String where) {
+        ConfigFile installed = node.host().config();
+        String name = installed.get("name");
+        if (!name.equals(node.name())
+                && facts.nodes().stream().anyMatch(it -> it.name().equals(name))) {
+            plan.refuse(
+                    "the host of %s has the configuration of %s; correct the hosts in cluster.yml, or move one member at a time",
+                    where, name);
+        }
+        boolean sameKind = node.host().identity().isWitness() == node.spec().witness();
+        if (node.isEdited() && node.hasOtherSettings() && !overwrite) {
+            plan.refuse("%s", installed.editTo(node.wanted(), "matriarch.yml on " + where));
+        } else if (node.isEdited() && !node.hasOtherSettings()) {
+            show(node, "the comments and the layout of matriarch.yml");
+        }
+        if (sameKind || node.isEdited()) {
+            installed.differenceTo(node.wanted()).stream()
+                    .filter(
+                            line ->
+                                    node.isEdited()
+                                            || Node.ADDRESS_LISTS.stream()
+                                                    .noneMatch(line::startsWith))
+                    .forEach(line -> show(node, line));
+        }
+        if (sameKind && facts.systemId().isPresent()) {
+            node.changes().forEach(path -> checkChange(node, path));
+        }
+    }
+
+    private void checkChange(Node node, String path) {
+        String dcs = facts.files().cluster().dcs() + ".";
+        if (FIXED.contains(path)
+                || path.startsWith(dcs)
+                        && node.host().config().settings().keySet().stream()
+                                .noneMatch(it -> it.startsWith(dcs))) {
+            plan.refuse(
+                    "apply cannot change %s of an existing member; undo that edit, or first make the change on the hosts",
+                    path);
+        } else if (path.matches("(postgresql|restapi).authentication.*\\.password")
+                && node.wanted().get(path).isEmpty()) {
+            plan.refuse("%s is missing from cluster.yml", path);
+        } else if (path.startsWith("bootstrap.")) {
+            plan.warn(
+                    "%s has changed, but counts only for the first start; change the running cluster with \"matriarchctl edit-config\"",
+                    path);
+        }
+    }
+
+    private void show(Node node, String change) {
+        plan.changes.computeIfAbsent(change, it -> new ArrayList<>()).add(node.name());
+    }
+}

@@ -1,0 +1,114 @@
+package io.matriarch.cli.apply;
+
+import io.matriarch.cli.apply.HostFacts.Fact;
+import io.matriarch.cli.generate.ClusterConfigs;
+import io.matriarch.cli.generate.ClusterFiles;
+import io.matriarch.cli.generate.ClusterNode;
+import io.matriarch.cli.generate.ConfigFile;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/** A node of {@code cluster.yml}: the files that it should have, and what its host has. */
+record Node(ClusterNode spec, ClusterFiles files, ConfigFile wanted, HostFacts host) {
+    /** A running daemon does not depend on these settings. */
+    static final List<String> ADDRESS_LISTS = List.of("ctl.members", "raft.partner_addrs");
+
+    static final String PARAMETERS = "postgresql.parameters.";
+
+    String name() {
+        return spec.name();
+    }
+
+    Identity identity() {
+        return Identity.of(wanted);
+    }
+
+    /** Whether its host has this node already. Otherwise it must join the cluster. */
+    boolean stays() {
+        return identity().equals(host.identity());
+    }
+
+    boolean runs() {
+        return host.has(Fact.RUNNING);
+    }
+
+    /** The paths of the changed settings, without the address lists. */
+    List<String> changes() {
+        return host.config().changesTo(wanted).stream()
+                .filter(path -> !ADDRESS_LISTS.contains(path))
+                .toList();
+    }
+
+    boolean hasOtherSettings() {
+        return !host.config().settings().equals(wanted.settings());
+    }
+
+    boolean isEdited() {
+        return host.config().isEdited(wanted)
+                || host.has(Fact.MODIFIED) && !host.config().hasChecksum();
+    }
+
+    List<String> certificates(String file) {
+        return HostFacts.certificates(files.of(spec, file));
+    }
+
+    /** The names of the TLS files that differ. */
+    List<String> tlsChanges() {
+        return Stream.of(
+                        Map.entry(ClusterConfigs.CA_CERTIFICATE, Fact.CA),
+                        Map.entry(ClusterConfigs.MEMBER_PEM, Fact.CERTIFICATE))
+                .filter(
+                        it ->
+                                !certificates(it.getKey())
+                                        .equals(HostFacts.certificates(host.get(it.getValue()))))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    boolean needsInstall() {
+        return hasOtherSettings() || needsMoreThanAddressLists();
+    }
+
+    boolean needsMoreThanAddressLists() {
+        return !changes().isEmpty()
+                || !tlsChanges().isEmpty()
+                || isEdited()
+                || host.has(Fact.RELOAD_DUE)
+                || !host.has(Fact.ENABLED);
+    }
+
+    boolean changesPassword() {
+        return changes().stream()
+                .anyMatch(
+                        path -> path.matches("postgresql.authentication.*\\.(password|username)"));
+    }
+
+    boolean changesDcs() {
+        return changes().stream().anyMatch(path -> path.startsWith(files.cluster().dcs() + "."));
+    }
+
+    /** A witness cannot reload, and a member reads these settings only at its start. */
+    boolean changesNeedDaemonRestart() {
+        return spec.witness() ? !changes().isEmpty() : changesDcs() || changes().contains("site");
+    }
+
+    /** The parameters of PostgreSQL that follow from these settings. */
+    static Stream<String> parameters(Collection<String> paths) {
+        Map<String, String> derived =
+                Map.of(
+                        "postgresql.listen",
+                        "listen_addresses",
+                        "postgresql.auto_tune",
+                        "shared_buffers");
+        return paths.stream()
+                .map(
+                        path ->
+                                path.startsWith(PARAMETERS)
+                                        ? path.substring(PARAMETERS.length())
+                                        : derived.get(path))
+                .filter(Objects::nonNull);
+    }
+}

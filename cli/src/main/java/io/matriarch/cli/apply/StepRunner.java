@@ -1,0 +1,290 @@
+package io.matriarch.cli.apply;
+
+import io.matriarch.cli.apply.HostFacts.Fact;
+import io.matriarch.cli.client.AtOnce;
+import io.matriarch.cli.client.ClusterPicture;
+import io.matriarch.cli.client.Surroundings;
+import io.matriarch.cli.generate.ClusterDirectory;
+import io.matriarch.cli.generate.ClusterFiles;
+import io.matriarch.cli.generate.Renewal;
+import io.matriarch.cli.maintenance.AppliedConfig;
+import io.matriarch.cli.maintenance.ClusterHealth;
+import io.matriarch.cli.maintenance.MaintenanceRunner;
+import io.matriarch.cli.maintenance.MemberCheckApi;
+import io.matriarch.cli.maintenance.Poller;
+import io.matriarch.cli.maintenance.RollingRestart;
+import io.matriarch.cli.maintenance.StepFailure;
+import io.matriarch.cli.terminal.CtlError;
+import io.matriarch.cli.terminal.Verdict;
+import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.model.CopyProgress;
+import io.matriarch.engine.model.LoginRejection;
+import io.matriarch.engine.model.Member;
+import io.matriarch.engine.model.RemovedMembers;
+import io.matriarch.engine.model.Term;
+import io.matriarch.engine.rest.ClusterSettings;
+import io.matriarch.spi.DcsException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+
+/** Carries out the steps of a plan. A step that fails throws {@link StepFailure}. */
+record StepRunner(
+        Surroundings surroundings,
+        Ssh ssh,
+        ClusterDirectory directory,
+        Facts facts,
+        ClusterClient client) {
+    private static final Duration REPORT_INTERVAL = Duration.ofSeconds(10);
+
+    /** A standby needs a moment to replay a new password. */
+    private static final Duration LOGIN_TIMEOUT = Duration.ofSeconds(30);
+
+    void run(Step step) throws InterruptedException {
+        List<String> targets = step.targets();
+        List<Node> nodes =
+                facts.nodes().stream().filter(it -> targets.contains(it.name())).toList();
+        switch (step.kind()) {
+            case WRITE -> directory.update(facts.files());
+            case SET_PASSWORDS ->
+                    RolePasswords.of(ssh, facts, view())
+                            .orElseThrow(() -> new StepFailure("the cluster has no leader"))
+                            .set(targets);
+            case INSTALL -> install(nodes);
+            case START -> call(nodes, "start");
+            case WAIT -> awaitHealthy(nodes);
+            case ADD_VOTER -> client.raft().add(targets.get(0));
+            case REMOVE_VOTER -> client.raft().remove(targets.get(0));
+            case SWITCH_OVER -> switchOver(targets.get(0));
+            case RETIRE -> retire(targets.get(0));
+            case RECORD_REMOVALS -> await(this::recordRemovals);
+            case PAUSE -> {
+                call(facts.nodes(), "mark_paused", "true");
+                pause(true);
+            }
+            case RESTART_DAEMON -> restartDaemon(nodes);
+            case RESUME -> {
+                pause(false);
+                call(facts.nodes(), "mark_paused", "false");
+            }
+            case RESTART_POSTGRES -> restartPostgres(targets);
+            case DROP_OLD_CA -> dropOldCa();
+            case CHECK_LOGINS ->
+                    await(
+                            LOGIN_TIMEOUT,
+                            view ->
+                                    new MemberCheckApi(client.session.api())
+                                                    .rejectedLogins(
+                                                            members(facts.nodes()).stream()
+                                                                    .map(ClusterClient::member)
+                                                                    .toList())
+                                                    .stream()
+                                                    .map(LoginRejection::text)
+                                                    .findFirst());
+        }
+    }
+
+    private void call(List<Node> nodes, String function, String... arguments) {
+        AtOnce.ask(nodes, node -> ssh.call(node.spec().host(), function, List.of(arguments)));
+    }
+
+    private void install(List<Node> nodes) throws InterruptedException {
+        AtOnce.ask(nodes, node -> upload(node, facts.files(), node.changesNeedDaemonRestart()));
+        if (facts.cluster().outage().isEmpty()) {
+            awaitReload(nodes.stream().filter(node -> node.stays() && node.runs()).toList());
+        }
+    }
+
+    private Map<String, String> upload(Node node, ClusterFiles files, boolean restart) {
+        List<String> arguments =
+                new ArrayList<>(
+                        List.of(
+                                node.host().has(Fact.MODIFIED) ? "--overwrite" : "",
+                                Boolean.toString(restart)));
+        ClusterFiles.OF_NODE.forEach(
+                name -> arguments.addAll(List.of(name, files.of(node.spec(), name))));
+        return ssh.call(node.spec().host(), "install_files", arguments);
+    }
+
+    /** Unlike the signal, the request returns after the reload, and it tests the new password. */
+    private void awaitReload(List<Node> nodes) throws InterruptedException {
+        for (Identity member : members(nodes)) {
+            await(view -> client.send(member, "POST", "/reload", Map.of()));
+        }
+        List<Member> members = members(nodes).stream().map(ClusterClient::member).toList();
+        List<Member> late =
+                new AppliedConfig(surroundings, client.session)
+                        .await(new ClusterPicture(client.session.cluster(), view()), members);
+        if (!late.isEmpty()) {
+            throw new StepFailure(
+                    late.get(0).name() + " has not applied its configuration; see its log");
+        }
+    }
+
+    /** The directory comes last, because it tells a repeated run that this step is due. */
+    private void dropOldCa() throws InterruptedException {
+        awaitReload(facts.nodes());
+        ClusterFiles files = directory.render(facts.files().cluster(), Renewal.DROP_OLD_CA);
+        AtOnce.ask(facts.nodes(), node -> upload(node, files, false));
+        awaitReload(facts.nodes());
+        directory.update(files);
+    }
+
+    private void switchOver(String leader) throws InterruptedException {
+        Map<String, Object> request = Map.of("leader", leader);
+        // Only the dry run is repeated, because each attempt can interrupt writes.
+        ClusterView ready =
+                await(
+                        view ->
+                                view.isLeader(leader)
+                                        ? toAnyMember("POST", "/explain", request, view)
+                                        : Optional.empty());
+        Optional<String> failure =
+                ready.isLeader(leader)
+                        ? toAnyMember("POST", "/switchover", request, ready)
+                        : Optional.empty();
+        if (failure.isPresent()) {
+            throw new StepFailure("could not switch over: " + failure.get());
+        }
+    }
+
+    private void retire(String address) throws InterruptedException {
+        Identity node =
+                facts.hosts()
+                        .filter(it -> it.address().equals(address))
+                        .findFirst()
+                        .orElseThrow()
+                        .identity();
+        ClusterView view = view();
+        if (node.leads(view) && !facts.leaderHasLostItsAddress()
+                || ClusterSettings.of(view).pause()) {
+            throw new StepFailure(
+                    node.name() + " has become the leader, or maintenance mode was turned on");
+        }
+        ssh.call(address, "retire", List.of());
+    }
+
+    private Optional<String> recordRemovals(ClusterView view) {
+        Optional<Term> term = view.leaderMember().flatMap(Member::term);
+        if (term.isEmpty()) {
+            return Optional.of("the cluster has no leader");
+        }
+        Set<String> removed = new HashSet<>(term.get().members().keySet());
+        members(facts.nodes()).forEach(member -> removed.remove(member.name()));
+        List<String> entries = new RemovedMembers(List.of()).with(removed, term.get());
+        return toAnyMember("PATCH", "/config", Map.of(RemovedMembers.KEY, entries), view);
+    }
+
+    private void pause(boolean on) throws InterruptedException {
+        await(
+                view ->
+                        toAnyMember(
+                                "PATCH",
+                                "/config",
+                                Collections.singletonMap("pause", on ? true : null),
+                                view));
+        await(
+                view ->
+                        view.members().values().stream()
+                                .filter(member -> member.pause() != on)
+                                .map(member -> member.name() + " has not seen the change")
+                                .findFirst());
+    }
+
+    private void restartDaemon(List<Node> node) throws InterruptedException {
+        await(
+                view ->
+                        Optional.of("a member is not in maintenance mode")
+                                .filter(
+                                        any ->
+                                                !view.members().values().stream()
+                                                        .allMatch(Member::pause)));
+        call(node, "start");
+        awaitHealthy(facts.nodes());
+    }
+
+    private void restartPostgres(List<String> parameters) throws InterruptedException {
+        if (Collections.disjoint(
+                parameters, ClusterHealth.of(client.session.api(), view()).pendingParameters())) {
+            report("no restart is needed");
+        } else if (new MaintenanceRunner(surroundings, client.session)
+                        .run(
+                                new RollingRestart(
+                                        surroundings, client.session, true, ssh.timeout()),
+                                true)
+                != Verdict.DONE) {
+            throw new StepFailure("the rolling restart has not finished");
+        }
+    }
+
+    /** Asks a member of {@code cluster.yml}, because one that leaves can have an old password. */
+    private Optional<String> toAnyMember(
+            String method, String path, Map<String, Object> body, ClusterView view) {
+        return view.leaderFirst().stream()
+                .flatMap(member -> members(facts.nodes()).stream().filter(it -> it.is(member)))
+                .findFirst()
+                .map(member -> client.send(member, method, path, body))
+                .orElse(Optional.of("no member is running"));
+    }
+
+    private static List<Identity> members(List<Node> nodes) {
+        return nodes.stream().map(Node::identity).filter(it -> !it.isWitness()).toList();
+    }
+
+    private void awaitHealthy(List<Node> nodes) throws InterruptedException {
+        await(view -> client.problem(view, nodes.stream().map(Node::identity).toList()));
+    }
+
+    private ClusterView view() throws InterruptedException {
+        return await(view -> Optional.empty());
+    }
+
+    private ClusterView await(Function<ClusterView, Optional<String>> obstacle)
+            throws InterruptedException {
+        return await(ssh.timeout(), obstacle);
+    }
+
+    /** Polls until there is no obstacle. The time does not count while a base backup grows. */
+    private ClusterView await(Duration limit, Function<ClusterView, Optional<String>> obstacle)
+            throws InterruptedException {
+        Poller poller = new Poller(surroundings.nap(), limit);
+        long reportAt = System.nanoTime() + REPORT_INTERVAL.toNanos();
+        Map<String, Long> copied = new HashMap<>();
+        String reason;
+        do {
+            try {
+                ClusterView view = client.session.current().view();
+                reason = obstacle.apply(view).orElse("");
+                if (reason.isEmpty()) {
+                    return view;
+                }
+                for (Member member : view.members().values()) {
+                    long bytes = member.copy().map(CopyProgress::bytes).orElse(0L);
+                    reason += member.copy().map(copy -> "; " + copy.text()).orElse("");
+                    if (bytes > copied.getOrDefault(member.name(), 0L)) {
+                        copied.put(member.name(), bytes);
+                        poller = new Poller(surroundings.nap(), limit);
+                    }
+                }
+            } catch (DcsException | CtlError e) {
+                reason = CtlError.sentence(e);
+            }
+            if (System.nanoTime() - reportAt > 0) {
+                report("waiting: " + reason);
+                reportAt = System.nanoTime() + REPORT_INTERVAL.toNanos();
+            }
+        } while (poller.next());
+        throw new StepFailure("gave up after %d s: %s".formatted(limit.toSeconds(), reason));
+    }
+
+    private void report(String text) {
+        surroundings.console().line("      " + text);
+    }
+}

@@ -1,0 +1,186 @@
+package io.matriarch.cli.apply;
+
+import io.matriarch.cli.apply.HostFacts.Fact;
+import io.matriarch.cli.client.AtOnce;
+import io.matriarch.cli.client.Surroundings;
+import io.matriarch.cli.generate.ClusterConfigs;
+import io.matriarch.cli.generate.ClusterDirectory;
+import io.matriarch.cli.generate.ClusterFiles;
+import io.matriarch.cli.generate.ClusterNode;
+import io.matriarch.cli.generate.ConfigFile;
+import io.matriarch.cli.maintenance.Poller;
+import io.matriarch.cli.maintenance.StepFailure;
+import io.matriarch.cli.terminal.YamlText;
+import io.matriarch.engine.config.dynamic.DynamicConfig;
+import io.matriarch.engine.config.value.Words;
+import io.matriarch.spi.DcsException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** Collects the facts for a plan, from all hosts at the same time. Changes nothing. */
+record Survey(Surroundings surroundings, Ssh ssh, ClusterFiles files) {
+    /** For an election or a bootstrap that is in progress. */
+    private static final Duration SETTLING = Duration.ofSeconds(30);
+
+    Facts take() throws InterruptedException {
+        List<Node> nodes = AtOnce.ask(files.cluster().nodes(), this::inspect);
+        ClusterFacts cluster = cluster(nodes);
+        List<HostFacts> former =
+                AtOnce.ask(formerHosts(nodes, cluster), host -> inspect(host, List.of("", "")));
+        Facts facts = new Facts(files, nodes, former, cluster, List.of(), List.of());
+        if (cluster.outage().isPresent()) {
+            return facts;
+        }
+        List<String> errors = new ArrayList<>();
+        List<String> stale = List.of();
+        try {
+            stale =
+                    RolePasswords.of(ssh, facts, cluster.view().orElseThrow())
+                            .map(RolePasswords::stale)
+                            .orElse(stale);
+        } catch (StepFailure e) {
+            String error = "could not check the passwords: " + e.getMessage();
+            if (nodes.stream().anyMatch(node -> node.stays() && node.changesPassword())) {
+                errors.add(error);
+            } else {
+                surroundings.console().errorLine("Warning: " + error);
+            }
+        }
+        if (!files.cluster().usesRaft()
+                && nodes.stream().anyMatch(node -> node.stays() && node.changesDcs())) {
+            dcsError(facts.systemId()).ifPresent(errors::add);
+        }
+        return new Facts(files, nodes, former, cluster, stale, errors);
+    }
+
+    private Node inspect(ClusterNode spec) {
+        ConfigFile wanted = ConfigFile.of(files.of(spec, ClusterDirectory.MEMBER_CONFIG));
+        StringBuilder parameters = new StringBuilder();
+        wanted.settings()
+                .forEach(
+                        (path, value) -> {
+                            if (path.startsWith(Node.PARAMETERS)) {
+                                String text =
+                                        Words.guc(value)
+                                                .replace("\\", "\\\\")
+                                                .replace("'", "''")
+                                                .replace("\n", "\\n");
+                                parameters.append(
+                                        "%s = '%s'\n"
+                                                .formatted(
+                                                        path.substring(Node.PARAMETERS.length()),
+                                                        text));
+                            }
+                        });
+        List<String> arguments =
+                List.of(
+                        wanted.get("postgresql.bin_dir"),
+                        wanted.get("postgresql.data_dir"),
+                        Integer.toString(spec.ports().postgres()),
+                        parameters.toString());
+        return new Node(spec, files, wanted, inspect(spec.host(), arguments));
+    }
+
+    private HostFacts inspect(String host, List<String> arguments) {
+        try {
+            return new HostFacts(host, ssh.call(host, "facts", arguments));
+        } catch (StepFailure e) {
+            return new HostFacts(host, Map.of("unreachable", e.getMessage()));
+        }
+    }
+
+    private ClusterFacts cluster(List<Node> nodes) throws InterruptedException {
+        List<Identity> running =
+                nodes.stream()
+                        .filter(node -> node.runs() && node.stays())
+                        .map(Node::identity)
+                        .toList();
+        String previous = files.current().getOrDefault(ClusterDirectory.CTL_CONFIG, ctlConfig());
+        if (nodes.stream()
+                .anyMatch(
+                        node -> node.host().has(Fact.UNREACHABLE) || node.host().has(Fact.ERROR))) {
+            return ClusterFacts.unavailable("a host is not ready");
+        }
+        boolean sameHosts =
+                Collections.disjoint(
+                        ConfigFile.of(previous).changesTo(ConfigFile.of(ctlConfig())),
+                        Node.ADDRESS_LISTS);
+        if (running.isEmpty() && files.cluster().usesRaft() && sameHosts) {
+            return ClusterFacts.unavailable("no daemon is running");
+        }
+        // If cluster.yml has only new hosts, the cluster can still run on the previous ones.
+        try (ClusterClient client = client(running.isEmpty() ? previous : ctlConfig(running))) {
+            Poller poller = new Poller(surroundings.nap(), SETTLING);
+            ClusterFacts facts = client.facts();
+            while (facts.outage().isPresent() && !running.isEmpty() && poller.next()) {
+                facts = client.facts();
+            }
+            return facts;
+        }
+    }
+
+    private String ctlConfig() {
+        return files.contents().get(ClusterDirectory.CTL_CONFIG);
+    }
+
+    /** With only these addresses, so that no request waits for a node that has yet to join. */
+    private String ctlConfig(List<Identity> nodes) {
+        Map<String, Object> addresses = new HashMap<>();
+        addresses.put(
+                "ctl",
+                Map.of(
+                        "members",
+                        nodes.stream()
+                                .filter(it -> !it.isWitness())
+                                .map(it -> "https://" + it.rest())
+                                .toList()));
+        if (files.cluster().usesRaft()) {
+            addresses.put(
+                    "raft", Map.of("partner_addrs", nodes.stream().map(Identity::raft).toList()));
+        }
+        return ClusterConfigs.text(
+                DynamicConfig.patch(
+                        YamlText.parseMapping(ctlConfig(), ClusterDirectory.CTL_CONFIG),
+                        addresses));
+    }
+
+    private ClusterClient client(String config) {
+        return new ClusterClient(config, files.cluster().usesRaft(), surroundings.console());
+    }
+
+    static List<String> formerHosts(List<Node> nodes, ClusterFacts cluster) {
+        List<String> addresses = new ArrayList<>(cluster.voters().keySet());
+        cluster.members().forEach(member -> member.apiUrl().ifPresent(addresses::add));
+        nodes.stream()
+                .filter(node -> node.host().belongsTo(node.files()))
+                .map(Node::host)
+                .forEach(
+                        host ->
+                                Node.ADDRESS_LISTS.forEach(
+                                        list -> addresses.addAll(host.config().list(list))));
+        Set<String> hosts =
+                addresses.stream()
+                        .map(Identity::host)
+                        .collect(Collectors.toCollection(TreeSet::new));
+        nodes.forEach(node -> hosts.remove(node.spec().host()));
+        return hosts.stream().map(ClusterNode::checkedHost).toList();
+    }
+
+    private Optional<String> dcsError(Optional<String> systemId) {
+        try (ClusterClient client = client(ctlConfig())) {
+            return client.session.picture().view().systemId().equals(systemId)
+                    ? Optional.empty()
+                    : Optional.of("the DCS in cluster.yml does not have this cluster's keys");
+        } catch (DcsException e) {
+            return Optional.of("could not use the DCS settings in cluster.yml: " + e.getMessage());
+        }
+    }
+}

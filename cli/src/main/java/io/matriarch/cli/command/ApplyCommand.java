@@ -1,0 +1,56 @@
+package io.matriarch.cli.command;
+
+import io.matriarch.cli.apply.Apply;
+import io.matriarch.cli.generate.ClusterDirectory;
+import io.matriarch.cli.option.Force;
+import io.matriarch.cli.terminal.CtlError;
+import io.matriarch.cli.terminal.Verdict;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "apply",
+        description = {
+            "Make the hosts of a generated cluster match its cluster.yml, over SSH.",
+            "Shows a plan, and then starts, adds, removes or reconfigures members in a safe order. Installs no package and deletes no data. Repeat it after an interruption."
+        })
+final class ApplyCommand extends CtlCommand {
+    @Mixin private DirectoryOptions arguments;
+    @Mixin private Force force;
+
+    @Option(names = "--dry-run", description = "Show the plan, but change nothing.")
+    private boolean dryRun;
+
+    @Option(
+            names = {"-o", "--ssh-option"},
+            paramLabel = "NAME=VALUE",
+            description = "An option for ssh, such as User=admin. Can be repeated.")
+    private List<String> ssh = new ArrayList<>();
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "SECONDS",
+            description = "How long to wait for a host or for a healthy cluster (default: 300).")
+    private int timeout = 300;
+
+    @Override
+    Verdict act() throws InterruptedException {
+        if (timeout < 1) {
+            throw new CtlError("--timeout must be a positive number of seconds");
+        }
+        ClusterDirectory directory = arguments.open(surroundings().clock());
+        Apply.Options options =
+                new Apply.Options(
+                        dryRun,
+                        force.given(),
+                        arguments.overwrite,
+                        ssh,
+                        Duration.ofSeconds(timeout));
+        return new Apply(surroundings(), directory, directory.read(true, this::warn), options)
+                .run(arguments.renewal(false));
+    }
+}

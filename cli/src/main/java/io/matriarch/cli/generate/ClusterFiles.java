@@ -1,0 +1,67 @@
+package io.matriarch.cli.generate;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The files that follow from {@code cluster.yml} and the CA, in memory.
+ *
+ * @param contents by their paths in the cluster directory, in the order in which they are written
+ * @param current the text that these paths have on disk, where they exist
+ * @param signer the certificate of the CA that has issued the members' certificates, as PEM
+ * @param caStep the last step of an unfinished CA replacement, or else {@link Renewal#NONE}
+ */
+public record ClusterFiles(
+        ClusterSpec cluster,
+        Map<String, String> contents,
+        Map<String, String> current,
+        String signer,
+        Renewal caStep) {
+    /** The files in a node's subdirectory. */
+    public static final List<String> OF_NODE =
+            List.of(
+                    ClusterConfigs.MEMBER_PEM,
+                    ClusterConfigs.CA_CERTIFICATE,
+                    ClusterDirectory.MEMBER_CONFIG,
+                    ClusterDirectory.INSTALLER);
+
+    static String path(ClusterNode node, String name) {
+        return node.name() + "/" + name;
+    }
+
+    public String of(ClusterNode node, String name) {
+        return contents.get(path(node, name));
+    }
+
+    /** The files that are missing on disk, or differ. */
+    public Map<String, String> changed() {
+        Map<String, String> changed = new LinkedHashMap<>(contents);
+        changed.entrySet().removeAll(current.entrySet());
+        return changed;
+    }
+
+    /** Describes each file on disk in which an edited setting would be lost. */
+    public List<String> edits() {
+        List<String> edits = new ArrayList<>();
+        changed()
+                .forEach(
+                        (name, text) -> {
+                            if (name.endsWith(".yml") && current.containsKey(name)) {
+                                ConfigFile old = ConfigFile.of(current.get(name));
+                                ConfigFile next = ConfigFile.of(text);
+                                if (old.isEdited(next) && !old.changesTo(next).isEmpty()) {
+                                    edits.add(old.editTo(next, name));
+                                }
+                            }
+                        });
+        return edits;
+    }
+
+    /** Whether the file exists with other contents, apart from its checksum. */
+    boolean differs(String name) {
+        return current.containsKey(name)
+                && !ConfigFile.body(current.get(name)).equals(ConfigFile.body(contents.get(name)));
+    }
+}

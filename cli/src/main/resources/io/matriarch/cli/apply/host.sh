@@ -1,0 +1,139 @@
+#!/bin/sh
+# The functions that "matriarchctl apply" runs on a host, as root. The shell reads this text and one call of "main" from
+# standard input, so no argument is on a command line.
+set -eu
+# A call runs to its end, even if the connection is lost.
+trap '' HUP PIPE
+export PATH="$PATH:/usr/local/bin:/usr/sbin:/sbin" LC_ALL=C
+umask 077
+cd /
+
+# main CONFIG_DIRECTORY FUNCTION ARGUMENT...
+main() {
+    target=$1
+    config=$target/matriarch.yml
+    shift
+    if [ -d "$target" ]; then
+        exec 9<"$target"
+        flock -w 60 9 || fail "another matriarchctl apply is still changing $target"
+    fi
+    work=$(mktemp -d)
+    trap 'rm -r "$work"' EXIT
+    "$@"
+    echo yes | fact finished
+}
+
+fail() {
+    printf '%s\n' "$*" >&2
+    exit 1
+}
+
+# Reports standard input under a name. Other output can come from the login scripts.
+fact() {
+    printf '\nfact %s %s\n' "$1" "$(base64 -w 0)"
+}
+
+property() {
+    systemctl show --property "$1" --value matriarch
+}
+
+# facts BIN_DIR DATA_DIR PORT PARAMETERS; all are empty for a witness
+facts() {
+    pid=0
+    if ! command -v matriarch >/dev/null; then
+        echo "the package matriarch is not installed" | fact error
+    elif ! property ExecStart | grep -qF " $config"; then
+        echo "no systemd unit \"matriarch\" uses $config; see \"matriarchctl generate systemd\"" | fact error
+    else
+        pid=$(property MainPID)
+        [ "$(property UnitFileState)" != enabled ] || echo yes | fact enabled
+    fi
+    if [ "$pid" != 0 ]; then
+        echo yes | fact running
+        if grep -qsx "$pid" "$target/.restart-due" || [ -n "$(find "/proc/$pid/fd" -lname '*.jar* (deleted)' 2>/dev/null)" ]; then
+            echo yes | fact outdated
+        fi
+    fi
+    if [ -s "$config" ] && ! grep -q '^scope: .#FIXME' "$config"; then
+        fact config <"$config"
+        sha256sum <"$config" | grep -qsxFf "$target/.matriarch.yml.sha256" || echo yes | fact modified
+        [ ! -e "$target/ca.crt" ] || fact ca <"$target/ca.crt"
+        [ ! -e "$target/member.pem" ] || sed -n '/BEGIN CERT/,/END CERT/p' "$target/member.pem" | fact certificate
+        [ ! -e "$target/.reload-due" ] || echo yes | fact reload_due
+        [ ! -e "$target/.paused-by-apply" ] || echo yes | fact paused
+    fi
+    [ -z "$2" ] || postgres_facts "$@"
+}
+
+postgres_facts() {
+    [ ! -e "$2/PG_VERSION" ] || fact data_version <"$2/PG_VERSION"
+    [ ! -e "$2/global/pg_control" ] || od -An -N8 -tu8 "$2/global/pg_control" | fact system_id
+    bin=${1:+$1/}
+    if ! command -v "${bin}postgres" >/dev/null; then
+        printf '%s' "${bin}postgres does not exist; install PostgreSQL, or correct postgresql.bin_dir" | fact error
+        return
+    fi
+    "${bin}postgres" --version | sed 's/^[^0-9]*\([0-9]*\).*/\1/' | fact version
+    if [ ! -e "$2/postmaster.pid" ] && [ -S "/run/postgresql/.s.PGSQL.$3" ] && "${bin}pg_isready" -q -p "$3"; then
+        echo "another PostgreSQL server uses port $3; stop and disable it" | fact error
+    fi
+    printf '%s\n' "$4" >"$work/postgresql.conf"
+    "${bin}postgres" -C port -D "$work" >"$work/output" 2>&1 ||
+        sed -n 's/ in file ".*//; /skipping missing/d; s/.*LOG:  *\(.*parameter.*\)/postgresql.parameters: \1/p' "$work/output" | fact error
+}
+
+# install_files OPTION RESTART (NAME CONTENT)...
+install_files() {
+    option=$1
+    pid=$(property MainPID)
+    if [ "$pid" != 0 ]; then
+        touch "$target/.reload-due"
+        [ "$2" = false ] || echo "$pid" >"$target/.restart-due"
+    fi
+    shift 2
+    while [ $# -gt 0 ]; do
+        printf %s "$2" >"$work/$1"
+        shift 2
+    done
+    sh "$work/install.sh" "$option" >/dev/null
+    [ "$(cat "$work/matriarch.yml")" = "$(cat "$config")" ] || fail "$config was edited after the plan was made"
+    # A witness has no reload.
+    [ "$pid" = 0 ] || [ -z "$(property ExecReload)" ] || systemctl reload matriarch
+    systemctl --quiet enable matriarch
+    rm -f "$target/.reload-due"
+}
+
+start() {
+    systemctl restart matriarch || fail "$(journalctl --unit matriarch --lines 10 --output cat)"
+}
+
+# Without its configuration, the former member cannot start by accident.
+retire() {
+    systemctl --quiet disable --now matriarch
+    [ ! -e "$config" ] || mv -f "$config" "$config.removed"
+    rm -f "$target/.paused-by-apply"
+}
+
+mark_paused() {
+    if [ "$1" = true ]; then touch "$target/.paused-by-apply"; else rm -f "$target/.paused-by-apply"; fi
+}
+
+# sql STATEMENTS BIN_DIR DATA_DIR HOST USER PASSWORD...: tries the socket, and then each password.
+sql() {
+    statements=$1 psql=${2:+$2/}psql data=$3 host=$4
+    socket=$(sed -n 5p "$data/postmaster.pid")
+    PGPORT=$(sed -n 4p "$data/postmaster.pid")
+    export PGPORT PGUSER="$5" PGDATABASE=postgres PGCLIENTENCODING=UTF8 PGCONNECT_TIMEOUT=10
+    export PGOPTIONS='-c standard_conforming_strings=on -c default_transaction_read_only=off -c log_statement=none -c log_min_duration_statement=-1 -c log_min_error_statement=log'
+    shift 5
+    [ -z "$socket" ] || ! run_psql runuser -u "$(stat -Lc %U "$data")" -- "$psql" -h "$socket" || return 0
+    for password; do
+        export PGPASSWORD="$password"
+        ! run_psql "$psql" -h "$host" || return 0
+    done
+    exit 1
+}
+
+run_psql() {
+    printf '%s\n' "$statements" | "$@" -XqAtw -1 -f - -v ON_ERROR_STOP=1 -v VERBOSITY=terse >"$work/rows" && fact rows <"$work/rows"
+}

@@ -1,0 +1,172 @@
+package io.matriarch.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.engine.config.PlugIns;
+import io.matriarch.engine.config.load.ConfigLoader;
+import io.matriarch.engine.rest.CertificateCheck;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** What the operator writes into {@code --settings} or {@code cluster.yml} takes effect. */
+class ClusterSourceTest {
+    @TempDir private Path directory;
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            bootstrap: {dcs: }                               | bootstrap.dcs.synchronous_mode | true
+            bootstrap: {dcs: {synchronous_mode: }}           | bootstrap.dcs.synchronous_mode | true
+            bootstrap: {dcs: {short_ttl: null}}              | bootstrap.dcs.short_ttl | null
+            bootstrap: {dcs: {ttl: 60}}                      | bootstrap.dcs.short_ttl | null
+            synchronous_mode_strict: true                    | bootstrap.dcs.synchronous_mode_strict | true
+            postgresql: {parameters: {max_connections: 500}} | bootstrap.dcs.postgresql.parameters.max_connections | 500
+            postgresql: {listen: '*:5432'}                   | postgresql.listen | *:5432
+            bootstrap: {initdb: [auth: md5, locale: C]}      | bootstrap.initdb | [{auth=md5}, {locale=C}, {encoding=UTF8}, data-checksums]
+            restapi: {authentication: {password: 012345}}    | restapi.authentication.password | 012345
+            restapi: {authentication: {password: no}}        | restapi.authentication.password | no
+            """)
+    void aSettingTakesEffect(String settings, String path, String value) throws IOException {
+        CtlRun.Result result = create(settings);
+        assertThat(result.code()).as(result.err()).isZero();
+        assertThat(setting("b", path)).isEqualTo(value);
+    }
+
+    @Test
+    void oneMembersAddressIsNotGivenToAll() throws IOException {
+        assertThat(create("restapi: {connect_address: 'h1:8008'}").err())
+                .contains("cannot be the same for all members", "more.yml:1");
+        assertThat(file("")).doesNotExist();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            client_hosts    | client_host          | Did you mean 'client_hosts'?
+            witness:        | witnes:              | Did you mean 'witness'?
+            host: h2        | hots: h2             | "host" of member b is missing
+            rest_port: 8008 | rest_port: web       | must be a number
+            basebackup:     | basebakup:           | did you mean basebackup?
+            password: .*    | password: #s3cret    | in quotes
+            password: .*    | password: *s3cret    | in quotes
+            password: .*    | password: !s3cret    | in quotes
+            password: .*    | password: [s3cret]   | password
+            """)
+    void aMistakeIsNamed(String from, String to, String message) throws IOException {
+        create("{}");
+        edit(text -> text.replaceFirst(from, to));
+        CtlRun.Result result = run("files");
+        assertThat(result.code()).isEqualTo(1);
+        assertThat(result.err()).contains(message, "cluster.yml").doesNotContain("s3cret");
+    }
+
+    @Test
+    void aSettingWithoutEffectIsNamed() throws IOException {
+        create("{}");
+        edit(
+                text ->
+                        text.replace(
+                                        "      ssl_ca_file:",
+                                        "      max_connections: 500\n      ssl_ca_file:")
+                                + "  ttl: 60\n");
+        assertThat(run("files").err())
+                .contains("max_connections", "ttl")
+                .doesNotContain("MATRIARCH_CONFIGURATION");
+    }
+
+    @Test
+    void readsUtf16() throws IOException {
+        create("{}");
+        Files.writeString(
+                file("cluster.yml"),
+                read("cluster.yml").replace("\n", "\r\n"),
+                StandardCharsets.UTF_16);
+        assertThat(run("certificates").code()).isZero();
+        assertThat(run("files").out()).contains("All files match");
+    }
+
+    @Test
+    void theFilesFollowTheSource() throws IOException {
+        create("{}");
+        String kept = read("a/member.pem");
+        String replaced = read("b/member.pem");
+        edit(
+                text ->
+                        text.replace("host: h2", "host: h9")
+                                .replace(
+                                        "name: c\n",
+                                        "name: d\n  settings: {tags: {nosync: true}}\n"));
+        assertThat(run("files").code()).isZero();
+        assertThat(read("a/member.pem")).isEqualTo(kept);
+        assertThat(read("b/member.pem")).isNotEqualTo(replaced);
+        assertThat(read("prometheus.yml")).contains("h9:8008", "https");
+        assertThat(setting("d", "tags.nosync")).isEqualTo("true");
+        assertThat(file("c")).doesNotExist();
+
+        Files.writeString(
+                file("a/matriarch.yml"),
+                read("a/matriarch.yml").replace("checkpoint: fast", "checkpoint: spread"));
+        assertThat(run("files").err()).contains("spread -> fast", "--overwrite");
+        assertThat(run("certificates").err()).contains("does not match cluster.yml");
+        assertThat(run("files --overwrite").out()).contains("a/matriarch.yml");
+    }
+
+    @Test
+    void eachStepOfACaReplacementCanBeRepeated() throws Exception {
+        create("{}");
+        String old = read("ca.crt");
+        for (String step : List.of("--add-ca", "--switch-ca", "--drop-old-ca")) {
+            assertThat(read("a/ca.crt")).contains(old);
+            assertThat(run("files " + step).out()).contains("Wrote");
+            assertThat(run("files " + step).out()).contains("All files match");
+        }
+        assertThat(read("a/ca.crt")).isEqualTo(read("ca.crt")).doesNotContain(old);
+        CertificateCheck.ofChain(file("a/member.pem"))
+                .verify(CertificateCheck.ofChain(file("ca.crt")).getPublicKey());
+    }
+
+    private CtlRun.Result create(String settings) throws IOException {
+        Path file = Files.writeString(directory.resolve("more.yml"), settings);
+        return run("cluster demo a=h1 b=h2 c=h3 --bin-dir /bin --settings " + file + " -o");
+    }
+
+    private CtlRun.Result run(String arguments) throws IOException {
+        return new CtlRun().run("", ("generate " + arguments + " " + file("")).split(" "));
+    }
+
+    private void edit(UnaryOperator<String> change) throws IOException {
+        Files.writeString(file("cluster.yml"), change.apply(read("cluster.yml")));
+    }
+
+    private String setting(String member, String path) {
+        return String.valueOf(
+                ConfigLoader.check(
+                                Optional.of(file(member + "/matriarch.yml")),
+                                Map.of(),
+                                PlugIns.NONE)
+                        .value(path)
+                        .orElse(null));
+    }
+
+    private Path file(String name) {
+        return directory.resolve("demo").resolve(name);
+    }
+
+    private String read(String name) throws IOException {
+        return Files.readString(file(name));
+    }
+}

@@ -1,0 +1,208 @@
+package io.matriarch.cli.apply;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.cli.generate.ClusterDirectory;
+import io.matriarch.cli.generate.ClusterFiles;
+import io.matriarch.cli.generate.ClusterNode;
+import io.matriarch.cli.generate.ClusterSpec;
+import io.matriarch.cli.generate.ConfigFile;
+import io.matriarch.cli.generate.Renewal;
+import io.matriarch.engine.codec.ClusterCodec;
+import io.matriarch.engine.codec.Json;
+import io.matriarch.engine.config.dynamic.DynamicConfig;
+import io.matriarch.engine.model.ClusterView;
+import io.matriarch.engine.rest.SnapshotDocument;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Hosts and Raft voters in memory, on which the steps of a plan take effect. A node is written as
+ * its name and the number of its host, such as {@code a1}, and a witness as {@code a1w}.
+ */
+final class ModelCluster {
+    static final int HOSTS = 6;
+
+    private static final String SYSTEM_ID = "7711187191231420287";
+
+    /** The facts of each reachable host. */
+    final Map<String, Map<String, String>> hosts = new TreeMap<>();
+
+    final Set<String> voters = new TreeSet<>();
+    final Map<String, Object> dynamic = new HashMap<>(Map.of("synchronous_mode", true));
+    Map<String, Object> settings = Map.of();
+    List<String> staleRoles = List.of();
+    Renewal renewal = Renewal.NONE;
+
+    private final ClusterDirectory directory;
+    private final Map<String, Object> defaults;
+    private Optional<String> leader = Optional.empty();
+
+    ModelCluster(Path path, String nodes) {
+        IntStream.rangeClosed(1, HOSTS).forEach(host -> hosts.put("h" + host, new HashMap<>()));
+        directory = new ClusterDirectory(path, Instant.now(), Duration.ofDays(100));
+        ClusterSpec first =
+                spec(nodes, Map.of("postgresql", Map.of("data_dir", "/data"))).withDefaults(true);
+        defaults = first.settings();
+        directory.create(first);
+        Facts facts = facts(nodes);
+        Planner.plan(facts, false).steps.forEach(step -> run(step, facts));
+        running().forEach(node -> voters.add(node.raft()));
+        leader = Optional.of(running().get(0).name());
+    }
+
+    private static ClusterSpec spec(String nodes, Map<String, Object> settings) {
+        List<ClusterNode> parsed =
+                Stream.of(nodes.split(" "))
+                        .map(
+                                it ->
+                                        ClusterNode.parse(
+                                                it.charAt(0) + "=h" + it.charAt(1),
+                                                it.endsWith("w"),
+                                                ClusterNode.Ports.DEFAULT))
+                        .toList();
+        return new ClusterSpec(
+                "demo", parsed, List.of(), Path.of("/etc/matriarch"), "raft", settings);
+    }
+
+    private HostFacts host(String address) {
+        return new HostFacts(
+                address,
+                Map.copyOf(
+                        hosts.getOrDefault(
+                                address, Map.of("unreachable", address + ": timed out"))));
+    }
+
+    List<Identity> running() {
+        return hosts.keySet().stream()
+                .filter(it -> hosts.get(it).containsKey("running"))
+                .map(it -> host(it).identity())
+                .toList();
+    }
+
+    /** Whether the leader and a majority of the voters are running. */
+    boolean isAvailable() {
+        List<Identity> running = running();
+        return running.stream().filter(it -> voters.contains(it.raft())).count() * 2 > voters.size()
+                && running.stream()
+                        .anyMatch(it -> !it.isWitness() && leader.equals(Optional.of(it.name())));
+    }
+
+    Facts facts(String nodes) {
+        ClusterFiles files =
+                directory.render(spec(nodes, DynamicConfig.patch(defaults, settings)), renewal);
+        List<Node> wanted =
+                files.cluster().nodes().stream()
+                        .map(
+                                it ->
+                                        new Node(
+                                                it,
+                                                files,
+                                                ConfigFile.of(files.of(it, "matriarch.yml")),
+                                                host(it.host())))
+                        .toList();
+        ClusterFacts cluster = isAvailable() ? cluster() : ClusterFacts.unavailable("no quorum");
+        List<HostFacts> former =
+                Survey.formerHosts(wanted, cluster).stream().map(this::host).toList();
+        return new Facts(files, wanted, former, cluster, staleRoles, List.of());
+    }
+
+    private ClusterFacts cluster() {
+        List<Identity> running = running();
+        Map<String, String> keys =
+                new HashMap<>(
+                        Map.of(
+                                "initialize",
+                                SYSTEM_ID,
+                                "leader",
+                                leader.orElseThrow(),
+                                "config",
+                                Json.compact(dynamic)));
+        running.stream()
+                .filter(it -> !it.isWitness())
+                .forEach(
+                        it ->
+                                keys.put(
+                                        "members/" + it.name(),
+                                        Json.compact(
+                                                Map.of(
+                                                        "api_url",
+                                                        "https://" + it.rest() + "/patroni"))));
+        ClusterView view = ClusterCodec.view(SnapshotDocument.snapshot(keys));
+        Map<String, Boolean> healthy =
+                voters.stream()
+                        .collect(
+                                Collectors.toMap(
+                                        it -> it,
+                                        voter ->
+                                                running.stream()
+                                                        .anyMatch(it -> it.raft().equals(voter))));
+        return new ClusterFacts(
+                Optional.of(view), view.members().keySet(), healthy, true, Optional.empty());
+    }
+
+    void run(Step step, Facts facts) {
+        List<Node> nodes =
+                facts.nodes().stream().filter(it -> step.targets().contains(it.name())).toList();
+        switch (step.kind()) {
+            case WRITE -> directory.update(facts.files());
+            case INSTALL -> nodes.forEach(this::install);
+            case START -> nodes.forEach(this::start);
+            case ADD_VOTER -> voters.addAll(step.targets());
+            case REMOVE_VOTER -> voters.removeAll(step.targets());
+            case RETIRE -> hosts.get(step.targets().get(0)).keySet().retainAll(Set.of("system_id"));
+            case SWITCH_OVER ->
+                    leader =
+                            running().stream()
+                                    .filter(
+                                            it ->
+                                                    !it.isWitness()
+                                                            && !step.targets().contains(it.name()))
+                                    .map(Identity::name)
+                                    .findFirst();
+            case WAIT ->
+                    assertThat(running()).containsAll(nodes.stream().map(Node::identity).toList());
+            default -> assertThat(step.kind()).isEqualTo(Step.Kind.CHECK_LOGINS);
+        }
+    }
+
+    private void install(Node node) {
+        HostFacts host = host(node.spec().host());
+        assertThat(!host.has(HostFacts.Fact.CONFIG) || host.identity().equals(node.identity()))
+                .as("the host of %s is free", node.name())
+                .isTrue();
+        hosts.get(host.address())
+                .putAll(
+                        Map.of(
+                                "config",
+                                node.wanted().text(),
+                                "ca",
+                                node.files().of(node.spec(), "ca.crt"),
+                                "certificate",
+                                node.files().of(node.spec(), "member.pem"),
+                                "enabled",
+                                "yes"));
+    }
+
+    private void start(Node node) {
+        assertThat(running()).extracting(Identity::name).doesNotContain(node.name());
+        hosts.get(node.spec().host())
+                .putAll(
+                        Map.of(
+                                "running",
+                                "yes",
+                                "system_id",
+                                node.spec().witness() ? "" : SYSTEM_ID));
+    }
+}

@@ -1,0 +1,175 @@
+package io.matriarch.cli.apply;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.cli.generate.Renewal;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.RepetitionInfo;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The plans for a running cluster of a, b and c, whose leader is a. */
+class PlannerTest {
+    private static final String SAME = "a1 b2 c3";
+
+    private ModelCluster cluster;
+
+    @BeforeEach
+    void start(@TempDir Path directory) {
+        cluster = new ModelCluster(directory.resolve("demo"), SAME);
+    }
+
+    private ApplyPlan plan(String nodes) {
+        return Planner.plan(cluster.facts(nodes), false);
+    }
+
+    /** Without the steps that only wait or check. */
+    private String steps(String nodes) {
+        ApplyPlan plan = plan(nodes);
+        assertThat(plan.obstacles).isEmpty();
+        return plan.steps.stream()
+                .filter(
+                        it ->
+                                !Set.of(Step.Kind.WRITE, Step.Kind.WAIT, Step.Kind.CHECK_LOGINS)
+                                        .contains(it.kind()))
+                .map(
+                        it ->
+                                (it.kind() + " " + String.join("", it.targets()))
+                                        .replace(":2222", "")
+                                        .strip())
+                .collect(Collectors.joining(", "));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            a1 b2 c3 d4 | none | INSTALL d, START d, ADD_VOTER h4, INSTALL abc
+            a1 b2 d4    | none | INSTALL d, START d, ADD_VOTER h4, REMOVE_VOTER h3, RETIRE h3, INSTALL ab
+            a1 b2 c4    | h3   | REMOVE_VOTER h3, INSTALL c, START c, ADD_VOTER h4, INSTALL ab
+            a4 b2 c3    | none | SWITCH_OVER a, REMOVE_VOTER h1, RETIRE h1, INSTALL a, START a, ADD_VOTER h4, INSTALL bc
+            a1 b2 c3w   | none | REMOVE_VOTER h3, RETIRE h3, INSTALL c, START c, ADD_VOTER h3, INSTALL ab
+            """)
+    void changesMembersInASafeOrder(String nodes, String lost, String expected) {
+        cluster.hosts.remove(lost);
+        assertThat(steps(nodes)).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            a1 b2 c9   | h9: timed out
+            a1 b3 c2   | has the configuration of c
+            a4 b5 c6   | no node would keep
+            a4 b2w c3w | no member could take over
+            """)
+    void refusesMembers(String nodes, String message) {
+        assertThat(plan(nodes).obstacles).anyMatch(it -> it.contains(message));
+    }
+
+    @Test
+    void warnsAboutTwoVotersAndKeepsAStandbyInStrictMode() {
+        assertThat(plan("a1 b2").warnings).anyMatch(it -> it.contains("add a witness"));
+        cluster.dynamic.put("synchronous_mode_strict", true);
+        assertThat(plan("a1 b2w c3w").obstacles).anyMatch(it -> it.contains("commits would wait"));
+    }
+
+    @Test
+    void createsNoDatabaseWhileAnyHostHasData() {
+        cluster.hosts.get("h1").clear();
+        cluster.hosts.get("h2").clear();
+        assertThat(plan(SAME).obstacles).anyMatch(it -> it.contains("no quorum"));
+        cluster.hosts.get("h3").keySet().retainAll(Set.of("system_id"));
+        assertThat(plan(SAME).obstacles).anyMatch(it -> it.contains("has a database"));
+    }
+
+    @Test
+    void changesRolesBeforeFilesAndPrintsNoPassword() {
+        cluster.settings =
+                Map.of(
+                        "postgresql",
+                        Map.of("authentication", Map.of("rewind", Map.of("password", "s3cret"))));
+        cluster.staleRoles = List.of("rewind_user");
+        assertThat(steps(SAME)).isEqualTo("SET_PASSWORDS rewind_user, INSTALL abc");
+        assertThat(plan(SAME).lines("demo").toString())
+                .contains("rewind.password")
+                .doesNotContain("s3cret");
+    }
+
+    @Test
+    void refusesToMoveTheData() {
+        cluster.settings = Map.of("postgresql", Map.of("data_dir", "/other"));
+        assertThat(plan(SAME).obstacles).anyMatch(it -> it.contains("postgresql.data_dir"));
+    }
+
+    @Test
+    void endsOnlyItsOwnMaintenanceMode() {
+        List.of("h1", "h3").forEach(host -> cluster.hosts.get(host).put("outdated", "yes"));
+        assertThat(steps(SAME)).isEqualTo("PAUSE, RESTART_DAEMON c, RESTART_DAEMON a, RESUME");
+        cluster.dynamic.put("pause", true);
+        assertThat(steps(SAME)).isEqualTo("RESTART_DAEMON c, RESTART_DAEMON a");
+        assertThat(plan("a1 b2").obstacles).anyMatch(it -> it.contains("maintenance mode"));
+        cluster.hosts.get("h2").put("paused", "yes");
+        assertThat(steps(SAME)).endsWith("RESUME");
+    }
+
+    @Test
+    void usesANewCaOnlyWhenAllHostsTrustIt() {
+        cluster.renewal = Renewal.ADD_CA;
+        Facts facts = cluster.facts(SAME);
+        List<Step> steps = Planner.plan(facts, false).steps;
+        cluster.run(steps.get(0), facts);
+        cluster.renewal = Renewal.SWITCH_CA;
+        assertThat(plan(SAME).obstacles).anyMatch(it -> it.contains("--add-ca"));
+        cluster.run(steps.get(1), facts);
+        assertThat(steps(SAME)).isEqualTo("INSTALL abc, DROP_OLD_CA abc");
+    }
+
+    /** Member b stays, so that each of these lists can be reached. */
+    @RepeatedTest(20)
+    void interruptedRunsReachAnyListOfMembersWithoutAnOutage(RepetitionInfo run) {
+        Random random = new Random(run.getCurrentRepetition() * 7919L);
+        List<String> nodes = new ArrayList<>(List.of("b2"));
+        for (String choices : List.of("a1 a1w a4 e1", "c3 c3w c5 f3", "d6 d6w")) {
+            Stream.of(choices.split(" ")).skip(random.nextInt(5)).limit(1).forEach(nodes::add);
+        }
+        String wanted = String.join(" ", nodes);
+        if (random.nextBoolean()) {
+            cluster.hosts
+                    .get("h3")
+                    .keySet()
+                    .removeIf(random.nextBoolean() ? any -> true : "running"::equals);
+        }
+        for (int attempt = 0; attempt < 4; attempt++) {
+            Facts facts = cluster.facts(wanted);
+            ApplyPlan plan = Planner.plan(facts, false);
+            assertThat(plan.obstacles).as(wanted).isEmpty();
+            for (Step step :
+                    plan.steps.stream()
+                            .limit(attempt < 3 ? 1 + random.nextInt(5) : plan.steps.size())
+                            .toList()) {
+                cluster.run(step, facts);
+                assertThat(cluster.isAvailable()).as("%s after %s", wanted, step).isTrue();
+            }
+        }
+        assertThat(plan(wanted).steps).as(wanted).isEmpty();
+        assertThat(cluster.running())
+                .hasSameSizeAs(nodes)
+                .extracting(Identity::raft)
+                .containsExactlyElementsOf(cluster.voters);
+    }
+}

@@ -1,0 +1,81 @@
+package io.matriarch.endtoend;
+
+import static io.matriarch.endtoend.SshHosts.address;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** New passwords, certificates and CA, with {@code apply} killed in each step. */
+@Tag("long")
+class ApplySecretsTest extends ApplyFixture {
+    private static final List<String> LAST_STEPS = List.of("wait for", "check that");
+
+    @Test
+    void replacesSecretsUnderWrites() throws Exception {
+        hosts.admin(SshHosts.installation().get(3));
+        chores = new Chores(hosts);
+        rotatesPasswords();
+        chores.failOver();
+        String certificate = hosts.on("node2", "cat /etc/matriarch/member.pem");
+        chores.apply("--renew-certificates");
+        assertThat(hosts.on("node2", "cat /etc/matriarch/member.pem")).isNotEqualTo(certificate);
+        for (String last : LAST_STEPS) {
+            replacesTheCa(last);
+        }
+        chores.failOver();
+    }
+
+    private void rotatesPasswords() throws Exception {
+        for (String step :
+                Stream.concat(
+                                Stream.of("update the", "change the", "install the"),
+                                LAST_STEPS.stream())
+                        .toList()) {
+            String password = "#s3cret '' \" \\ : é $(touch /injected) `id` " + step;
+            hosts.edit(
+                    text ->
+                            text.replaceAll(
+                                    " password: .*",
+                                    Matcher.quoteReplacement(" password: '" + password + "'")));
+            chores.killIn(step, "");
+            assertThat(chores.apply("")).doesNotContain("s3cret");
+            for (String role : List.of("postgres", "replicator", "rewind_user")) {
+                hosts.on(
+                        "node1",
+                        "PGPASSWORD='%s' psql -h %s -U %s -l"
+                                .formatted(password.replace("''", "'\\''"), address(1), role));
+            }
+        }
+        assertThat(hosts.on(hosts.primary(), "test ! -e /injected; journalctl"))
+                .doesNotContain("s3cret", "SCRAM-SHA-256$");
+    }
+
+    private void replacesTheCa(String lastStep) throws Exception {
+        boolean eachStep = lastStep.equals(LAST_STEPS.get(0));
+        String old = hosts.on(SshHosts.ADMIN, "cat demo/ca.crt");
+        for (String step : eachStep ? List.of("update the", "install the") : List.of(lastStep)) {
+            chores.killIn(step, "--add-ca");
+        }
+        assertThat(chores.apply("--add-ca")).contains(old, "--switch-ca");
+        hosts.on(SshHosts.ADMIN, "cp demo/ca.crt bundle; mv bundle client-ca.crt");
+        for (String step :
+                eachStep
+                        ? List.of("update the", "install the", "stop trusting", lastStep)
+                        : List.of(lastStep)) {
+            chores.killIn(step, "--switch-ca");
+        }
+        chores.apply("--switch-ca");
+        String ca =
+                hosts.on(
+                        SshHosts.ADMIN,
+                        "cp demo/ca.crt bundle; mv bundle client-ca.crt; cat demo/ca.crt");
+        assertThat(hosts.on("node3", "cat /etc/matriarch/ca.crt"))
+                .isEqualTo(ca)
+                .doesNotContain(old);
+        assertThat(chores.failures()).isEmpty();
+    }
+}

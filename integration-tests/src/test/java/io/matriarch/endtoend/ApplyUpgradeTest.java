@@ -1,0 +1,70 @@
+package io.matriarch.endtoend;
+
+import static io.matriarch.endtoend.SshHosts.APPLY;
+import static io.matriarch.endtoend.SshHosts.CTL;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.matriarch.election.OldRelease;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A cluster that release 602306fa has generated and installed is upgraded with {@code apply}. */
+@Tag("long")
+class ApplyUpgradeTest {
+    private static final List<String> NODES = List.of("node1", "node2", "node3");
+    private static final String UPGRADE = "dpkg -i matriarch_*.deb";
+    private static final String INSTALL =
+            """
+            for n in 1 2 3; do
+                scp -r demo/node$n 192.168.1.1$n:
+                ssh 192.168.1.1$n "sh node$n/install.sh && systemctl enable --now --no-block matriarch"
+            done
+            """;
+
+    @TempDir private Path root;
+    @TempDir private Path directory;
+
+    @Test
+    void keepsPostgresRunningWithItsSettings() throws Exception {
+        Files.copy(new Release(OldRelease.FOURTH.packages()).file(".deb"), root.resolve("old.deb"));
+        BareMachines.createRoot(
+                root,
+                SshHosts.SSH + SshHosts.installation().get(0) + "apt-get install -y /old.deb");
+        try (SshHosts hosts = new SshHosts(directory, root)) {
+            hosts.boot(3);
+            hosts.admin(SshHosts.installation().get(2) + INSTALL + UPGRADE);
+            assertThat(hosts.admin(APPLY)).doesNotContain("install the files", "Change on");
+            Chores chores = new Chores(hosts);
+            List<String> before = state(hosts);
+            for (String name : NODES) {
+                hosts.on(name, UPGRADE);
+            }
+
+            chores.killIn("restart the daemon", "");
+            assertThat(chores.apply("")).contains("restart the daemon of " + hosts.primary());
+
+            assertThat(state(hosts)).isEqualTo(before);
+            hosts.edit(text -> text.replace(" password: ", " password: new"));
+            assertThat(chores.apply("")).contains("change the password of postgres");
+            chores.failOver();
+        }
+    }
+
+    private static List<String> state(SshHosts hosts) throws Exception {
+        List<String> state =
+                new ArrayList<>(List.of(hosts.admin(CTL + "show-config; cat demo/ca.crt")));
+        for (String name : NODES) {
+            state.add(
+                    hosts.sql(
+                            name,
+                            "select pg_postmaster_start_time(), pg_is_in_recovery(); show effective_cache_size; select rolpassword from pg_authid order by oid"));
+            state.add(hosts.on(name, "cat /etc/matriarch/{matriarch.yml,member.pem}"));
+        }
+        return state;
+    }
+}
