@@ -40,7 +40,9 @@ class ApplyMembersTest extends ApplyFixture {
 
     private void refusesHostsThatAreNotReady() throws Exception {
         hosts.on("node1", "systemctl stop ssh");
-        hosts.on("node2", "mv /usr/bin/matriarch /usr/lib/postgresql/15/bin/postgres .");
+        hosts.on(
+                "node2",
+                "chown root: /var/lib/postgresql; mv /usr/bin/matriarch /usr/lib/postgresql/15/bin/postgres .");
         hosts.on(
                 "node3",
                 "cp -a /etc/ssh .; rm /etc/ssh/ssh_host_*; cp .ssh/id_ed25519 /etc/ssh/ssh_host_ed25519_key; systemctl restart ssh");
@@ -49,9 +51,12 @@ class ApplyMembersTest extends ApplyFixture {
                         "Connection refused",
                         "matriarch is not installed",
                         "install PostgreSQL",
+                        "cannot write to",
                         "host key has changed");
         hosts.on("node1", "systemctl start ssh");
-        hosts.on("node2", "mv matriarch /usr/bin; mv postgres /usr/lib/postgresql/15/bin");
+        hosts.on(
+                "node2",
+                "chown postgres: /var/lib/postgresql; mv matriarch /usr/bin; mv postgres /usr/lib/postgresql/15/bin");
         hosts.on("node3", "cp -a ssh /etc; systemctl restart ssh");
         assertThat(hosts.admin(APPLY + "--dry-run")).contains("start node1, node2, node3");
         assertThat(hosts.on("node2", "ls -A /etc/matriarch")).isEqualTo("matriarch.yml");

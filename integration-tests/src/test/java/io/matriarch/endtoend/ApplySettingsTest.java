@@ -32,6 +32,7 @@ class ApplySettingsTest extends ApplyFixture {
         isFitForProduction();
         changesLocalSettings();
         keepsAnEditedFile();
+        keepsWrongLocalRulesFromThePrimary();
         reportsRulesThatLockOutReplication();
         refusesARestartThatWouldFail();
         chores.failOver();
@@ -67,12 +68,18 @@ class ApplySettingsTest extends ApplyFixture {
                         text.replace(
                                 "      ssl_ca_file:", "      work_mem: 8mb\n      ssl_ca_file:"));
         assertThat(hosts.refused(APPLY)).contains("work_mem", "8mb");
-        hosts.edit(text -> text.replace("8mb", "8MB").replace("short_ttl: 10", "short_ttl: 12"));
+        hosts.edit(text -> text.replace("work_mem: 8mb", "shared_preload_libraries: lacking"));
+        assertThat(hosts.refused(APPLY)).contains("lacking.so is not installed");
+        hosts.edit(
+                text ->
+                        text.replace("shared_preload_libraries: lacking", "work_mem: 8MB")
+                                .replace("short_ttl: 10", "short_ttl: 12"));
         assertThat(chores.apply("")).contains("no restart is needed", "edit-config");
         assertThat(hosts.sql("node3", "show work_mem")).isEqualTo("8MB");
         assertThat(hosts.admin(CTL + "show-config")).contains("short_ttl: 10");
 
         hosts.edit(text -> text.replace("work_mem: 8MB", "shared_buffers: 200MB"));
+        chores.killIn("wait for", "");
         assertThat(chores.apply("")).contains("writes fail during its switchover");
         assertThat(hosts.sql(hosts.primary(), "show shared_buffers")).isEqualTo("200MB");
     }
@@ -95,9 +102,19 @@ class ApplySettingsTest extends ApplyFixture {
                 .contains("rejects the replication login");
         assertThat(hosts.refused(CTL + "restart demo --rolling --dry-run"))
                 .contains("no pg_hba.conf entry");
+        assertThat(hosts.admin(APPLY + "--dry-run")).contains("no pg_hba.conf entry");
         hosts.admin(CTL + "edit-config --force --replace before.yml");
         awaitExplanation(text -> !text.contains("member_login_rejected"));
         hosts.admin(CTL + "switchover --dry-run");
+    }
+
+    private void keepsWrongLocalRulesFromThePrimary() throws Exception {
+        String rules = "    pg_hba: [hostssl app app all scram-sha-256]\n";
+        hosts.edit(text -> text.replace("    auto_tune:", rules + "    auto_tune:"));
+        assertThat(hosts.refused(APPLY)).contains("rejects");
+        hosts.edit(text -> text.replace(rules, ""));
+        assertThat(chores.failures()).isEmpty();
+        hosts.admin(APPLY);
     }
 
     private void awaitExplanation(Predicate<String> condition) {
@@ -124,6 +141,9 @@ class ApplySettingsTest extends ApplyFixture {
         for (String name : List.of("node1", "node2", "node3")) {
             hosts.on(name, "systemctl stop matriarch");
         }
+        hosts.edit(text -> text.replace("postgresql/demo", "postgresql/typo"));
+        assertThat(hosts.refused(APPLY)).contains("cannot change postgresql.data_dir");
+        hosts.edit(text -> text.replace("postgresql/typo", "postgresql/demo"));
         assertThat(hosts.admin(APPLY))
                 .contains("start node1, node2, node3")
                 .doesNotContain("empty database");

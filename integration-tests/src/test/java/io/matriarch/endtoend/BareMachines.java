@@ -168,7 +168,9 @@ final class BareMachines implements AutoCloseable {
                                 .formatted(inits.size(), machines.get(name))));
         Release.succeeded(
                 inNetworkOf(
-                        name, "ip link set eth0 up; ip address add " + address + "/24 dev eth0"));
+                        name,
+                        "echo 1 >/proc/sys/net/ipv4/conf/eth0/arp_notify; ip address add %s/24 dev eth0; ip link set eth0 up"
+                                .formatted(address)));
     }
 
     /** Runs programs of the real machine in the network of this one, whose files are in $ROOT. */

@@ -69,6 +69,8 @@ final class SshHosts implements AutoCloseable {
     }
 
     void lose(String name) throws Exception {
+        // The network namespace outlives the processes while it has open connections.
+        Release.succeeded(machines.inNetworkOf(name, "ip link delete eth0"));
         names.remove(name);
         machines.lose(name);
     }

@@ -34,7 +34,7 @@ class GeneratedClusterTest {
             case \\$* in
                 *MainPID*) cat pid ;;
                 *UnitFileState*) echo enabled ;;
-                show*) echo "matriarch $PWD/etc/matriarch.yml" ;;
+                *Exec*) echo "matriarch $PWD/etc/matriarch.yml" ;;
                 restart*) echo >start ;;
                 reload*) kill -HUP \\$(cat pid) ;;
             esac

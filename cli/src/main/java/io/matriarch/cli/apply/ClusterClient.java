@@ -5,6 +5,7 @@ import io.matriarch.cli.client.ApiException;
 import io.matriarch.cli.client.ConfiguredSessions;
 import io.matriarch.cli.client.CtlSession;
 import io.matriarch.cli.client.GlobalOptions;
+import io.matriarch.cli.client.MemberInsight;
 import io.matriarch.cli.client.Sessions;
 import io.matriarch.cli.maintenance.ClusterHealth;
 import io.matriarch.cli.terminal.Console;
@@ -13,6 +14,7 @@ import io.matriarch.engine.codec.Json;
 import io.matriarch.engine.model.Cascade;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Member;
+import io.matriarch.engine.model.ProblemCode;
 import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.model.SyncSites;
 import io.matriarch.engine.plugin.RaftAdministration;
@@ -20,6 +22,7 @@ import io.matriarch.engine.rest.ClusterSettings;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.ErrorText;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,6 +35,7 @@ import java.util.stream.Collectors;
 final class ClusterClient implements AutoCloseable {
     final CtlSession session;
 
+    private final MemberInsight insight;
     private final Sessions raftSessions;
     private final boolean usesRaft;
 
@@ -44,6 +48,7 @@ final class ClusterClient implements AutoCloseable {
                         .open(new GlobalOptions(), Optional.empty());
         // Separate, because the two are used at the same time.
         this.raftSessions = ConfiguredSessions.ofText(config, console);
+        this.insight = new MemberInsight(session, console);
         this.usesRaft = usesRaft;
     }
 
@@ -71,6 +76,10 @@ final class ClusterClient implements AutoCloseable {
         try {
             ClusterView view = session.current().view();
             ClusterHealth health = ClusterHealth.of(session.api(), view);
+            List<String> faults = new ArrayList<>(health.problems(List.of()));
+            insight.problems(view).orElse(List.of()).stream()
+                    .filter(it -> it.is(ProblemCode.MEMBER_LOGIN_REJECTED))
+                    .forEach(it -> faults.add(it.evidence()));
             if (usesRaft && voters.join().isEmpty()) {
                 return ClusterFacts.unavailable("no majority of the Raft voters responds");
             }
@@ -84,7 +93,7 @@ final class ClusterClient implements AutoCloseable {
                     Optional.of(view),
                     names.stream().filter(health::responds).collect(Collectors.toSet()),
                     voters.join(),
-                    names.stream().allMatch(name -> health.problem(name).isEmpty()),
+                    faults,
                     outage);
         } catch (DcsException | CtlError | CompletionException e) {
             return ClusterFacts.unavailable(

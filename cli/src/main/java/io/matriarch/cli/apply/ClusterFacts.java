@@ -12,16 +12,18 @@ import java.util.Set;
  *
  * @param responding the members whose REST API responds
  * @param voters whether each voter of embedded Raft is healthy, by its address
+ * @param faults the members that are unhealthy, and the rejected logins
  * @param outage why the cluster has no leader that responds, or no quorum
  */
 record ClusterFacts(
         Optional<ClusterView> view,
         Set<String> responding,
         Map<String, Boolean> voters,
-        boolean membersHealthy,
+        List<String> faults,
         Optional<String> outage) {
     static ClusterFacts unavailable(String reason) {
-        return new ClusterFacts(Optional.empty(), Set.of(), Map.of(), false, Optional.of(reason));
+        return new ClusterFacts(
+                Optional.empty(), Set.of(), Map.of(), List.of(), Optional.of(reason));
     }
 
     List<Member> members() {

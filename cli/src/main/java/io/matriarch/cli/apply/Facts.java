@@ -14,16 +14,26 @@ import java.util.stream.Stream;
  * All that a plan is made from.
  *
  * @param formerHosts those that the cluster still knows, and that are not in {@code cluster.yml}
- * @param staleRoles the roles whose password differs from the one in {@code cluster.yml}
- * @param errors why the new passwords or the new DCS settings cannot be used
+ * @param staleRoles the roles whose password differs from {@code cluster.yml}; empty if unknown
+ * @param errors why the new DCS settings cannot be used
  */
 record Facts(
         ClusterFiles files,
         List<Node> nodes,
         List<HostFacts> formerHosts,
         ClusterFacts cluster,
-        List<String> staleRoles,
+        Optional<List<String>> staleRoles,
         List<String> errors) {
+    /** Whether installing the files would give a daemon a password that its role may not have. */
+    boolean needsNewPasswords() {
+        return staleRoles
+                .map(roles -> !roles.isEmpty())
+                .orElseGet(
+                        () ->
+                                nodes.stream()
+                                        .anyMatch(node -> node.stays() && node.changesPassword()));
+    }
+
     Stream<HostFacts> hosts() {
         return Stream.concat(formerHosts.stream(), nodes.stream().map(Node::host));
     }

@@ -21,9 +21,7 @@ record HostChecks(Facts facts, ApplyPlan plan, boolean overwrite) {
                 > 1) {
             plan.refuse("several members have the host %s; each needs its own", host.address());
         } else if (host.has(Fact.UNREACHABLE)) {
-            plan.refuse(
-                    "could not inspect %s at %s (if this host is lost, remove or replace it in cluster.yml)",
-                    node.name(), host.get(Fact.UNREACHABLE));
+            plan.refuse("could not inspect %s at %s", node.name(), host.get(Fact.UNREACHABLE));
         } else if (host.belongsTo(facts.files())) {
             checkTls(node, where);
             checkSettings(node, where);
@@ -68,7 +66,7 @@ record HostChecks(Facts facts, ApplyPlan plan, boolean overwrite) {
         }
         if (!overwrite && !node.certificates(ClusterConfigs.CA_CERTIFICATE).containsAll(trusted)) {
             plan.refuse(
-                    "ca.crt on %s has a CA that this directory lacks; use the newest copy of the directory, or remove that CA with --overwrite",
+                    "ca.crt on %s has a CA that this directory does not manage; use the newest copy of the directory, or remove that CA with --overwrite",
                     where);
         }
         node.tlsChanges().forEach(file -> show(node, "new " + file));

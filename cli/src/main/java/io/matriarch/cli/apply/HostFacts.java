@@ -29,6 +29,8 @@ record HostFacts(String address, Map<String, String> values, ConfigFile config) 
         CA,
         CERTIFICATE,
         RELOAD_DUE,
+        /** The installed parameters for which PostgreSQL may still need a restart. */
+        PARAMETERS_DUE,
         /** An interrupted run has turned maintenance mode on. */
         PAUSED,
         VERSION,

@@ -3,7 +3,6 @@ package io.matriarch.cli.apply;
 import io.matriarch.cli.apply.HostFacts.Fact;
 import io.matriarch.cli.apply.Step.Kind;
 import io.matriarch.cli.generate.ClusterNode;
-import io.matriarch.engine.config.value.Words;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.RemovedMembers;
@@ -52,7 +51,16 @@ final class MembershipPlanner {
                     "the members change, so update your load balancer, monitoring and backup tool");
         }
         facts.lostVoters().forEach(address -> plan.add(Kind.REMOVE_VOTER, address));
-        leaving.stream().filter(node -> !facts.cluster().isUp(node)).toList().forEach(this::leave);
+        for (Identity node : leaving.stream().filter(it -> !facts.cluster().isUp(it)).toList()) {
+            if (node.leads(view)) {
+                plan.warn(
+                        "the leader %s has lost its address, so it is stopped without a switchover; a failover can lose asynchronous commits",
+                        node.name());
+            } else if (view.isInService(node.name()) && node.is(view.members().get(node.name()))) {
+                checkRemainingMembers(node);
+            }
+            leave(node);
+        }
         joined.stream().filter(node -> !isVoter(node.identity())).forEach(this::addVoter);
         joinWhereFree();
         for (Identity node : List.copyOf(leaving)) {
@@ -128,15 +136,11 @@ final class MembershipPlanner {
     }
 
     private void switchOver(Identity leader) {
-        if (joined.stream()
-                .allMatch(
-                        node ->
-                                node.spec().witness()
-                                        || Words.on(node.wanted().get("tags.nofailover")))) {
+        if (joined.stream().noneMatch(Node::canLead)) {
             plan.refuse(
                     "no member could take over from the leader %s; add one first", leader.name());
         }
-        if (!facts.staleRoles().isEmpty()) {
+        if (facts.needsNewPasswords()) {
             plan.refuse(
                     "the leader %s leaves, so it gets no new passwords; switch over first",
                     leader.name());

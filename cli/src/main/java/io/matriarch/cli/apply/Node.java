@@ -5,7 +5,7 @@ import io.matriarch.cli.generate.ClusterConfigs;
 import io.matriarch.cli.generate.ClusterFiles;
 import io.matriarch.cli.generate.ClusterNode;
 import io.matriarch.cli.generate.ConfigFile;
-import java.util.Collection;
+import io.matriarch.engine.config.value.Words;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -29,6 +29,10 @@ record Node(ClusterNode spec, ClusterFiles files, ConfigFile wanted, HostFacts h
     /** Whether its host has this node already. Otherwise it must join the cluster. */
     boolean stays() {
         return identity().equals(host.identity());
+    }
+
+    boolean canLead() {
+        return !spec.witness() && !Words.on(wanted.get("tags.nofailover"));
     }
 
     boolean runs() {
@@ -95,15 +99,15 @@ record Node(ClusterNode spec, ClusterFiles files, ConfigFile wanted, HostFacts h
         return spec.witness() ? !changes().isEmpty() : changesDcs() || changes().contains("site");
     }
 
-    /** The parameters of PostgreSQL that follow from these settings. */
-    static Stream<String> parameters(Collection<String> paths) {
+    /** The parameters of PostgreSQL that change with the settings. */
+    Stream<String> changedParameters() {
         Map<String, String> derived =
                 Map.of(
                         "postgresql.listen",
                         "listen_addresses",
                         "postgresql.auto_tune",
                         "shared_buffers");
-        return paths.stream()
+        return changes().stream()
                 .map(
                         path ->
                                 path.startsWith(PARAMETERS)

@@ -2,6 +2,7 @@ package io.matriarch.cli.apply;
 
 import io.matriarch.cli.apply.HostFacts.Fact;
 import io.matriarch.cli.apply.Step.Kind;
+import io.matriarch.cli.generate.ClusterConfigs;
 import io.matriarch.cli.generate.ClusterSpec;
 import io.matriarch.cli.generate.Renewal;
 import io.matriarch.engine.codec.MaintenanceRunCodec;
@@ -9,8 +10,9 @@ import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.MaintenanceRun;
 import io.matriarch.engine.rest.ClusterSettings;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -62,7 +64,8 @@ final class Planner {
         }
         if (facts.systemId().isEmpty()) {
             firstStart();
-        } else if (facts.cluster().outage().isEmpty() || facts.leaderHasLostItsAddress()) {
+        } else if (facts.cluster().outage().isEmpty()
+                || facts.leaderHasLostItsAddress() && !facts.needsNewPasswords()) {
             change(facts.cluster().view().orElseThrow());
         } else {
             bringBack(facts.cluster().outage().get());
@@ -74,17 +77,24 @@ final class Planner {
         plan.addFor(Kind.INSTALL, nodes, Node::needsInstall);
         plan.addFor(Kind.START, nodes, node -> !node.runs() || node.hasOtherSettings());
         awaitAll();
-        plan.add(Kind.CHECK_LOGINS);
+        plan.addFor(Kind.CHECK_LOGINS, nodes, node -> !node.spec().witness());
     }
 
     /** Stopped daemons, expired certificates or a wrong setting can be the cause of an outage. */
     private void bringBack(String outage) {
-        plan.addFor(Kind.INSTALL, staying, Node::needsMoreThanAddressLists);
+        plan.addFor(
+                Kind.INSTALL,
+                staying,
+                node -> node.needsMoreThanAddressLists() && !facts.needsNewPasswords());
         plan.addFor(Kind.START, staying, node -> !node.runs());
-        if (!plan.affectsCluster() || staying.stream().anyMatch(Node::changesPassword)) {
+        if (!plan.affectsCluster()
+                && !facts.files().changed().containsKey(ClusterConfigs.CTL_PEM)) {
             plan.refuse(
-                    "%s; see \"matriarchctl explain\", and check that this host reaches the members' REST API and Raft ports",
-                    outage);
+                    "%s; %s",
+                    outage,
+                    facts.needsNewPasswords()
+                            ? "no password can change now, so put the present ones into cluster.yml"
+                            : "see \"matriarchctl explain\", and check that this host reaches the members' REST API and Raft ports");
         }
         plan.addFor(Kind.WAIT, staying, any -> true);
         plan.warn("%s, so any other change is planned after these steps", outage);
@@ -92,13 +102,24 @@ final class Planner {
     }
 
     private void change(ClusterView view) {
-        boolean ownPause = nodes.stream().anyMatch(node -> node.host().has(Fact.PAUSED));
+        boolean ownPause =
+                StepRunner.OWN_PAUSE.equals(view.config().orElse(Map.of()).get("pause"))
+                        && nodes.stream().anyMatch(node -> node.host().has(Fact.PAUSED));
         boolean operatorsPause = ClusterSettings.of(view).pause() && !ownPause;
-        if (!facts.staleRoles().isEmpty()) {
-            plan.add(Kind.SET_PASSWORDS, facts.staleRoles().toArray(String[]::new));
+        if (facts.needsNewPasswords()) {
+            facts.staleRoles()
+                    .ifPresentOrElse(
+                            roles -> plan.add(Kind.SET_PASSWORDS, roles.toArray(String[]::new)),
+                            () ->
+                                    plan.refuse(
+                                            "the passwords cannot change, because they could not be checked"));
             plan.warn("other users of these roles, such as backup tools, need the new passwords");
         }
-        plan.addFor(Kind.INSTALL, staying, Node::needsMoreThanAddressLists);
+        Optional<Node> first = tryAccessRules(view);
+        plan.addFor(
+                Kind.INSTALL,
+                staying,
+                node -> node.needsMoreThanAddressLists() && !first.equals(Optional.of(node)));
         if (ownPause) {
             plan.add(Kind.RESUME);
         }
@@ -116,16 +137,47 @@ final class Planner {
             plan.warn("clients that do not trust the new CA can no longer connect");
         }
         if (plan.affectsCluster()
-                || !facts.cluster().membersHealthy()
+                || !facts.cluster().faults().isEmpty()
                 || facts.cluster().voters().containsValue(false)) {
             awaitAll();
-            plan.add(Kind.CHECK_LOGINS);
+            plan.addFor(Kind.CHECK_LOGINS, nodes, node -> !node.spec().witness());
         }
         if (operatorsPause && plan.has(Kind.START, Kind.RETIRE)) {
             plan.refuse(
                     "maintenance mode is on, so the daemons do not start or stop PostgreSQL; run \"matriarchctl resume\" first");
         }
+        plan.warnings.addAll(facts.cluster().faults());
         MaintenanceRunCodec.read(view).ifPresent(this::checkProcedure);
+    }
+
+    /** New local rules go to one standby first, which is the same in a repeated run. */
+    private Optional<Node> tryAccessRules(ClusterView view) {
+        if (staying.stream()
+                .flatMap(node -> node.changes().stream())
+                .noneMatch(path -> path.matches("postgresql.pg_(hba|ident).*"))) {
+            return Optional.empty();
+        }
+        plan.warn(
+                "local pg_hba and pg_ident rules replace all those of the dynamic configuration; a client that they omit cannot connect");
+        if (facts.needsNewPasswords()
+                || staying.stream()
+                        .anyMatch(
+                                node ->
+                                        node.changes()
+                                                .contains("restapi.authentication.password"))) {
+            plan.refuse("change the access rules and the passwords in separate runs");
+        }
+        Optional<Node> standby =
+                staying.stream()
+                        .filter(
+                                node ->
+                                        node.runs()
+                                                && node.canLead()
+                                                && !view.isLeader(node.name()))
+                        .findFirst();
+        plan.addFor(Kind.INSTALL, standby.stream().toList(), Node::needsMoreThanAddressLists);
+        standby.ifPresent(node -> plan.add(Kind.CHECK_LOGINS, node.name()));
+        return standby;
     }
 
     private void checkProcedure(MaintenanceRun run) {
@@ -169,14 +221,17 @@ final class Planner {
                 .forEach(member -> pending.addAll(member.pendingRestart().keySet()));
         Set<String> parameters = new TreeSet<>();
         for (Node node : staying) {
-            Node.parameters(node.changes()).forEach(parameters::add);
-            Set<String> paths = new HashSet<>(node.wanted().settings().keySet());
-            paths.remove("postgresql.auto_tune");
-            Node.parameters(paths).filter(pending::contains).forEach(parameters::add);
+            node.changedParameters().forEach(parameters::add);
+            node.host().get(Fact.PARAMETERS_DUE).lines().forEach(parameters::add);
         }
         if (!parameters.isEmpty()) {
             awaitAll();
             plan.add(Kind.RESTART_POSTGRES, parameters.toArray(String[]::new));
+            if (nodes.stream().filter(Node::canLead).count() < 3
+                    || !parameters.containsAll(pending)) {
+                plan.warn(
+                        "a rolling restart restarts the primary in place if no replica can take over, or if a lower limit is pending; in strict mode, commits wait for a restarting standby");
+            }
         }
         pending.removeAll(parameters);
         if (!pending.isEmpty()) {

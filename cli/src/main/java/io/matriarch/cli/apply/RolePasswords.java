@@ -6,6 +6,7 @@ import io.matriarch.engine.model.ClusterView;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -27,8 +28,8 @@ record RolePasswords(Ssh ssh, HostFacts leader, ConfigFile wanted) {
     private static final String SECRET =
             "SELECT (SELECT coalesce(rolpassword, 'none') FROM pg_catalog.pg_authid WHERE rolname = '%s'), 1;\n";
 
-    /** Empty if the leader's host is unknown. */
-    static Optional<RolePasswords> of(Ssh ssh, Facts facts, ClusterView view) {
+    /** Without a leader, any running member can tell the passwords. */
+    static Optional<RolePasswords> of(Ssh ssh, Facts facts, Optional<ClusterView> view) {
         ConfigFile wanted =
                 facts.nodes().stream()
                         .filter(node -> !node.spec().witness())
@@ -36,8 +37,12 @@ record RolePasswords(Ssh ssh, HostFacts leader, ConfigFile wanted) {
                         .orElseThrow()
                         .wanted();
         return facts.hosts()
-                .filter(host -> host.belongsTo(facts.files()) && host.identity().leads(view))
-                .findFirst()
+                .filter(
+                        host ->
+                                host.belongsTo(facts.files())
+                                        && host.has(HostFacts.Fact.RUNNING)
+                                        && !host.identity().isWitness())
+                .max(Comparator.comparing(host -> view.filter(host.identity()::leads).isPresent()))
                 .map(host -> new RolePasswords(ssh, host, wanted));
     }
 

@@ -109,7 +109,9 @@ record Ssh(List<String> options, Path configDir, Duration timeout) {
         }
         String text = output.isBlank() ? "ssh ended without a result" : YamlText.oneLine(output);
         return output.contains("sudo:")
-                ? text + "; log in as root, or allow sudo without a password"
-                : text;
+                ? text + "; log in as root, or allow sudo without a password or a terminal"
+                : output.contains("ssh: ")
+                        ? text + "; if this host is lost, remove or replace it in cluster.yml"
+                        : text;
     }
 }

@@ -12,7 +12,7 @@ record Step(Kind kind, List<String> targets) {
         WRITE("update the files in the cluster's directory"),
         /** Targets are roles. */
         SET_PASSWORDS("change the password of %s in PostgreSQL"),
-        INSTALL("install the files on %s"),
+        INSTALL("install the files on %s, and reload if needed"),
         START("start %s"),
         WAIT("wait for a healthy cluster with %s"),
         /** The target is a Raft address. */
@@ -30,7 +30,7 @@ record Step(Kind kind, List<String> targets) {
         RESTART_POSTGRES(
                 "if a restart is pending for %s, run a rolling restart; writes fail during its switchover"),
         DROP_OLD_CA("stop trusting the old CA on %s"),
-        CHECK_LOGINS("check that the members can log in to each other");
+        CHECK_LOGINS("check that the members can log in to %s");
 
         private final String title;
 

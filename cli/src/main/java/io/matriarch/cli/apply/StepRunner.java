@@ -16,6 +16,7 @@ import io.matriarch.cli.maintenance.RollingRestart;
 import io.matriarch.cli.maintenance.StepFailure;
 import io.matriarch.cli.terminal.CtlError;
 import io.matriarch.cli.terminal.Verdict;
+import io.matriarch.engine.codec.MaintenanceRunCodec;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.CopyProgress;
 import io.matriarch.engine.model.LoginRejection;
@@ -34,6 +35,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Carries out the steps of a plan. A step that fails throws {@link StepFailure}. */
 record StepRunner(
@@ -42,6 +45,10 @@ record StepRunner(
         ClusterDirectory directory,
         Facts facts,
         ClusterClient client) {
+    /** The commands for operators write {@code true}, so a stale marker cannot end their pause. */
+    static final String OWN_PAUSE = "on";
+
+    private static final String PAUSE_MARKER = ".paused-by-apply";
     private static final Duration REPORT_INTERVAL = Duration.ofSeconds(10);
 
     /** A standby needs a moment to replay a new password. */
@@ -54,7 +61,7 @@ record StepRunner(
         switch (step.kind()) {
             case WRITE -> directory.update(facts.files());
             case SET_PASSWORDS ->
-                    RolePasswords.of(ssh, facts, view())
+                    RolePasswords.of(ssh, facts, Optional.of(view()))
                             .orElseThrow(() -> new StepFailure("the cluster has no leader"))
                             .set(targets);
             case INSTALL -> install(nodes);
@@ -66,29 +73,43 @@ record StepRunner(
             case RETIRE -> retire(targets.get(0));
             case RECORD_REMOVALS -> await(this::recordRemovals);
             case PAUSE -> {
-                call(facts.nodes(), "mark_paused", "true");
+                call(facts.nodes(), "mark", PAUSE_MARKER);
                 pause(true);
             }
             case RESTART_DAEMON -> restartDaemon(nodes);
             case RESUME -> {
                 pause(false);
-                call(facts.nodes(), "mark_paused", "false");
+                call(facts.nodes(), "unmark", PAUSE_MARKER);
             }
             case RESTART_POSTGRES -> restartPostgres(targets);
             case DROP_OLD_CA -> dropOldCa();
-            case CHECK_LOGINS ->
-                    await(
-                            LOGIN_TIMEOUT,
-                            view ->
-                                    new MemberCheckApi(client.session.api())
-                                                    .rejectedLogins(
-                                                            members(facts.nodes()).stream()
-                                                                    .map(ClusterClient::member)
-                                                                    .toList())
-                                                    .stream()
-                                                    .map(LoginRejection::text)
-                                                    .findFirst());
+            case CHECK_LOGINS -> await(LOGIN_TIMEOUT, view -> rejectedLogin(view, targets));
         }
+    }
+
+    private Optional<String> rejectedLogin(ClusterView view, List<String> servers) {
+        Stream<String> stopped =
+                servers.stream()
+                        .filter(
+                                name ->
+                                        !view.members()
+                                                .getOrDefault(name, Member.named(name))
+                                                .isRunning())
+                        .map(name -> name + " is not running, or rejects its own daemon");
+        Stream<String> rejected =
+                new MemberCheckApi(client.session.api())
+                                .rejectedLogins(
+                                        registered(view).map(ClusterClient::member).toList())
+                                .stream()
+                                .filter(it -> servers.contains(it.server()))
+                                .map(LoginRejection::text);
+        return Stream.concat(rejected, stopped).findFirst();
+    }
+
+    /** The members of {@code cluster.yml} that are in the DCS, the leader first. */
+    private Stream<Identity> registered(ClusterView view) {
+        return view.leaderFirst().stream()
+                .flatMap(member -> members(facts.nodes()).stream().filter(it -> it.is(member)));
     }
 
     private void call(List<Node> nodes, String function, String... arguments) {
@@ -96,18 +117,36 @@ record StepRunner(
     }
 
     private void install(List<Node> nodes) throws InterruptedException {
-        AtOnce.ask(nodes, node -> upload(node, facts.files(), node.changesNeedDaemonRestart()));
+        AtOnce.ask(
+                nodes,
+                node ->
+                        upload(
+                                node,
+                                facts.files(),
+                                node.changesNeedDaemonRestart()
+                                        ? "restart"
+                                        : node.needsMoreThanAddressLists() ? "reload" : "keep",
+                                node.changedParameters().collect(Collectors.joining("\n"))));
         if (facts.cluster().outage().isEmpty()) {
-            awaitReload(nodes.stream().filter(node -> node.stays() && node.runs()).toList());
+            awaitReload(
+                    nodes.stream()
+                            .filter(
+                                    node ->
+                                            node.stays()
+                                                    && node.runs()
+                                                    && node.needsMoreThanAddressLists())
+                            .toList());
         }
     }
 
-    private Map<String, String> upload(Node node, ClusterFiles files, boolean restart) {
+    private Map<String, String> upload(
+            Node node, ClusterFiles files, String daemon, String parameters) {
         List<String> arguments =
                 new ArrayList<>(
                         List.of(
                                 node.host().has(Fact.MODIFIED) ? "--overwrite" : "",
-                                Boolean.toString(restart)));
+                                daemon,
+                                parameters));
         ClusterFiles.OF_NODE.forEach(
                 name -> arguments.addAll(List.of(name, files.of(node.spec(), name))));
         return ssh.call(node.spec().host(), "install_files", arguments);
@@ -132,7 +171,7 @@ record StepRunner(
     private void dropOldCa() throws InterruptedException {
         awaitReload(facts.nodes());
         ClusterFiles files = directory.render(facts.files().cluster(), Renewal.DROP_OLD_CA);
-        AtOnce.ask(facts.nodes(), node -> upload(node, files, false));
+        AtOnce.ask(facts.nodes(), node -> upload(node, files, "reload", ""));
         awaitReload(facts.nodes());
         directory.update(files);
     }
@@ -188,7 +227,7 @@ record StepRunner(
                         toAnyMember(
                                 "PATCH",
                                 "/config",
-                                Collections.singletonMap("pause", on ? true : null),
+                                Collections.singletonMap("pause", on ? OWN_PAUSE : null),
                                 view));
         await(
                 view ->
@@ -211,24 +250,29 @@ record StepRunner(
     }
 
     private void restartPostgres(List<String> parameters) throws InterruptedException {
-        if (Collections.disjoint(
-                parameters, ClusterHealth.of(client.session.api(), view()).pendingParameters())) {
+        ClusterView view = view();
+        RollingRestart restart =
+                new RollingRestart(surroundings, client.session, true, ssh.timeout());
+        boolean unfinished =
+                MaintenanceRunCodec.read(view)
+                        .filter(run -> run.procedure().equals(restart.name()))
+                        .isPresent();
+        if (!unfinished
+                && Collections.disjoint(
+                        parameters,
+                        ClusterHealth.of(client.session.api(), view).pendingParameters())) {
             report("no restart is needed");
-        } else if (new MaintenanceRunner(surroundings, client.session)
-                        .run(
-                                new RollingRestart(
-                                        surroundings, client.session, true, ssh.timeout()),
-                                true)
+        } else if (new MaintenanceRunner(surroundings, client.session).run(restart, true)
                 != Verdict.DONE) {
             throw new StepFailure("the rolling restart has not finished");
         }
+        call(facts.nodes(), "unmark", ".parameters-due");
     }
 
     /** Asks a member of {@code cluster.yml}, because one that leaves can have an old password. */
     private Optional<String> toAnyMember(
             String method, String path, Map<String, Object> body, ClusterView view) {
-        return view.leaderFirst().stream()
-                .flatMap(member -> members(facts.nodes()).stream().filter(it -> it.is(member)))
+        return registered(view)
                 .findFirst()
                 .map(member -> client.send(member, method, path, body))
                 .orElse(Optional.of("no member is running"));
@@ -267,14 +311,18 @@ record StepRunner(
                 }
                 for (Member member : view.members().values()) {
                     long bytes = member.copy().map(CopyProgress::bytes).orElse(0L);
-                    reason += member.copy().map(copy -> "; " + copy.text()).orElse("");
+
                     if (bytes > copied.getOrDefault(member.name(), 0L)) {
+                        reason =
+                                member.name()
+                                        + " takes a base backup: "
+                                        + member.copy().orElseThrow().text();
                         copied.put(member.name(), bytes);
                         poller = new Poller(surroundings.nap(), limit);
                     }
                 }
             } catch (DcsException | CtlError e) {
-                reason = CtlError.sentence(e);
+                reason = e.getMessage();
             }
             if (System.nanoTime() - reportAt > 0) {
                 report("waiting: " + reason);

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Collects the facts for a plan, from all hosts at the same time. Changes nothing. */
@@ -30,31 +31,25 @@ record Survey(Surroundings surroundings, Ssh ssh, ClusterFiles files) {
     /** For an election or a bootstrap that is in progress. */
     private static final Duration SETTLING = Duration.ofSeconds(30);
 
+    private static final String DATA_DIR = "postgresql.data_dir";
+
     Facts take() throws InterruptedException {
         List<Node> nodes = AtOnce.ask(files.cluster().nodes(), this::inspect);
         ClusterFacts cluster = cluster(nodes);
         List<HostFacts> former =
                 AtOnce.ask(formerHosts(nodes, cluster), host -> inspect(host, List.of("", "")));
-        Facts facts = new Facts(files, nodes, former, cluster, List.of(), List.of());
-        if (cluster.outage().isPresent()) {
-            return facts;
-        }
+        Facts facts = new Facts(files, nodes, former, cluster, Optional.empty(), List.of());
         List<String> errors = new ArrayList<>();
-        List<String> stale = List.of();
+        Optional<List<String>> stale = Optional.empty();
         try {
-            stale =
-                    RolePasswords.of(ssh, facts, cluster.view().orElseThrow())
-                            .map(RolePasswords::stale)
-                            .orElse(stale);
+            stale = RolePasswords.of(ssh, facts, cluster.view()).map(RolePasswords::stale);
         } catch (StepFailure e) {
-            String error = "could not check the passwords: " + e.getMessage();
-            if (nodes.stream().anyMatch(node -> node.stays() && node.changesPassword())) {
-                errors.add(error);
-            } else {
-                surroundings.console().errorLine("Warning: " + error);
-            }
+            surroundings
+                    .console()
+                    .errorLine("Warning: could not check the passwords: " + e.getMessage());
         }
-        if (!files.cluster().usesRaft()
+        if (facts.systemId().isPresent()
+                && !files.cluster().usesRaft()
                 && nodes.stream().anyMatch(node -> node.stays() && node.changesDcs())) {
             dcsError(facts.systemId()).ifPresent(errors::add);
         }
@@ -80,13 +75,21 @@ record Survey(Surroundings surroundings, Ssh ssh, ClusterFiles files) {
                                                         text));
                             }
                         });
-        List<String> arguments =
-                List.of(
-                        wanted.get("postgresql.bin_dir"),
-                        wanted.get("postgresql.data_dir"),
-                        Integer.toString(spec.ports().postgres()),
-                        parameters.toString());
-        return new Node(spec, files, wanted, inspect(spec.host(), arguments));
+        Function<String, HostFacts> withDataIn =
+                directory ->
+                        inspect(
+                                spec.host(),
+                                List.of(
+                                        wanted.get("postgresql.bin_dir"),
+                                        directory,
+                                        Integer.toString(spec.ports().postgres()),
+                                        parameters.toString()));
+        HostFacts host = withDataIn.apply(wanted.get(DATA_DIR));
+        String installed = host.config().get(DATA_DIR);
+        // A changed path must not hide the data.
+        boolean moved =
+                !spec.witness() && !installed.isEmpty() && !installed.equals(wanted.get(DATA_DIR));
+        return new Node(spec, files, wanted, moved ? withDataIn.apply(installed) : host);
     }
 
     private HostFacts inspect(String host, List<String> arguments) {

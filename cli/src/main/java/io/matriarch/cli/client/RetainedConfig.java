@@ -2,6 +2,7 @@ package io.matriarch.cli.client;
 
 import io.matriarch.cli.terminal.CtlError;
 import io.matriarch.engine.codec.Json;
+import io.matriarch.engine.config.value.Words;
 import io.matriarch.engine.model.Member;
 import java.util.Comparator;
 import java.util.List;
@@ -41,7 +42,7 @@ public record RetainedConfig(String member, Map<String, Object> document) {
     }
 
     private boolean isPaused() {
-        return Boolean.TRUE.equals(document.get("pause"));
+        return Words.on(document.get("pause"));
     }
 
     /** Paused members come first: the others missed at least the change that paused them. */

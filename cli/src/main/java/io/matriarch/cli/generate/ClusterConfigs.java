@@ -17,7 +17,7 @@ public record ClusterConfigs(ClusterSpec cluster) {
     /** A key and its certificate share a file, so that one rename replaces both. */
     public static final String MEMBER_PEM = "member.pem";
 
-    static final String CTL_PEM = "matriarchctl.pem";
+    public static final String CTL_PEM = "matriarchctl.pem";
 
     private static final List<String> SECTION_ORDER =
             List.of("scope", "namespace", "name", "site", "restapi", "ctl");

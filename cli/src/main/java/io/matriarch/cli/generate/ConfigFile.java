@@ -4,6 +4,7 @@ import io.matriarch.cli.terminal.CtlError;
 import io.matriarch.cli.terminal.YamlText;
 import io.matriarch.engine.config.dynamic.ConfigText;
 import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -23,6 +24,10 @@ public record ConfigFile(String text, Map<String, Object> settings, Map<String, 
     private static final String HEADER =
             "# Generated from cluster.yml; make changes there. Checksum: ";
     private static final Pattern SECRET_PATH = Pattern.compile("(?i).*(password|secret|token|key)");
+
+    /** In a pg_hba rule or a command, such as {@code ldapbindpasswd=}. */
+    private static final Pattern SECRET_OPTION =
+            Pattern.compile("(?i)((?:pass|secret|token|key)\\w{0,20}=)(\"[^\"]*\"|'[^']*'|\\S+)");
 
     static String generate(Map<String, Object> document) {
         return withHeader(ClusterConfigs.text(document));
@@ -76,17 +81,31 @@ public record ConfigFile(String text, Map<String, Object> settings, Map<String, 
     /** One line for each setting that differs, without secrets. */
     public List<String> differenceTo(ConfigFile next) {
         return changesTo(next).stream()
-                .map(path -> "%s: %s -> %s".formatted(path, show(path), next.show(path)))
+                .map(
+                        path ->
+                                "%s: %s -> %s"
+                                        .formatted(path, show(path, next), next.show(path, this)))
                 .toList();
     }
 
-    private String show(String path) {
+    /** Of a list, only the items that the other file lacks, unless just their order differs. */
+    private String show(String path, ConfigFile other) {
         if (!settings.containsKey(path)) {
             return "(not set)";
         }
-        return SECRET_PATH.matcher(path).matches() || !masked.containsKey(path)
+        Object value = masked.get(path);
+        if (value instanceof List<?> items
+                && other.masked.get(path) instanceof List<?> others
+                && !new HashSet<>(items).equals(new HashSet<>(others))) {
+            value =
+                    items.stream()
+                            .map(item -> others.contains(item) ? "..." : item)
+                            .distinct()
+                            .toList();
+        }
+        return SECRET_PATH.matcher(path).matches() || value == null
                 ? "******"
-                : masked.get(path).toString();
+                : SECRET_OPTION.matcher(value.toString()).replaceAll("$1******");
     }
 
     /**

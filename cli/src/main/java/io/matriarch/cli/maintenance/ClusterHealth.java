@@ -34,7 +34,7 @@ public record ClusterHealth(ClusterView view, Map<String, MemberStatus> statuses
      *
      * @param expected members that must exist, in addition to those in the DCS
      */
-    List<String> problems(Collection<String> expected) {
+    public List<String> problems(Collection<String> expected) {
         List<String> problems = new ArrayList<>();
         if (view.isUnlocked()) {
             problems.add("the cluster has no leader");

@@ -12,10 +12,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Has members check themselves. Patroni and earlier releases lack these routes, and so pass. */
 public record MemberCheckApi(MemberApi api) {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Set<Integer> UNKNOWN_ROUTE = Set.of(404, 405, 501);
 
     /** The logins that these members would need after a failover, and that are rejected now. */
     public List<LoginRejection> rejectedLogins(List<Member> members) {
@@ -34,6 +36,10 @@ public record MemberCheckApi(MemberApi api) {
     private Map<String, Object> post(Member member, String path) {
         try {
             ApiAnswer response = api.send(member, "POST", path, Optional.empty(), TIMEOUT);
+            if (response.status() != 200 && !UNKNOWN_ROUTE.contains(response.status())) {
+                throw new CtlError(
+                        "Could not check %s: %s".formatted(member.name(), response.text()));
+            }
             return response.status() == 200 ? Json.object(response.body()) : Map.of();
         } catch (ApiException | IllegalArgumentException e) {
             throw new CtlError(

@@ -60,6 +60,7 @@ facts() {
         [ ! -e "$target/ca.crt" ] || fact ca <"$target/ca.crt"
         [ ! -e "$target/member.pem" ] || sed -n '/BEGIN CERT/,/END CERT/p' "$target/member.pem" | fact certificate
         [ ! -e "$target/.reload-due" ] || echo yes | fact reload_due
+        [ ! -e "$target/.parameters-due" ] || fact parameters_due <"$target/.parameters-due"
         [ ! -e "$target/.paused-by-apply" ] || echo yes | fact paused
     fi
     [ -z "$2" ] || postgres_facts "$@"
@@ -68,6 +69,12 @@ facts() {
 postgres_facts() {
     [ ! -e "$2/PG_VERSION" ] || fact data_version <"$2/PG_VERSION"
     [ ! -e "$2/global/pg_control" ] || od -An -N8 -tu8 "$2/global/pg_control" | fact system_id
+    existing=$2
+    until [ -e "$existing" ]; do existing=$(dirname "$existing"); done
+    user=$(property User)
+    if [ -n "$user" ] && ! runuser -u "$user" -- test -w "$existing"; then
+        printf '%s' "the user $user cannot write to $existing; create $2 with that owner, and check its parents" | fact error
+    fi
     bin=${1:+$1/}
     if ! command -v "${bin}postgres" >/dev/null; then
         printf '%s' "${bin}postgres does not exist; install PostgreSQL, or correct postgresql.bin_dir" | fact error
@@ -78,19 +85,25 @@ postgres_facts() {
         echo "another PostgreSQL server uses port $3; stop and disable it" | fact error
     fi
     printf '%s\n' "$4" >"$work/postgresql.conf"
-    "${bin}postgres" -C port -D "$work" >"$work/output" 2>&1 ||
-        sed -n 's/ in file ".*//; /skipping missing/d; s/.*LOG:  *\(.*parameter.*\)/postgresql.parameters: \1/p' "$work/output" | fact error
+    if ! "${bin}postgres" -C shared_preload_libraries -D "$work" >"$work/libraries" 2>"$work/errors"; then
+        sed -n 's/ in file ".*//; s/.*LOG:  *\(.*parameter.*\)/postgresql.parameters: \1/p' "$work/errors" | fact error
+    elif ! grep -q ^dynamic_library_path "$work/postgresql.conf" && libdir=$("${bin}pg_config" --pkglibdir); then
+        tr , '\n' <"$work/libraries" | tr -d '" ' | grep -x '[^/.]\+' | while read -r library; do
+            [ -e "$libdir/$library.so" ] || printf '%s' "the preloaded library $libdir/$library.so is not installed" | fact error
+        done
+    fi
 }
 
-# install_files OPTION RESTART (NAME CONTENT)...
+# install_files OPTION keep|reload|restart PARAMETERS (NAME CONTENT)...
 install_files() {
     option=$1
     pid=$(property MainPID)
-    if [ "$pid" != 0 ]; then
+    if [ "$pid" != 0 ] && [ "$2" != keep ]; then
         touch "$target/.reload-due"
-        [ "$2" = false ] || echo "$pid" >"$target/.restart-due"
+        [ "$2" != restart ] || echo "$pid" >"$target/.restart-due"
+        [ -z "$3" ] || printf '%s\n' "$3" >>"$target/.parameters-due"
     fi
-    shift 2
+    shift 3
     while [ $# -gt 0 ]; do
         printf %s "$2" >"$work/$1"
         shift 2
@@ -98,7 +111,7 @@ install_files() {
     sh "$work/install.sh" "$option" >/dev/null
     [ "$(cat "$work/matriarch.yml")" = "$(cat "$config")" ] || fail "$config was edited after the plan was made"
     # A witness has no reload.
-    [ "$pid" = 0 ] || [ -z "$(property ExecReload)" ] || systemctl reload matriarch
+    [ "$pid" = 0 ] || [ ! -e "$target/.reload-due" ] || [ -z "$(property ExecReload)" ] || systemctl reload matriarch
     systemctl --quiet enable matriarch
     rm -f "$target/.reload-due"
 }
@@ -111,11 +124,14 @@ start() {
 retire() {
     systemctl --quiet disable --now matriarch
     [ ! -e "$config" ] || mv -f "$config" "$config.removed"
-    rm -f "$target/.paused-by-apply"
 }
 
-mark_paused() {
-    if [ "$1" = true ]; then touch "$target/.paused-by-apply"; else rm -f "$target/.paused-by-apply"; fi
+mark() {
+    touch "$target/$1"
+}
+
+unmark() {
+    rm -f "$target/$1"
 }
 
 # sql STATEMENTS BIN_DIR DATA_DIR HOST USER PASSWORD...: tries the socket, and then each password.

@@ -20,6 +20,11 @@ put() {
     else
         install -m 600 "$1" "$target/.$1.new"
     fi
+    # A replaced TLS file makes the daemon load it again.
+    if [ -e "$target/$1" ] && [ "$(state "$target/$1")" = "$(state "$target/.$1.new")" ]; then
+        rm "$target/.$1.new"
+        return
+    fi
     sync "$target/.$1.new"
     mv -f "$target/.$1.new" "$target/$1"
     echo "installed $target/$1"
@@ -32,6 +37,11 @@ is_configured() {
 
 digest() {
     sha256sum <"$1"
+}
+
+state() {
+    digest "$1"
+    stat -Lc '%a %u %g' "$1"
 }
 
 # Prints one line for each. While a CA is replaced, the old and the new bundle have one certificate in common.

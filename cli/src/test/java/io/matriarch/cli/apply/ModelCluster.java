@@ -115,7 +115,7 @@ final class ModelCluster {
         ClusterFacts cluster = isAvailable() ? cluster() : ClusterFacts.unavailable("no quorum");
         List<HostFacts> former =
                 Survey.formerHosts(wanted, cluster).stream().map(this::host).toList();
-        return new Facts(files, wanted, former, cluster, staleRoles, List.of());
+        return new Facts(files, wanted, former, cluster, Optional.of(staleRoles), List.of());
     }
 
     private ClusterFacts cluster() {
@@ -149,7 +149,7 @@ final class ModelCluster {
                                                 running.stream()
                                                         .anyMatch(it -> it.raft().equals(voter))));
         return new ClusterFacts(
-                Optional.of(view), view.members().keySet(), healthy, true, Optional.empty());
+                Optional.of(view), view.members().keySet(), healthy, List.of(), Optional.empty());
     }
 
     void run(Step step, Facts facts) {

@@ -108,6 +108,13 @@ class PlannerTest {
         assertThat(plan(SAME).lines("demo").toString())
                 .contains("rewind.password")
                 .doesNotContain("s3cret");
+
+        cluster.hosts.get("h1").remove("running");
+        assertThat(steps(SAME)).as("without a leader").isEqualTo("START a");
+        cluster.staleRoles = List.of();
+        assertThat(steps(SAME))
+                .as("after the roles have changed")
+                .isEqualTo("INSTALL abc, START a");
     }
 
     @Test
@@ -124,6 +131,8 @@ class PlannerTest {
         assertThat(steps(SAME)).isEqualTo("RESTART_DAEMON c, RESTART_DAEMON a");
         assertThat(plan("a1 b2").obstacles).anyMatch(it -> it.contains("maintenance mode"));
         cluster.hosts.get("h2").put("paused", "yes");
+        assertThat(steps(SAME)).doesNotContain("RESUME");
+        cluster.dynamic.put("pause", StepRunner.OWN_PAUSE);
         assertThat(steps(SAME)).endsWith("RESUME");
     }
 
@@ -171,5 +180,17 @@ class PlannerTest {
                 .hasSameSizeAs(nodes)
                 .extracting(Identity::raft)
                 .containsExactlyElementsOf(cluster.voters);
+    }
+
+    @Test
+    void triesAccessRulesOnAStandbyFirst() {
+        cluster.settings =
+                Map.of(
+                        "postgresql",
+                        Map.of("pg_hba", List.of("host all all all ldap ldapbindpasswd=s3cret")));
+        assertThat(steps(SAME)).isEqualTo("INSTALL b, INSTALL ac");
+        assertThat(plan(SAME).steps.get(2))
+                .isEqualTo(new Step(Step.Kind.CHECK_LOGINS, List.of("b")));
+        assertThat(plan(SAME).lines("demo").toString()).contains("ldap").doesNotContain("s3cret");
     }
 }

@@ -11,6 +11,7 @@ import java.util.function.Predicate;
 /** Checks whose results the test sets. */
 final class FakeChecks implements MemberChecks {
     volatile Optional<String> restartError = Optional.empty();
+    volatile List<String> hints = List.of();
     volatile List<LoginRejection> rejections = List.of();
 
     @Override
@@ -31,6 +32,6 @@ final class FakeChecks implements MemberChecks {
 
     @Override
     public List<String> hints() {
-        return List.of();
+        return hints;
     }
 }

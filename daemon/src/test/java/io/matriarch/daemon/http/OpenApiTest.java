@@ -62,6 +62,7 @@ class OpenApiTest {
 
     @Test
     void everyOperationAndFieldMatchesRealResponses() throws IOException {
+        api.checks.hints = List.of("WAL archiving is off.");
         healthChecks();
         status();
         configuration();

@@ -1,9 +1,14 @@
 package io.matriarch.engine.rest;
 
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyStore;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLSocketFactory;
 
 /**
@@ -11,6 +16,11 @@ import javax.net.ssl.SSLSocketFactory;
  * the key formats that libpq reads.
  */
 public final class LibpqTls {
+    private record Cached(List<Object> contents, SSLSocketFactory factory) {}
+
+    /** A key store derives two keys from a password, which costs more CPU than the login itself. */
+    private static final Map<List<Object>, Cached> CACHE = new ConcurrentHashMap<>();
+
     private LibpqTls() {}
 
     /**
@@ -33,13 +43,24 @@ public final class LibpqTls {
         }
         Optional<String> password = Optional.ofNullable(connection.getProperty("sslpassword"));
         boolean verifies = connection.getProperty("sslmode", "").matches("(?i)verify-.*");
-        return Optional.of(
-                TlsContexts.withKey(
-                                KeyFiles.keyStore(certificate, key, "sslpassword", password),
-                                verifies
-                                        ? Optional.of(file(connection, "sslrootcert", "root.crt"))
-                                        : Optional.empty())
-                        .getSocketFactory());
+        Optional<Path> ca =
+                verifies
+                        ? Optional.of(file(connection, "sslrootcert", "root.crt"))
+                        : Optional.empty();
+        List<Object> files = List.of(certificate, key, ca);
+        List<Object> contents =
+                List.of(bytes(certificate), bytes(key), ca.map(LibpqTls::bytes), password);
+        Cached cached = CACHE.get(files);
+        if (cached == null || !cached.contents().equals(contents)) {
+            KeyStore store = KeyFiles.keyStore(certificate, key, "sslpassword", password);
+            cached = new Cached(contents, TlsContexts.withKey(store, ca).getSocketFactory());
+            CACHE.put(files, cached);
+        }
+        return Optional.of(cached.factory());
+    }
+
+    private static ByteBuffer bytes(Path file) {
+        return ByteBuffer.wrap(KeyFiles.read(file, Files::readAllBytes));
     }
 
     private static Path file(Properties connection, String property, String defaultName) {

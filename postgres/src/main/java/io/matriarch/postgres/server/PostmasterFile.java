@@ -7,6 +7,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,13 +38,19 @@ public record PostmasterFile(
     private static final int HOST_LINE = 5;
     private static final int STATUS_LINE = 7;
 
+    /** The file is polled many times a second, so each error is logged once. */
+    private static final AtomicReference<String> LAST_ERROR = new AtomicReference<>();
+
     public static Optional<PostmasterFile> read(Path dataDirectory) {
         try {
             return parse(Files.readAllLines(dataDirectory.resolve("postmaster.pid")));
         } catch (NoSuchFileException e) {
             return Optional.empty();
         } catch (IOException e) {
-            log.warn("could not read postmaster.pid: {}", ErrorText.of(e));
+            String error = ErrorText.of(e);
+            if (!error.equals(LAST_ERROR.getAndSet(error))) {
+                log.warn("could not read postmaster.pid: {}", error);
+            }
             return Optional.empty();
         }
     }
