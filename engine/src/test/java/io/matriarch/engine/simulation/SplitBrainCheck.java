@@ -136,11 +136,17 @@ final class SplitBrainCheck implements Observer, World.Watcher {
 
     /** After maintenance mode, only a standby for which each commit waits may take over. */
     private boolean mustWaitFor(Node winner, Node former) {
-        if (unfenced.reason(former).filter(Assumption.MAINTENANCE_MODE::equals).isEmpty()) {
-            return canReach(winner, former);
-        }
         StandbyNames names = former.server().commits().names();
         boolean awaited = names.haveAll(List.of(winner.name())) > 0;
+        if (unfenced.reason(former).filter(Assumption.MAINTENANCE_MODE::equals).isEmpty()) {
+            // /status shows the pause until the leader can query its server again after the resume.
+            boolean recorded =
+                    winner.server()
+                            .termFile()
+                            .filter(file -> file.term().unfenced().contains(former.name()))
+                            .isPresent();
+            return !(awaited && recorded) && canReach(winner, former);
+        }
         return !awaited
                 && (canReach(winner, former)
                         || !elections.isForced(winner)

@@ -63,6 +63,18 @@ public record Acknowledgements(
                         askedSince, before.agreedAt, before.lasts, objection, heardAt);
     }
 
+    /**
+     * They must not outlast a lease that is renewed now, because only that lease holds back a
+     * member that the renewal adds to the failsafe key.
+     */
+    Acknowledgements limitedTo(long latest) {
+        if (agreedAt.isEmpty()) {
+            return this;
+        }
+        Duration left = LeaseStatus.min(lasts, Duration.ofNanos(latest - agreedAt.getAsLong()));
+        return new Acknowledgements(askedSince, agreedAt, left, objection, heardAt);
+    }
+
     /** What still counts when the DCS responds again. */
     Acknowledgements settled() {
         return new Acknowledgements(OptionalLong.empty(), agreedAt, lasts, "", heardAt);

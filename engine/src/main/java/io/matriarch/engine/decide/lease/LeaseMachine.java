@@ -45,6 +45,9 @@ public final class LeaseMachine {
     private boolean acquireWaits;
     private long inheritedUntil;
 
+    /** A lowered ttl counts before the DCS has it, because it already limits the lease. */
+    private Duration ttl;
+
     private LeaseMachine(LeaseMemory memory, LeaseContext context) {
         this.context = context;
         this.now = context.now();
@@ -54,6 +57,10 @@ public final class LeaseMachine {
         this.renewals = memory.renewals();
         this.acquireWaits = memory.acquireWaits();
         this.inheritedUntil = memory.inheritedUntil();
+        this.ttl =
+                request.filter(it -> it.limit().isPresent()).isPresent()
+                        ? LeaseStatus.min(context.effectiveTtl(), status.effectiveTtl())
+                        : context.effectiveTtl();
     }
 
     /** The memory and an event go in; the next memory and the effects come out. */
@@ -95,6 +102,7 @@ public final class LeaseMachine {
         } else if (event instanceof LeaseEvent.Inherited e) {
             inherit(e);
         } else if (event instanceof LeaseEvent.TtlChanged e) {
+            ttl = LeaseStatus.min(ttl, e.ttl());
             limitTo(now + e.ttl().toNanos());
         } else if (event instanceof LeaseEvent.FencingResumed) {
             rearm();
@@ -327,7 +335,10 @@ public final class LeaseMachine {
     /** From now on, a renewal may shorten the lease in the DCS even if its response is lost. */
     private void limitTo(long latest) {
         request = request.map(it -> it.limitedTo(latest));
-        if (status.lease().filter(it -> it.validUntil() - latest > 0).isPresent()) {
+        Acknowledgements acknowledged = status.acknowledgements().limitedTo(latest);
+        if (status.lease().filter(it -> it.validUntil() - latest > 0).isPresent()
+                || !acknowledged.equals(status.acknowledgements())) {
+            status = status.with(acknowledged);
             enter(status.state(), status.lease().map(it -> limited(it, latest)), status.found());
             arm();
             if (status.held()) {
@@ -353,7 +364,8 @@ public final class LeaseMachine {
             status = new LeaseStatus(LeaseState.UNCONFIRMED, lease, status.effectiveTtl(), true);
             setTimer(retryDelay());
         }
-        status = status.with(received.after(status.acknowledgements()));
+        long latest = now + LeaseStatus.min(ttl, status.effectiveTtl()).toNanos();
+        status = status.with(received.limitedTo(latest).after(status.acknowledgements()));
         if (status.state() != before.state() || status.writesEndAt() != before.writesEndAt()) {
             arm();
         }
@@ -379,7 +391,6 @@ public final class LeaseMachine {
 
     private void hold(Lease lease, boolean found, Request ended) {
         enter(LeaseState.HELD, Optional.of(lease), found);
-        Duration ttl = status.effectiveTtl();
         Duration interval = ttl.dividedBy(ttl.compareTo(SHORT_TTL) < 0 ? 5 : 3);
         setTimerAfter(ended, LeaseStatus.min(interval, context.loopWait()));
         arm();
@@ -387,7 +398,7 @@ public final class LeaseMachine {
 
     /** Failsafe acknowledgements count only while the lease stays held. */
     private void enter(LeaseState state, Optional<Lease> lease, boolean found) {
-        LeaseStatus next = new LeaseStatus(state, lease, context.effectiveTtl(), found);
+        LeaseStatus next = new LeaseStatus(state, lease, ttl, found);
         Acknowledgements last = status.acknowledgements();
         status =
                 status.held() && next.held()

@@ -114,6 +114,17 @@ class LeaseMachineTest {
     }
 
     @Test
+    void aTtlBelowTheOldTimeForTheShutdownDoesNotStopThePrimary() {
+        lead();
+        send(TIMER);
+        send(new LeaseEvent.TtlChanged(Duration.ofSeconds(5)));
+        assertThat(status().stopAt()).isGreaterThan(millis(3_000));
+
+        send(new LeaseEvent.RenewalEnded(granted()));
+        assertThat(status().stopAt()).isGreaterThan(millis(3_000));
+    }
+
+    @Test
     void aLoweredTtlRenewsTheLeaseAtOnce() {
         lead();
 
