@@ -166,11 +166,13 @@ final class BareMachines implements AutoCloseable {
                         "",
                         "ip link add plug%d up master hub type veth peer name eth0 netns %d"
                                 .formatted(inits.size(), machines.get(name))));
+        // A replacement gets the same MAC address, so the others' ARP caches stay right.
+        String mac = "02:00:00:00:00:%02x".formatted(Integer.valueOf(address.split("\\.")[3]));
         Release.succeeded(
                 inNetworkOf(
                         name,
-                        "echo 1 >/proc/sys/net/ipv4/conf/eth0/arp_notify; ip address add %s/24 dev eth0; ip link set eth0 up"
-                                .formatted(address)));
+                        "ip link set eth0 address %s up; ip address add %s/24 dev eth0"
+                                .formatted(mac, address)));
     }
 
     /** Runs programs of the real machine in the network of this one, whose files are in $ROOT. */

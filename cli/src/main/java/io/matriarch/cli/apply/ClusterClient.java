@@ -101,8 +101,12 @@ final class ClusterClient implements AutoCloseable {
         }
     }
 
-    /** Why these nodes are not a healthy cluster yet. */
-    Optional<String> problem(ClusterView view, List<Identity> nodes) {
+    /**
+     * Why these nodes are not a healthy cluster yet.
+     *
+     * @param allVote whether each must be a Raft voter
+     */
+    Optional<String> problem(ClusterView view, List<Identity> nodes, boolean allVote) {
         ClusterHealth health = ClusterHealth.of(session.api(), view);
         List<String> members =
                 nodes.stream().filter(it -> !it.isWitness()).map(Identity::name).toList();
@@ -120,7 +124,7 @@ final class ClusterClient implements AutoCloseable {
                                                 any ->
                                                         awaitsSynchronousStandby(
                                                                 view, health, members)))
-                .or(() -> usesRaft ? unhealthyVoter(nodes) : Optional.empty());
+                .or(() -> usesRaft ? unhealthyVoter(nodes, allVote) : Optional.empty());
     }
 
     private static boolean awaitsSynchronousStandby(
@@ -149,10 +153,10 @@ final class ClusterClient implements AutoCloseable {
                                                 && Cascade.usableUpstream(view, it).isEmpty());
     }
 
-    private Optional<String> unhealthyVoter(List<Identity> nodes) {
+    private Optional<String> unhealthyVoter(List<Identity> nodes, boolean allVote) {
         Map<String, Boolean> voters = voters();
         return nodes.stream()
-                .filter(node -> !voters.getOrDefault(node.raft(), !voters.isEmpty()))
+                .filter(node -> !voters.getOrDefault(node.raft(), !allVote && !voters.isEmpty()))
                 .map(node -> node.name() + " is not a healthy Raft voter")
                 .findFirst();
     }

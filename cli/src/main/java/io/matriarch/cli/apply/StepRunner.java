@@ -283,7 +283,12 @@ record StepRunner(
     }
 
     private void awaitHealthy(List<Node> nodes) throws InterruptedException {
-        await(view -> client.problem(view, nodes.stream().map(Node::identity).toList()));
+        await(
+                view ->
+                        client.problem(
+                                view,
+                                nodes.stream().map(Node::identity).toList(),
+                                facts.cluster().outage().isEmpty()));
     }
 
     private ClusterView view() throws InterruptedException {

@@ -84,6 +84,11 @@ final class RaftAdmin implements AutoCloseable {
         }
         Membership raft = membership(survey);
         record(raft, member, Admission.ADMITTED);
+        // A member that has joined by itself since the survey would never delete this record.
+        if (survey(Duration.ofSeconds(2)).voters().stream()
+                .anyMatch(voter -> voter.address().equals(member) && voter.knowsLeader())) {
+            raft.record(member, Optional.empty());
+        }
         await(
                 member + " was admitted, but has not joined; see its log",
                 () -> Membership.contains(raft.voters(), member) && hasJoined(raft, member));
