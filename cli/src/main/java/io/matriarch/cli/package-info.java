@@ -3,8 +3,7 @@
  * API. It writes to the DCS only where {@code patronictl} does. Scripts depend on its prompts,
  * output formats and exit codes.
  *
- * <p>{@link io.matriarch.cli.Ctl} is the entry point. The subpackages, from the bottom, are
- * terminal, client, view, generate, option, flow and command. Each uses only those before it. Their
+ * <p>{@link io.matriarch.cli.Ctl} is the entry point. ARCHITECTURE.md lists the subpackages. Their
  * public classes are not an API.
  */
 package io.matriarch.cli;
