@@ -405,7 +405,7 @@ class GenerateTest {
             delimiter = '|',
             value = {
                 "traefik | Cannot generate a configuration for \"traefik\"; choose one of haproxy, pgbouncer,"
-                        + " keepalived, nginx, pgpool, systemd, cluster, member, certificates",
+                        + " keepalived, nginx, pgpool, systemd, cluster, files, member, certificates",
                 "haproxy --part callback | --part cannot be used with haproxy, which accepts --port, --fast-checks",
                 "nginx --part accounts | nginx has no password file: it forwards connections without authenticating them",
                 "pgpool --part callback | pgpool has no callback script: it connects to the primary through HAProxy",

@@ -38,7 +38,7 @@ final class SlotEntries {
                     pg_ctl_timeout use_slots use_pg_rewind remove_data_directory_on_rewind_failure
                     remove_data_directory_on_diverged_timelines use_unix_socket use_unix_socket_repl
                     hot_standby wal_log_hints track_commit_timestamp archive_mode failover two_phase
-                    manage_synchronized_standby_slots
+                    manage_synchronized_standby_slots auto_tune
                     """
                             .split("\\s+"));
 
