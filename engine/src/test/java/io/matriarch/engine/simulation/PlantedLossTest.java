@@ -2,7 +2,9 @@ package io.matriarch.engine.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.engine.model.SampleTerms;
 import io.matriarch.engine.model.StandbyNames;
+import io.matriarch.engine.model.Term;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.StopMode;
 import io.matriarch.spi.EntryKind;
@@ -14,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -78,6 +81,18 @@ class PlantedLossTest {
         script.checks().finish();
 
         assertThat(script.world().traceLines()).anyMatch(line -> line.contains("VIOLATION S3"));
+    }
+
+    @Test
+    void s6DoesNotTrustTheTermIfTheDaemonOfThePrimaryResponds() {
+        startSynchronous();
+        Term term = SampleTerms.term(1, "a").withUnfenced(Set.of("a"));
+        script.server("b").saveTerm(new Server.TermFile("id-b", term));
+        dcs.deleteLeaderKey();
+        promote("b");
+
+        assertThat(script.world().violation().map(Violation::detail))
+                .contains("b is promoted beside the primary a");
     }
 
     @Test

@@ -145,7 +145,9 @@ final class SplitBrainCheck implements Observer, World.Watcher {
                             .termFile()
                             .filter(file -> file.term().unfenced().contains(former.name()))
                             .isPresent();
-            return !(awaited && recorded) && canReach(winner, former);
+            long steady = cluster.world().nanos() - acquiredAt + STEADY;
+            boolean daemonUnresponsive = former.isHelpless(steady, steady);
+            return !(awaited && recorded && daemonUnresponsive) && canReach(winner, former);
         }
         return !awaited
                 && (canReach(winner, former)
