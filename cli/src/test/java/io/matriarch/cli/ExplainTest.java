@@ -2,7 +2,13 @@ package io.matriarch.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.matriarch.engine.codec.Json;
+import io.matriarch.engine.codec.MaintenanceRunCodec;
+import io.matriarch.engine.model.MaintenanceRun;
 import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -45,7 +51,7 @@ class ExplainTest {
         assertThat(result.out())
                 .isEqualTo(
                         """
-                        pg1 has been the leader since 2026-11-23T02:26:52+00:00: the lease is free [rule 713]
+                        pg1 has been the leader since 2026-11-23 02:26:52+00:00: the lease is free [rule 713]
 
                         pg2 would follow.
                         pg1 would stop.
@@ -66,6 +72,36 @@ class ExplainTest {
         assertThat(ctl.run("", "explain", "--format", "json").out()).isEqualTo(TOLD + "\n");
         assertThat(ctl.run("", "explain", "-f", "tsv").out())
                 .endsWith("\npg3\tfalse\tfalse\t9\t1\tnofailover\tpg3 is tagged\n");
+    }
+
+    @Test
+    void longLinesAreBrokenBetweenClauses() {
+        String clause = "word ".repeat(20) + "end,";
+        String command = "psql -c \"select 1, 2; select 3, 4\"";
+        ctl.answers(
+                "GET /explain",
+                200,
+                TOLD.replace("untag it", clause + " or run: " + command.replace("\"", "\\\"")));
+        assertThat(ctl.run("", "explain").out())
+                .contains("-> " + clause + "\n          or run: " + command + "\n");
+    }
+
+    @Test
+    void aStoppedRollingRestartIsShown() {
+        MaintenanceRun run =
+                new MaintenanceRun(
+                        "rolling restart",
+                        "Run it again.",
+                        List.of(new MaintenanceRun.Step("1", "restart pg2", false)),
+                        Map.of(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        Optional.of("pg2 did not start"));
+        ctl.key("config", Json.compact(MaintenanceRunCodec.write(Map.of(), Optional.of(run))));
+        ctl.answers("GET /explain", 200, TOLD);
+        assertThat(ctl.run("", "explain").out())
+                .contains(
+                        "The rolling restart has stopped at step 1 of 1 (restart pg2): pg2 did not start\nRun it again.\n");
     }
 
     @Test

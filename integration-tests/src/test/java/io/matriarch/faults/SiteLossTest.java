@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.matriarch.election.Plans;
 import io.matriarch.engine.codec.Json;
 import io.matriarch.lab.LabPlan;
+import io.matriarch.problems.Operator;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -48,7 +49,7 @@ class SiteLossTest {
     @Test
     void remoteOnlyKeepsEveryCommitAndBlocks() throws Exception {
         String leader = configure("on", "remote_only", 1);
-        String explanation = cluster.tool(leader, "explain");
+        String explanation = Operator.unwrapped(cluster.tool(leader, "explain"));
         System.out.println(explanation);
         assertThat(explanation)
                 .containsPattern(

@@ -103,7 +103,7 @@ class OperationsTest {
                                 .tool("", "explain")
                                 .output()
                                 .matches(
-                                        "(?s).*had 100 committed transactions.*tables: postgres.public.commits\n.*"));
+                                        "(?s).*had 100 committed transactions.*tables:\\s+postgres.public.commits\n.*"));
     }
 
     @Test

@@ -64,7 +64,12 @@ public final class Operator {
         ToolRun run = cluster.lab().tool("", "explain");
         System.out.println("$ matriarchctl explain\n" + run.output());
         assertThat(run.code()).as(run.output()).isZero();
-        return run.output();
+        return unwrapped(run.output());
+    }
+
+    /** Joins the lines that {@code explain} has broken. */
+    public static String unwrapped(String explanation) {
+        return explanation.replaceAll("\\n(?: {4})* {2}(?=\\S)", " ");
     }
 
     public ToolRun check() throws Exception {

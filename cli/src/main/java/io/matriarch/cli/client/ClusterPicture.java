@@ -5,7 +5,6 @@ import io.matriarch.engine.codec.MaintenanceRunCodec;
 import io.matriarch.engine.config.dynamic.ConfigChange;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.HeldWal;
-import io.matriarch.engine.model.MaintenanceRun;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.model.Settings.SynchronousMode;
@@ -95,7 +94,7 @@ public record ClusterPicture(String cluster, ClusterView view) {
         if (document.containsKey("pause")) {
             lines.add(" Maintenance mode: on");
         }
-        MaintenanceRunCodec.read(view).ifPresent(run -> lines.addAll(maintenance(run)));
+        procedure(view).forEach(line -> lines.add(" " + line));
         failsafe().ifPresent(sentence -> lines.add(" Failsafe mode: " + sentence));
         if (isHeldUp()) {
             lines.add(
@@ -120,9 +119,21 @@ public record ClusterPicture(String cluster, ClusterView view) {
         return lines;
     }
 
-    private static List<String> maintenance(MaintenanceRun run) {
-        String line = " The " + run.summary() + run.error().map(": "::concat).orElse("");
-        return run.owner().isPresent() ? List.of(line) : List.of(line, " " + run.hint());
+    /** The status of an unfinished procedure, and how to resume it if it has stopped. */
+    public static List<String> procedure(ClusterView view) {
+        List<String> lines = new ArrayList<>();
+        MaintenanceRunCodec.read(view)
+                .ifPresent(
+                        run -> {
+                            lines.add(
+                                    "The "
+                                            + run.summary()
+                                            + run.error().map(": "::concat).orElse(""));
+                            if (run.owner().isEmpty()) {
+                                lines.add(run.hint());
+                            }
+                        });
+        return lines;
     }
 
     private boolean isHeldUp() {

@@ -1,5 +1,6 @@
 package io.matriarch.cli.command;
 
+import io.matriarch.cli.client.ClusterPicture;
 import io.matriarch.cli.client.CtlSession;
 import io.matriarch.cli.client.MemberInsight;
 import io.matriarch.cli.option.OutputFormat;
@@ -132,7 +133,9 @@ final class ExplainCommand extends CtlCommand {
                 told,
                 "members",
                 WHO_COULD,
-                () -> new ExplanationText(told, surroundings().clock()).lines(member));
+                () ->
+                        new ExplanationText(told, surroundings().clock())
+                                .lines(member, ClusterPicture.procedure(view)));
         return Verdict.DONE;
     }
 

@@ -1,5 +1,6 @@
 package io.matriarch.cli.view;
 
+import io.matriarch.engine.codec.IsoTime;
 import io.matriarch.engine.codec.ProblemCodec;
 import io.matriarch.engine.model.ProblemCode;
 import java.time.Clock;
@@ -23,8 +24,9 @@ public final class ExplanationText {
 
     /**
      * @param member the only one to be told of
+     * @param procedure the status of an unfinished procedure, such as a rolling restart
      */
-    public List<String> lines(Optional<String> member) {
+    public List<String> lines(Optional<String> member, List<String> procedure) {
         List<String> lines = new ArrayList<>();
         // A member of an older release does not look for problems.
         if (told.containsKey(ProblemCodec.KEY)) {
@@ -36,6 +38,12 @@ public final class ExplanationText {
                             .report());
             lines.add("");
         }
+        outlook(member, procedure).forEach(line -> lines.addAll(LineWrapper.wrap(line)));
+        return lines;
+    }
+
+    private List<String> outlook(Optional<String> member, List<String> procedure) {
+        List<String> lines = new ArrayList<>();
         if (Boolean.FALSE.equals(told.get("store_answers"))) {
             if (told.get("seconds_old") == null) {
                 lines.add(
@@ -54,6 +62,7 @@ public final class ExplanationText {
         if (Boolean.TRUE.equals(told.get("pause"))) {
             lines.add("Maintenance mode: on");
         }
+        lines.addAll(procedure);
         lines.add("");
         if (told.get("if_leader_is_lost") instanceof Map<?, ?> succession) {
             lines.add(succession.get("sentence") + ".");
@@ -81,6 +90,12 @@ public final class ExplanationText {
         return seconds instanceof Number number ? number.longValue() : 0;
     }
 
+    private String time(String iso) {
+        return IsoTime.parse(iso)
+                .map(it -> ProblemText.TIME.format(it.atZoneSameInstant(clock.getZone())))
+                .orElse(iso);
+    }
+
     private String leader() {
         if (!(told.get("leader") instanceof Map<?, ?> leader)) {
             return "The cluster has no leader.";
@@ -90,7 +105,7 @@ public final class ExplanationText {
         }
         return leader.get("name")
                 + (leader.containsKey("since")
-                        ? " has been the leader since " + leader.get("since")
+                        ? " has been the leader since " + time(String.valueOf(leader.get("since")))
                         : " is the leader")
                 + ": "
                 + leader.get("because")

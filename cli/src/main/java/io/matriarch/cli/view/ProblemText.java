@@ -6,12 +6,12 @@ import java.time.Duration;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 
 /** The problems of a cluster as text. */
 public final class ProblemText {
-    private static final DateTimeFormatter TIME =
-            DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ssxxx");
+    static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ssxxx");
 
     private final String cluster;
     private final List<Problem> problems;
@@ -30,7 +30,7 @@ public final class ProblemText {
     public List<String> report() {
         List<String> lines = new ArrayList<>();
         lines.add("Cluster " + cluster + " has " + count() + (problems.isEmpty() ? "." : ":"));
-        lines.addAll(details());
+        lines.addAll(details(LineWrapper::labelled));
         return lines;
     }
 
@@ -45,7 +45,7 @@ public final class ProblemText {
                         : "%s: cluster %s has %s: %s"
                                 .formatted(
                                         problems.get(0).severity(), cluster, count(), summaries));
-        lines.addAll(details());
+        lines.addAll(details((label, text) -> List.of(label + text)));
         // A monitoring system takes what follows a bar for performance data.
         return lines.stream().map(line -> line.replace('|', '/')).toList();
     }
@@ -68,16 +68,16 @@ public final class ProblemText {
         };
     }
 
-    private List<String> details() {
+    private List<String> details(BiFunction<String, String, List<String>> layout) {
         List<String> lines = new ArrayList<>();
         for (Problem problem : problems) {
             lines.add("");
             lines.add(heading(problem));
             lines.add("    Since:    " + since(problem));
             if (!problem.evidence().isEmpty()) {
-                lines.add("    Evidence: " + problem.evidence());
+                lines.addAll(layout.apply("    Evidence: ", problem.evidence()));
             }
-            lines.add("    Remedy:   " + problem.remedy());
+            lines.addAll(layout.apply("    Remedy:   ", problem.remedy()));
             problem.command().ifPresent(command -> lines.add("    Command:  " + command));
         }
         return lines;

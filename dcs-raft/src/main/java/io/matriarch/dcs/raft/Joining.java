@@ -2,7 +2,9 @@ package io.matriarch.dcs.raft;
 
 import io.matriarch.backend.CommaList;
 import io.matriarch.dcs.raft.Membership.Admission;
+import io.matriarch.spi.Deadline;
 import io.matriarch.spi.ErrorText;
+import io.matriarch.spi.Ticker;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,6 +24,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.LifeCycle;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Lets a member without data into the store.
@@ -51,6 +54,10 @@ final class Joining {
     private final Wire wire;
     private final BooleanSupplier over;
     private final Silence silence = new Silence();
+
+    /** The members of a new cluster do not start at the same moment. */
+    private final Deadline normalWait = Deadline.after(Ticker.system(), Duration.ofMinutes(1));
+
     private Optional<Membership> membership = Optional.empty();
     private boolean inside;
 
@@ -105,7 +112,8 @@ final class Joining {
         rounds = what.equals(lastTold) ? rounds + 1 : 0;
         lastTold = what;
         if (rounds % TELL_EVERY == 0) {
-            LOG.warn("Raft member {} {}", self, what);
+            LOG.atLevel(normalWait.passed() ? Level.WARN : Level.INFO)
+                    .log("Raft member {} {}", self, what);
         } else {
             LOG.debug("Raft member {} {}", self, what);
         }

@@ -57,6 +57,7 @@ final class ProblemMonitor {
     private final ObservationPort postgres;
     private final Supplier<Optional<Situation>> situation;
     private final DcsErrors dcsErrors;
+    private final ProblemLog log = new ProblemLog();
     private final List<CompletableFuture<Result>> requests = new ArrayList<>();
 
     private volatile ProblemTracker tracker = ProblemTracker.EMPTY;
@@ -104,6 +105,7 @@ final class ProblemMonitor {
 
     /** Called after each decision. */
     void decided(Situation s) {
+        log.observe(s);
         if (diagnostics.isPresent() && healthy != Problems.looksHealthy(s)) {
             healthy = !healthy;
             scheduler.after(SETTLING, this::check);
@@ -191,7 +193,7 @@ final class ProblemMonitor {
         Situation s = facts.situation();
         try {
             ProblemTracker next = tracker.next(facts);
-            ProblemLog.changes(tracker.problems(), next.problems(), s.wall());
+            log.update(next.problems(), s.now(), s.wall());
             tracker = next;
             Result result =
                     new Result(s, Problems.ofCluster(s, next.problems()), facts.dcs().diagnosis());

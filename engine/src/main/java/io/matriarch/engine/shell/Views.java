@@ -38,6 +38,7 @@ final class Views {
     private final StorePort store;
     private final Supplier<Duration> budget;
     private final Runnable changed;
+    private final long startedAt;
 
     private final Map<String, Seen> acquaintances = new HashMap<>();
 
@@ -53,12 +54,14 @@ final class Views {
     private boolean outdated = true;
     private boolean outdatedInReading;
     private String lastFailure = "";
+    private boolean warned;
 
     Views(Scheduler scheduler, StorePort store, Supplier<Duration> budget, Runnable changed) {
         this.scheduler = scheduler;
         this.store = store;
         this.budget = budget;
         this.changed = changed;
+        this.startedAt = scheduler.nanos();
     }
 
     /** Reads now; a read that is under way is followed by another one. */
@@ -156,7 +159,7 @@ final class Views {
 
     private void see(ClusterView view) {
         if (!lastFailure.isEmpty()) {
-            LOG.info("DCS is accessible again");
+            LOG.info(warned ? "DCS is accessible again" : "DCS is accessible");
             lastFailure = "";
         }
         readable +=
@@ -185,10 +188,16 @@ final class Views {
     }
 
     private void fail(StoreAnswer.Failed<Snapshot> failed) {
-        if (!failed.message().equals(lastFailure)) {
+        boolean repeated = failed.message().equals(lastFailure);
+        boolean starting =
+                last.isEmpty() && scheduler.nanos() - startedAt < ProblemLog.STARTUP.toNanos();
+        if (starting && !repeated) {
+            LOG.info("waiting for the DCS: {}", failed.message());
+        } else if (!starting && !(repeated && warned)) {
             LOG.warn("Error communicating with DCS: {}", failed.message());
-            lastFailure = failed.message();
+            warned = true;
         }
+        lastFailure = failed.message();
         current = Optional.empty();
     }
 

@@ -38,6 +38,7 @@ public final class HealthProbes {
     private final PostmasterTracker tracker;
     private final BooleanSupplier answersQueries;
     private final Set<HealthProbe> erring = ConcurrentHashMap.newKeySet();
+    private volatile long probedPid;
 
     /**
      * @param answersQueries whether the last status query got a result
@@ -98,7 +99,10 @@ public final class HealthProbes {
         }
         ConnectionProbe probe =
                 new ConnectionProbe(server, installation.get().config().useUnixSocket());
-        if (answersQueries.getAsBoolean()) {
+        // Just after a start, no query has run yet. A refused login would be logged as FATAL.
+        boolean justStarted = probedPid != server.pid();
+        probedPid = server.pid();
+        if (justStarted || answersQueries.getAsBoolean()) {
             probe.connect();
         } else {
             String user = installation.get().config().superuser().values().get("username");

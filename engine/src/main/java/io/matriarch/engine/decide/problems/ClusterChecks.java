@@ -332,6 +332,6 @@ final class ClusterChecks {
                                 + " holds the leader lease")
                 .withRemedy(
                         "stop PostgreSQL immediately on each primary that is not the leader, and"
-                                + " copy its data directory if you need its commits");
+                                + " copy its data directory if you need its commits; if the leader logs \"not beginning a term\", stop the leader instead");
     }
 }

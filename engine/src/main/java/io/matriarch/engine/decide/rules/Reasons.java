@@ -42,6 +42,11 @@ public final class Reasons {
         return command("failover", " --candidate " + member);
     }
 
+    /** While the cluster has a leader, nothing is gained by giving up commits. */
+    private String orFailOver(String remedy) {
+        return hasLeader() ? remedy : remedy + ", or accept the data loss: " + failover();
+    }
+
     public Reason silentStore() {
         long silent = s.silentSince().isPresent() ? s.now() - s.silentSince().getAsLong() : 0;
         return new Reason(
@@ -95,10 +100,9 @@ public final class Reasons {
                         + " bytes behind the leader, and maximum_lag_on_failover is "
                         + s.settings().maximumLagOnFailover(),
                 hasLeader()
-                        ? "wait until it has caught up, or accept the data loss: "
+                        ? "wait until it has caught up, or raise the limit: "
                                 + command("edit-config", " -s maximum_lag_on_failover=" + missing)
-                        : "start a member that has more WAL, or accept the data loss: "
-                                + failover());
+                        : orFailOver("start a member that has more WAL"));
     }
 
     /** It lacks some of what must not be lost at all. */
@@ -129,8 +133,10 @@ public final class Reasons {
                 Kind.TIMELINE,
                 words,
                 words + ", so it needs a rewind",
-                "start a member of the current timeline, or accept the loss of its commits: "
-                        + failover());
+                orFailOver(
+                        hasLeader()
+                                ? "rewind or reinitialize it"
+                                : "start a member of the current timeline"));
     }
 
     Reason abstains() {
@@ -164,12 +170,11 @@ public final class Reasons {
                 hasLeader()
                         ? "if it does not start streaming, reinitialize it: "
                                 + command("reinit", " " + member)
-                        : "start a member that is on timeline %d, or accept the data loss: %s"
-                                .formatted(clusters, failover()));
+                        : orFailOver("start a member that is on timeline " + clusters));
     }
 
     Reason asynchronous(String words, String listing, int standbys) {
-        String remedy = howToBecomeSynchronous(standbys);
+
         return new Reason(
                 Kind.SYNCHRONOUS,
                 words,
@@ -177,7 +182,7 @@ public final class Reasons {
                         + " is not a synchronous standby ("
                         + listing
                         + "), so it may lack acknowledged commits",
-                remedy + ", or accept the data loss: " + failover());
+                orFailOver(howToBecomeSynchronous(standbys)));
     }
 
     private String howToBecomeSynchronous(int standbys) {
@@ -210,11 +215,7 @@ public final class Reasons {
         String sentence =
                 "%s could not fetch the WAL that it lacks from %s".formatted(member, source);
         return new Reason(
-                Kind.LAG,
-                sentence,
-                sentence,
-                "repair replication from %s, or accept the data loss: %s"
-                        .formatted(source, failover()));
+                Kind.LAG, sentence, sentence, orFailOver("repair replication from " + source));
     }
 
     private Reason lacksCommits(String sentence) {
@@ -222,7 +223,10 @@ public final class Reasons {
                 Kind.SYNCHRONOUS,
                 sentence,
                 sentence,
-                "start a member that has all commits, or accept the data loss: " + failover());
+                orFailOver(
+                        hasLeader()
+                                ? "wait until it has caught up"
+                                : "start a member that has all commits"));
     }
 
     Reason emptyDcs(List<String> missing) {
@@ -245,8 +249,9 @@ public final class Reasons {
                 Kind.LAG,
                 sentence,
                 sentence,
-                "wait for at most primary_start_timeout (%d s), or accept the data loss: %s"
-                        .formatted(limit.toSeconds(), failover()));
+                orFailOver(
+                        "wait for at most primary_start_timeout (%d s)"
+                                .formatted(limit.toSeconds())));
     }
 
     Reason votes(String words, long given, int needed, String listing) {
@@ -262,8 +267,7 @@ public final class Reasons {
                         + " did ("
                         + listing
                         + ")",
-                "start the last leader or the other listed standbys, or accept the data loss: "
-                        + failover());
+                orFailOver("start the last leader or the other listed standbys"));
     }
 
     /**

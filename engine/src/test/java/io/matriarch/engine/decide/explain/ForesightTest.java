@@ -61,7 +61,7 @@ class ForesightTest {
                         leading().peer("c", false, END - 73_400_320, Map.of()),
                         "c is 73400320 bytes behind the leader, and"
                                 + " maximum_lag_on_failover is 1048576",
-                        "wait until it has caught up, or accept the data loss: matriarchctl edit-config"
+                        "wait until it has caught up, or raise the limit: matriarchctl edit-config"
                                 + " demo -s maximum_lag_on_failover=73400320"),
                 Arguments.of(
                         Kind.NOFAILOVER,
@@ -88,8 +88,7 @@ class ForesightTest {
                         "c is not a synchronous standby (the /sync key lists b), so it"
                                 + " may lack acknowledged commits",
                         "use more synchronous standbys: matriarchctl edit-config demo -s"
-                                + " synchronous_node_count=2, or accept the data loss: matriarchctl"
-                                + " failover demo --candidate c"),
+                                + " synchronous_node_count=2"),
                 Arguments.of(
                         Kind.PAUSE,
                         leading().paused(),
