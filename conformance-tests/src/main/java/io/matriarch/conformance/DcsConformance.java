@@ -173,12 +173,13 @@ public abstract class DcsConformance
         return run.histories(
                 () ->
                         new Histories(
-                                bench,
-                                historyCount(),
-                                historiesTogether(),
-                                historyTtl(),
-                                this::replay,
-                                run.progress()::print));
+                                        bench,
+                                        historyCount(),
+                                        historiesTogether(),
+                                        historyTtl(),
+                                        this::replay,
+                                        run.progress()::print)
+                                .run());
     }
 
     /** The tools of the tests. */

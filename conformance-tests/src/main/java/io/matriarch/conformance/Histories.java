@@ -34,6 +34,7 @@ final class Histories implements Campaign.Observer {
     /** For extra histories, if the planned ones have left a check without evidence. */
     private static final Duration EXTRA_TIME = Duration.ofMinutes(2);
 
+    private final Bench bench;
     private final LongFunction<String> replay;
     private final Consumer<String> progress;
     private final Set<Action> faults;
@@ -57,7 +58,7 @@ final class Histories implements Campaign.Observer {
     }
 
     /**
-     * Runs the histories. The system properties override the count and the concurrency.
+     * The system properties override the count and the concurrency.
      *
      * @param replay returns the command that runs the history of a seed again
      */
@@ -68,6 +69,7 @@ final class Histories implements Campaign.Observer {
             Duration ttl,
             LongFunction<String> replay,
             Consumer<String> progress) {
+        this.bench = bench;
         this.replay = replay;
         this.progress = progress;
         this.ttl = ttl;
@@ -82,24 +84,29 @@ final class Histories implements Campaign.Observer {
                         Duration.ofSeconds(
                                 Integer.getInteger("conformance.shrinking", SHRINKING_SECONDS)));
         evidence = new HistoryEvidence(planned.count());
+    }
+
+    /** Runs the histories, and returns this object. */
+    Histories run() {
         progress.accept(
                 "running %d random histories from seed %d".formatted(planned.count(), seed()));
-        run(bench, planned.count(), planned.together());
+        run(planned.count(), planned.together());
         // With a seed or a count, the user asks for exactly these histories.
         if (Long.getLong("conformance.seed") == null
                 && Integer.getInteger("conformance.histories") == null
                 && isJudged()) {
-            runExtra(bench);
+            runExtra();
         }
+        return this;
     }
 
-    private void runExtra(Bench bench) {
+    private void runExtra() {
         Deadline end = Deadline.after(Ticker.system(), EXTRA_TIME);
         int usual = Math.min(planned.count(), planned.together());
         int together = evidence.overload().isPresent() ? (usual + 3) / 4 : usual;
         while (failures.isEmpty() && lacksEvidence() && !end.passed()) {
             progress.accept("too little evidence so far; running %d more".formatted(together));
-            run(bench, together, together);
+            run(together, together);
         }
     }
 
@@ -115,7 +122,7 @@ final class Histories implements Campaign.Observer {
         return !check.needsFaults() || !faults.isEmpty();
     }
 
-    private void run(Bench bench, int count, int together) {
+    private void run(int count, int together) {
         Campaign.Size size =
                 new Campaign.Size(seed() + started, count, together, planned.shrinking());
         started += count;

@@ -6,34 +6,20 @@ import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass
 import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.engine.TestExecutionResult.Status;
-import org.junit.platform.launcher.TestExecutionListener;
-import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
-import org.junit.platform.launcher.core.LauncherFactory;
 
 /** What becomes of tests that cannot be run. */
 class EachTestAbortedTest {
     @Test
     void withoutAServerEachTestIsNotRunAndSaysWhy() {
-        Map<String, TestExecutionResult> ended = new ConcurrentHashMap<>();
-        LauncherFactory.create()
-                .execute(
+        Map<String, TestExecutionResult> ended =
+                SuiteRun.results(
                         LauncherDiscoveryRequestBuilder.request()
                                 .selectors(selectClass(ServerlessKit.class))
-                                .build(),
-                        new TestExecutionListener() {
-                            @Override
-                            public void executionFinished(
-                                    TestIdentifier test, TestExecutionResult result) {
-                                if (test.isTest()) {
-                                    ended.put(test.getDisplayName(), result);
-                                }
-                            }
-                        });
+                                .build());
         assertThat(ended.keySet())
                 .containsAll(
                         Arrays.stream(DcsConformance.class.getMethods())

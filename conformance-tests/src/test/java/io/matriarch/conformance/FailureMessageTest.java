@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -16,12 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.platform.engine.FilterResult;
 import org.junit.platform.engine.TestDescriptor;
-import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.launcher.LauncherDiscoveryRequest;
 import org.junit.platform.launcher.PostDiscoveryFilter;
-import org.junit.platform.launcher.TestExecutionListener;
-import org.junit.platform.launcher.TestIdentifier;
-import org.junit.platform.launcher.core.LauncherFactory;
 
 /** What an author of a plug-in is told when a history in real time breaks a rule. */
 class FailureMessageTest {
@@ -48,22 +43,7 @@ class FailureMessageTest {
     @Test
     @Tag("long")
     void aBrokenRuleIsToldWithSeedStepsCallsAndCommand() throws IOException {
-        Map<String, String> failed = new ConcurrentHashMap<>();
-        LauncherFactory.create()
-                .execute(
-                        histories(),
-                        new TestExecutionListener() {
-                            @Override
-                            public void executionFinished(
-                                    TestIdentifier test, TestExecutionResult result) {
-                                result.getThrowable()
-                                        .ifPresent(
-                                                thrown ->
-                                                        failed.put(
-                                                                test.getDisplayName(),
-                                                                thrown.getMessage()));
-                            }
-                        });
+        Map<String, String> failed = SuiteRun.failures(histories());
         assertThat(failed).containsOnlyKeys("W1_histories_guardedWritesAreLinearizable");
         assertThat(failed.values().iterator().next())
                 .startsWith("W1 is violated in the history of seed ")
@@ -89,27 +69,14 @@ class FailureMessageTest {
     /** Not only that one value is another than expected. */
     @Test
     void aFailureBeginsWithTheRuleAndItsMeaning() {
-        Map<String, String> failed = new ConcurrentHashMap<>();
-        LauncherFactory.create()
-                .execute(
+        Map<String, String> failed =
+                SuiteRun.failures(
                         BrokenStoreKit.with(EntryFault.WRITE_IGNORES_THE_VERSION)
                                 .selectors(
                                         selectMethod(
                                                 BrokenStoreKit.class,
                                                 "W2_anOutdatedWriteIsRefusedAndChangesNothing"))
-                                .build(),
-                        new TestExecutionListener() {
-                            @Override
-                            public void executionFinished(
-                                    TestIdentifier test, TestExecutionResult result) {
-                                result.getThrowable()
-                                        .ifPresent(
-                                                thrown ->
-                                                        failed.put(
-                                                                test.getDisplayName(),
-                                                                thrown.getMessage()));
-                            }
-                        });
+                                .build());
         assertThat(failed.values())
                 .singleElement()
                 .asString()

@@ -8,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -16,10 +15,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.platform.engine.DiscoverySelector;
-import org.junit.platform.engine.TestExecutionResult;
-import org.junit.platform.launcher.TestExecutionListener;
-import org.junit.platform.launcher.TestIdentifier;
-import org.junit.platform.launcher.core.LauncherFactory;
 
 /** What a store does not keep is never a pass, also where it need not keep it. */
 @Tag("long")
@@ -317,21 +312,6 @@ class NotKeptTest {
 
     /** What failed, and why: tests, and classes as a whole. */
     private static Map<String, String> run(Planted planted, DiscoverySelector... selected) {
-        Map<String, String> failed = new ConcurrentHashMap<>();
-        LauncherFactory.create()
-                .execute(
-                        BrokenStoreKit.with(planted).selectors(selected).build(),
-                        new TestExecutionListener() {
-                            @Override
-                            public void executionFinished(
-                                    TestIdentifier test, TestExecutionResult result) {
-                                if (result.getStatus() == TestExecutionResult.Status.FAILED) {
-                                    failed.put(
-                                            test.getDisplayName(),
-                                            result.getThrowable().orElseThrow().getMessage());
-                                }
-                            }
-                        });
-        return failed;
+        return SuiteRun.failures(BrokenStoreKit.with(planted).selectors(selected).build());
     }
 }

@@ -132,7 +132,7 @@ final class SshHosts implements AutoCloseable {
                 System.out.println(machines.type(name, "journalctl -n 80 -u matriarch").text());
             }
         } catch (Exception e) {
-            throw new IOException("could not read the logs", e);
+            throw new IOException("could not read the logs or stop the hosts", e);
         }
     }
 }

@@ -15,12 +15,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
-import org.yaml.snakeyaml.DumperOptions;
 import org.yaml.snakeyaml.LoaderOptions;
-import org.yaml.snakeyaml.Yaml;
-import org.yaml.snakeyaml.constructor.SafeConstructor;
 import org.yaml.snakeyaml.nodes.Tag;
-import org.yaml.snakeyaml.representer.Representer;
 import org.yaml.snakeyaml.resolver.Resolver;
 
 /**
@@ -70,14 +66,7 @@ public record SettingsFile(Map<String, Object> values, Places places) {
                 };
         LoaderOptions options = YamlLimits.options();
         options.setWarnOnDuplicateKeys(false);
-        DumperOptions unused = new DumperOptions();
-        return new Yaml(
-                        new SafeConstructor(options),
-                        new Representer(unused),
-                        unused,
-                        options,
-                        onlyMerges)
-                .load(text);
+        return YamlLimits.loader(options, onlyMerges).load(text);
     }
 
     /** Walks the parsed document and the literal one together. */

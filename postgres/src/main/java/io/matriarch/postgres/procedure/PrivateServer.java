@@ -28,6 +28,19 @@ import java.util.Optional;
  * @param port only names the socket file
  */
 public record PrivateServer(ProgramRunner programs, Path data, Path work, String port) {
+    /**
+     * Matches the parameters that no private server inherits. With them, it would reach the
+     * cluster, its log or its archive, take the memory of the member's own server, or interrupt its
+     * work.
+     */
+    public static final String NOT_INHERITED =
+            String.join(
+                    "|",
+                    "unix_socket_.*|bonjour.*|log_.*|logging_collector",
+                    "archive_.*|restore_command|recovery_.*|primary_.*|synchronous_.*|synchronized_standby_slots",
+                    "\\w*_buffers|huge_page.*|min_dynamic_shared_memory",
+                    "\\w*_timeout|default_transaction_.*|temp_tablespaces");
+
     private static final int LONGEST_SOCKET_PATH = 106;
     private static final Duration STOP_LIMIT = Duration.ofMinutes(10);
 

@@ -93,12 +93,12 @@ public final class MemberRestore {
 
     /** See {@link PrimaryRequests#archiveWal}. */
     public Lsn archiveWal() throws IOException, SQLException {
-        return new PrimaryRequests(installation, server).archiveWal();
+        return new PrimaryRequests(installation, server, new Cancellation()).archiveWal();
     }
 
     /** See {@link PrimaryRequests#commitsSince}. */
     public String commitsSince(int timeline) throws IOException {
-        return new PrimaryRequests(installation, server).commitsSince(timeline);
+        return new PrimaryRequests(installation, server, new Cancellation()).commitsSince(timeline);
     }
 
     /** Runs a step, except for its part on the poolers, and records its success. */
@@ -141,7 +141,7 @@ public final class MemberRestore {
                     new StandbyRejoin(programs(), directory, server, cluster, warnings)
                             .run(task.leader().orElseThrow());
             case VERIFY ->
-                    new PrimaryRequests(installation, server)
+                    new PrimaryRequests(installation, server, cancellation)
                             .verifyArchiving(this::absenceInArchive, warnings);
             case RELEASE -> {
                 new DataSwitch(directory).settle();

@@ -21,7 +21,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** What a restore asks of the running primary. */
-record PrimaryRequests(Supplier<Installation> installation, HeldServer server) {
+record PrimaryRequests(
+        Supplier<Installation> installation, HeldServer server, Cancellation cancellation) {
     private static final Duration ARCHIVE_LIMIT = Duration.ofMinutes(1);
     private static final String READY = ".ready";
     private static final Duration SCAN_LIMIT = Duration.ofSeconds(15);
@@ -68,7 +69,10 @@ record PrimaryRequests(Supplier<Installation> installation, HeldServer server) {
         for (Path ready : backlog) {
             long end = System.nanoTime() + ARCHIVE_LIMIT.toNanos();
             while (Files.exists(ready)) {
-                if (System.nanoTime() - end > 0 || !new Cancellation().tick()) {
+                if (!cancellation.tick()) {
+                    throw new IOException("the step was cancelled");
+                }
+                if (System.nanoTime() - end > 0) {
                     throw new IOException(
                             "WAL file "
                                     + FileTree.name(ready).replace(READY, "")
@@ -110,7 +114,7 @@ record PrimaryRequests(Supplier<Installation> installation, HeldServer server) {
                         SideTimelines.newest(data),
                         WalDirectory.timeline(data, timeline).begin(),
                         SCAN_LIMIT,
-                        new Cancellation());
+                        cancellation);
         return (commits.incomplete().isPresent() ? "at least " : "")
                 + commits.count()
                 + (commits.count() == 1 ? " transaction" : " transactions")

@@ -9,6 +9,7 @@ import io.matriarch.postgres.conf.ConfigPaths;
 import io.matriarch.postgres.conf.ConfigReader;
 import io.matriarch.postgres.conf.SlotMinimums;
 import io.matriarch.postgres.conf.StandbyMinimums;
+import io.matriarch.postgres.procedure.PrivateServer;
 import io.matriarch.postgres.server.ControlFile;
 import io.matriarch.postgres.server.DataDirectory;
 import io.matriarch.postgres.server.DynamicCache;
@@ -28,20 +29,14 @@ import java.util.regex.Pattern;
  * because some of them, such as lc_monetary, change the output of pg_dump.
  */
 final class SideSettings {
-    /**
-     * With these, the server would reach clients, other servers or live files, take the memory of
-     * the member's own server, or disturb the recovery.
-     */
+    /** The further ones would read live files, or disturb the recovery. */
     private static final Pattern HARMFUL =
             Pattern.compile(
                     String.join(
                             "|",
-                            "unix_socket_.*|bonjour.*|ssl.*|oauth_.*|include.*",
-                            "log_.*|logging_collector|debug_.*",
-                            "archive_.*|restore_command|recovery_.*|primary_.*|promote_trigger_file|hot_standby.*",
-                            "synchronous_.*|synchronized_standby_slots|sync_replication_slots",
-                            "\\w*_buffers|huge_page.*|min_dynamic_shared_memory|(min|max)_wal_size|wal_keep_.*",
-                            "fsync|\\w*_timeout|default_transaction_.*|temp_tablespaces"));
+                            PrivateServer.NOT_INHERITED,
+                            "ssl.*|oauth_.*|include.*|debug_.*|promote_trigger_file|hot_standby.*",
+                            "sync_replication_slots|(min|max)_wal_size|wal_keep_.*|fsync"));
 
     /** The WAL may need an extension that the cluster has removed since the backup. */
     private static final Pattern OF_EXTENSIONS =

@@ -6,6 +6,7 @@ import io.matriarch.postgres.conf.ConfigLine;
 import io.matriarch.postgres.conf.ConfigPaths;
 import io.matriarch.postgres.conf.ParameterTrial;
 import io.matriarch.postgres.conf.UsableParameters;
+import io.matriarch.postgres.procedure.PrivateServer;
 import io.matriarch.postgres.server.Installation;
 import java.io.IOException;
 import java.sql.Connection;
@@ -37,11 +38,9 @@ record ServerSettings(List<String> lines) {
             Pattern.compile(
                     String.join(
                             "|",
-                            "port|listen_addresses|unix_socket_.*|bonjour|cluster_name|stats_temp_directory",
-                            "log_.*|logging_collector|lc_messages",
-                            "archive_.*|restore_command|recovery_.*|primary_.*|synchron.*|max_slot_wal_keep_size",
-                            "\\w*_buffers|\\w*work_mem|huge_page.*|min_dynamic_shared_memory",
-                            "\\w*_timeout|default_transaction_.*|default_tablespace|temp_tablespaces"));
+                            PrivateServer.NOT_INHERITED,
+                            "port|listen_addresses|cluster_name|stats_temp_directory|lc_messages",
+                            "max_slot_wal_keep_size|\\w*work_mem|default_tablespace"));
 
     private static final String FILES =
             """

@@ -18,20 +18,6 @@ final class CommitTally {
     /** Bounds the memory. Beyond it, commits are still counted but relations may be missing. */
     private static final int MAX_ENTRIES = 10_000;
 
-    // Resource managers from rmgrlist.h, shifted left by a byte, with the type of the record.
-    private static final int COMMIT = 0x0100;
-    private static final int ABORT = 0x0120;
-    private static final int COMMIT_PREPARED = 0x0130;
-    private static final int ABORT_PREPARED = 0x0140;
-    private static final int CREATE_FILE = 0x0210;
-    private static final int MULTI_INSERT = 0x0950;
-    private static final int INSERT = 0x0A00;
-    private static final int DELETE = 0x0A10;
-    private static final int UPDATE = 0x0A20;
-    private static final int HOT_UPDATE = 0x0A40;
-    private static final int LOGICAL_MESSAGE = 0x1500;
-    private static final int TYPE_MASK = 0x70;
-
     private static final int MESSAGE_HEADER = 24;
     private static final ByteBuffer OWN_PREFIX = StandardCharsets.US_ASCII.encode("matriarch\0");
 
@@ -45,11 +31,10 @@ final class CommitTally {
     private Instant last = Instant.MIN;
 
     void add(WalRecord record) {
-        switch (record.resourceManager() << Byte.SIZE | record.info() & TYPE_MASK) {
+        switch (RecordType.of(record)) {
             case COMMIT, COMMIT_PREPARED -> commit(TransactionEnd.read(record));
             case ABORT, ABORT_PREPARED -> TransactionEnd.read(record).xids().forEach(open::remove);
-            case INSERT, MULTI_INSERT, UPDATE, HOT_UPDATE, DELETE ->
-                    relationsOf(record).add(RecordLayout.relation(record));
+            case ROW_CHANGE -> relationsOf(record).add(RecordLayout.relation(record));
             case CREATE_FILE -> create(record);
             case LOGICAL_MESSAGE -> message(record);
             default -> {}

@@ -16,11 +16,6 @@ import java.util.Optional;
 
 /** Reads the open prepared transactions of a standby, whose pg_prepared_xacts is empty. */
 public final class PreparedTransactions {
-    private static final int RESOURCE_MANAGER = 1;
-    private static final int TYPE_MASK = 0x70;
-    private static final int PREPARE = 0x10;
-    private static final int COMMIT_PREPARED = 0x30;
-    private static final int ABORT_PREPARED = 0x40;
 
     /** The offset in xl_xact_prepare, which also begins each file in pg_twophase. */
     private static final int XID = 8;
@@ -57,7 +52,7 @@ public final class PreparedTransactions {
                     ByteBuffer.allocate(RECORD_BYTES),
                     record -> {
                         boolean applied = replayed.filter(reader.position()::after).isEmpty();
-                        if (applied && record.resourceManager() == RESOURCE_MANAGER) {
+                        if (applied) {
                             found.add(record);
                         }
                         return applied;
@@ -67,7 +62,7 @@ public final class PreparedTransactions {
     }
 
     private void add(WalRecord record) {
-        switch (record.info() & TYPE_MASK) {
+        switch (RecordType.of(record)) {
             case PREPARE -> prepare(RecordLayout.mainData(record).slice());
             case COMMIT_PREPARED, ABORT_PREPARED ->
                     TransactionEnd.read(record).xids().forEach(open::remove);

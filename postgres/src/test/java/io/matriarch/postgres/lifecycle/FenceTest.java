@@ -212,8 +212,10 @@ class FenceTest {
                 Thread.sleep(pause); // to hit each moment of a start
                 fenced(a, StopMode.KILL, KILL_BUDGET);
                 assertThat(start.get(60, TimeUnit.SECONDS)).isNotNull();
-                Thread.sleep(50); // whatever was on its way would show by now
-                assertThat(killer(a).anyLeft()).isFalse();
+                long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(50);
+                do {
+                    assertThat(killer(a).anyLeft()).isFalse();
+                } while (System.nanoTime() - end < 0);
                 assertThat(a.observe().postmasterAlive()).isFalse();
             }
         }

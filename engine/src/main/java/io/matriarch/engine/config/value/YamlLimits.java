@@ -20,6 +20,7 @@ import org.yaml.snakeyaml.parser.Parser;
 import org.yaml.snakeyaml.parser.ParserImpl;
 import org.yaml.snakeyaml.reader.StreamReader;
 import org.yaml.snakeyaml.representer.Representer;
+import org.yaml.snakeyaml.resolver.Resolver;
 import org.yaml.snakeyaml.scanner.ScannerImpl;
 
 /**
@@ -83,13 +84,14 @@ public final class YamlLimits {
 
     /** A loader that gives an unquoted scalar the same type as Patroni's parser does. */
     public static Yaml loader(LoaderOptions options) {
+        return loader(options, new YamlText.PeerResolver());
+    }
+
+    /** A loader whose resolver chooses the type of an unquoted scalar. */
+    public static Yaml loader(LoaderOptions options, Resolver resolver) {
         DumperOptions unused = new DumperOptions();
         return new Yaml(
-                new SafeConstructor(options),
-                new Representer(unused),
-                unused,
-                options,
-                new YamlText.PeerResolver());
+                new SafeConstructor(options), new Representer(unused), unused, options, resolver);
     }
 
     private void count(Event event) {
