@@ -185,7 +185,7 @@ final class LeaderRecord {
             }
             sessions.leaveFormer();
             long sentAt = pair.write().sentAt();
-            long until = pair.write().arrivedAt() + live.sessionNanos();
+            long until = pair.write().arrivedAt() + sessions.leaseNanos(live);
             keeper.proven(live, sentAt);
             return Optional.of(
                     Outcome.applied(

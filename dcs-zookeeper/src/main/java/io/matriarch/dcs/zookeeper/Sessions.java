@@ -54,6 +54,15 @@ final class Sessions implements AutoCloseable {
                 .orElse(current.terms().session());
     }
 
+    /**
+     * How long a lease on this session is valid. The next renewal can move it to a shorter session,
+     * and its response can be lost.
+     */
+    synchronized long leaseNanos(Live live) {
+        long usable = Math.min(live.sessionNanos(), effectiveTtl().toNanos());
+        return next.map(it -> Math.min(usable, it.terms().session().toNanos())).orElse(usable);
+    }
+
     private synchronized Connection.Terms wanted() {
         return next.orElse(current).terms();
     }

@@ -261,6 +261,20 @@ class ZooKeeperWireTest {
         assertThat(a.traits().effectiveTtl()).isEqualTo(Duration.ofSeconds(9));
     }
 
+    @Test
+    void aLoweredTtlLimitsTheLeaseBeforeItsSessionExists() {
+        try (Ensemble full = Ensemble.start(1, "maxClientCnxns=1");
+                Dcs dcs = Opened.member(full.hosts(), "a", hint -> {})) {
+            acquired(dcs);
+            Duration lowered = Duration.ofSeconds(2);
+            dcs.reconfigure(Opening.settings(lowered));
+            Lease lease = renewed(dcs);
+            assertThat(dcs.traits().note()).contains("has not yet granted");
+            assertThat(lease.validUntil() - Opening.TICKER.nanos())
+                    .isLessThanOrEqualTo(lowered.toNanos());
+        }
+    }
+
     /** The servers grant at most 60 s here, as an operator may have set. */
     @Test
     void aSessionThatTheServersCutShortIsTold() {

@@ -45,9 +45,6 @@ public final class LeaseMachine {
     private boolean acquireWaits;
     private long inheritedUntil;
 
-    /** A lowered ttl counts before the DCS has it, because it already limits the lease. */
-    private Duration ttl;
-
     private LeaseMachine(LeaseMemory memory, LeaseContext context) {
         this.context = context;
         this.now = context.now();
@@ -57,10 +54,6 @@ public final class LeaseMachine {
         this.renewals = memory.renewals();
         this.acquireWaits = memory.acquireWaits();
         this.inheritedUntil = memory.inheritedUntil();
-        this.ttl =
-                request.filter(it -> it.limit().isPresent()).isPresent()
-                        ? LeaseStatus.min(context.effectiveTtl(), status.effectiveTtl())
-                        : context.effectiveTtl();
     }
 
     /** The memory and an event go in; the next memory and the effects come out. */
@@ -102,8 +95,7 @@ public final class LeaseMachine {
         } else if (event instanceof LeaseEvent.Inherited e) {
             inherit(e);
         } else if (event instanceof LeaseEvent.TtlChanged e) {
-            ttl = LeaseStatus.min(ttl, e.ttl());
-            limitTo(now + e.ttl().toNanos());
+            limitTo(e.ttl());
         } else if (event instanceof LeaseEvent.FencingResumed) {
             rearm();
         } else if (event instanceof LeaseEvent.Acknowledged e) {
@@ -171,7 +163,7 @@ public final class LeaseMachine {
         }
         Duration available =
                 Duration.ofNanos(status.stopAt() - now).minus(retryDelay().multipliedBy(2));
-        Duration longer = LeaseStatus.min(context.effectiveTtl().dividedBy(3), available);
+        Duration longer = LeaseStatus.min(status.effectiveTtl().dividedBy(3), available);
         return longer.compareTo(context.retryTimeout()) > 0 ? longer : context.retryTimeout();
     }
 
@@ -333,13 +325,24 @@ public final class LeaseMachine {
     }
 
     /** From now on, a renewal may shorten the lease in the DCS even if its response is lost. */
-    private void limitTo(long latest) {
-        request = request.map(it -> it.limitedTo(latest));
-        Acknowledgements acknowledged = status.acknowledgements().limitedTo(latest);
-        if (status.lease().filter(it -> it.validUntil() - latest > 0).isPresent()
-                || !acknowledged.equals(status.acknowledgements())) {
-            status = status.with(acknowledged);
-            enter(status.state(), status.lease().map(it -> limited(it, latest)), status.found());
+    private void limitTo(Duration ttl) {
+        request = request.map(it -> it.limitedTo(now + ttl.toNanos()));
+        if (status.lease().isEmpty() || haveWritesEnded()) {
+            return;
+        }
+        Duration shorter = LeaseStatus.min(ttl, status.effectiveTtl());
+        // The smaller margin of a shorter ttl must not postpone the end of writes.
+        long left = status.writesEndAt() - now + LeaseStatus.none(shorter).margin().toNanos();
+        long end = now + Math.min(left, ttl.toNanos());
+        LeaseStatus before = status;
+        status =
+                new LeaseStatus(
+                        before.state(),
+                        before.lease().map(it -> limited(it, end)),
+                        shorter,
+                        before.found(),
+                        before.acknowledgements().limitedTo(end));
+        if (!status.equals(before)) {
             arm();
             if (status.held()) {
                 // The next regular renewal could come after the new deadline.
@@ -364,7 +367,7 @@ public final class LeaseMachine {
             status = new LeaseStatus(LeaseState.UNCONFIRMED, lease, status.effectiveTtl(), true);
             setTimer(retryDelay());
         }
-        long latest = now + LeaseStatus.min(ttl, status.effectiveTtl()).toNanos();
+        long latest = now + status.effectiveTtl().toNanos();
         status = status.with(received.limitedTo(latest).after(status.acknowledgements()));
         if (status.state() != before.state() || status.writesEndAt() != before.writesEndAt()) {
             arm();
@@ -391,6 +394,7 @@ public final class LeaseMachine {
 
     private void hold(Lease lease, boolean found, Request ended) {
         enter(LeaseState.HELD, Optional.of(lease), found);
+        Duration ttl = status.effectiveTtl();
         Duration interval = ttl.dividedBy(ttl.compareTo(SHORT_TTL) < 0 ? 5 : 3);
         setTimerAfter(ended, LeaseStatus.min(interval, context.loopWait()));
         arm();
@@ -398,12 +402,25 @@ public final class LeaseMachine {
 
     /** Failsafe acknowledgements count only while the lease stays held. */
     private void enter(LeaseState state, Optional<Lease> lease, boolean found) {
-        LeaseStatus next = new LeaseStatus(state, lease, ttl, found);
-        Acknowledgements last = status.acknowledgements();
+        LeaseStatus next = new LeaseStatus(state, lease, ttlOf(lease), found);
+        Acknowledgements last =
+                status.acknowledgements().limitedTo(now + next.effectiveTtl().toNanos());
         status =
                 status.held() && next.held()
                         ? next.with(state == LeaseState.HELD ? last.settled() : last)
                         : next;
+    }
+
+    /**
+     * While the ttl changes, a backend can report a longer one than the lease has. The time for the
+     * shutdown grows with the ttl, and would then use up the whole lease.
+     */
+    private Duration ttlOf(Optional<Lease> lease) {
+        Duration last = status.effectiveTtl();
+        boolean notLonger =
+                status.lease().isPresent()
+                        && lease.filter(it -> it.validUntil() - now <= last.toNanos()).isPresent();
+        return notLonger ? LeaseStatus.min(last, context.effectiveTtl()) : context.effectiveTtl();
     }
 
     private void arm() {

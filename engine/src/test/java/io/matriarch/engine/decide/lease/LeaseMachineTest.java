@@ -125,6 +125,42 @@ class LeaseMachineTest {
     }
 
     @Test
+    void aLoweredTtlCountsWhileTheBackendStillReportsTheOldOne() {
+        lead();
+        send(new LeaseEvent.TtlChanged(Duration.ofSeconds(5)));
+        renew(NO_RESPONSE);
+        assertThat(status().stopAt()).isGreaterThan(millis(3_000));
+
+        now = millis(1_000);
+        renew(
+                new StoreAnswer.Answered<>(
+                        Outcome.applied(new Lease("a", 7, millis(6_000), new Version("1")))));
+        assertThat(status().stopAt()).isGreaterThan(millis(4_000));
+
+        renew(granted());
+        assertThat(status().effectiveTtl()).isEqualTo(TTL);
+    }
+
+    @Test
+    void acknowledgementsAfterAFailedRenewalLastOnlyForTheLoweredTtl() {
+        lead();
+        send(new LeaseEvent.TtlChanged(TEN_SECONDS));
+        renew(NO_RESPONSE);
+        now = millis(2_000);
+        allAcknowledge();
+        assertThat(status().writesEndAt()).isBetween(millis(11_000), millis(12_000));
+    }
+
+    @Test
+    void aLoweredTtlDoesNotPostponeTheEndOfWrites() {
+        lead();
+        long end = status().writesEndAt();
+        now = millis(55_000);
+        send(new LeaseEvent.TtlChanged(TEN_SECONDS));
+        assertThat(status().writesEndAt()).isEqualTo(end);
+    }
+
+    @Test
     void aLoweredTtlRenewsTheLeaseAtOnce() {
         lead();
 
