@@ -6,6 +6,7 @@ import io.matriarch.engine.decide.state.Memory;
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.port.ActionResult;
+import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.PeerPort;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.PostgresPorts;
@@ -56,7 +57,7 @@ final class Inputs {
                         ports.peers(),
                         dcs.scope(),
                         name -> configuration.options().configuredMembers().containsKey(name));
-        views = new Views(scheduler, dcs, () -> settings().retryTimeout(), onRead);
+        views = new Views(scheduler, dcs, () -> settings().retryTimeout(), onRead, this::hasData);
         health =
                 new HealthMonitor(
                         scheduler,
@@ -133,5 +134,9 @@ final class Inputs {
     private void finished(PostgresAction action, ActionResult result) {
         loop.send(new Event.ActionFinished(loop.situation().orElseThrow(), action, result));
         locals.invalidate();
+    }
+
+    private boolean hasData() {
+        return locals.current().flatMap(LocalState::systemId).isPresent();
     }
 }

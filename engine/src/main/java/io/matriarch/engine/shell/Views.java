@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,6 +40,7 @@ final class Views {
     private final Supplier<Duration> budget;
     private final Runnable changed;
     private final long startedAt;
+    private final BooleanSupplier hasData;
 
     private final Map<String, Seen> acquaintances = new HashMap<>();
 
@@ -56,7 +58,13 @@ final class Views {
     private String lastFailure = "";
     private boolean warned;
 
-    Views(Scheduler scheduler, StorePort store, Supplier<Duration> budget, Runnable changed) {
+    Views(
+            Scheduler scheduler,
+            StorePort store,
+            Supplier<Duration> budget,
+            Runnable changed,
+            BooleanSupplier hasData) {
+        this.hasData = hasData;
         this.scheduler = scheduler;
         this.store = store;
         this.budget = budget;
@@ -190,7 +198,9 @@ final class Views {
     private void fail(StoreAnswer.Failed<Snapshot> failed) {
         boolean repeated = failed.message().equals(lastFailure);
         boolean starting =
-                last.isEmpty() && scheduler.nanos() - startedAt < ProblemLog.STARTUP.toNanos();
+                last.isEmpty()
+                        && !hasData.getAsBoolean()
+                        && scheduler.nanos() - startedAt < ProblemLog.STARTUP.toNanos();
         if (starting && !repeated) {
             LOG.info("waiting for the DCS: {}", failed.message());
         } else if (!starting && !(repeated && warned)) {

@@ -23,7 +23,8 @@ class ViewsTest {
 
     private final HeldLane lane = new HeldLane();
     private final HeldStore store = new HeldStore();
-    private final Views views = new Views(lane, store, () -> Duration.ofSeconds(10), () -> {});
+    private final Views views =
+            new Views(lane, store, () -> Duration.ofSeconds(10), () -> {}, () -> true);
 
     private static Entry entry(EntryKind kind, String text) {
         return new Entry(kind, text, new Version("1"), Optional.empty());

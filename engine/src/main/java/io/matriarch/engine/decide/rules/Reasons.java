@@ -100,7 +100,7 @@ public final class Reasons {
                         + " bytes behind the leader, and maximum_lag_on_failover is "
                         + s.settings().maximumLagOnFailover(),
                 hasLeader()
-                        ? "wait until it has caught up, or raise the limit: "
+                        ? "wait until it has caught up, or let a failover lose that much:  "
                                 + command("edit-config", " -s maximum_lag_on_failover=" + missing)
                         : orFailOver("start a member that has more WAL"));
     }
@@ -174,7 +174,6 @@ public final class Reasons {
     }
 
     Reason asynchronous(String words, String listing, int standbys) {
-
         return new Reason(
                 Kind.SYNCHRONOUS,
                 words,

@@ -61,7 +61,7 @@ class ForesightTest {
                         leading().peer("c", false, END - 73_400_320, Map.of()),
                         "c is 73400320 bytes behind the leader, and"
                                 + " maximum_lag_on_failover is 1048576",
-                        "wait until it has caught up, or raise the limit: matriarchctl edit-config"
+                        "wait until it has caught up, or let a failover lose that much: matriarchctl edit-config"
                                 + " demo -s maximum_lag_on_failover=73400320"),
                 Arguments.of(
                         Kind.NOFAILOVER,
