@@ -1,36 +1,46 @@
 /*
- * matriarch-notify: passes each line of its standard input on to the service manager, as one message to the socket that NOTIFY_SOCKET
- * names. Java cannot send to such a socket. The daemon starts it, and it ends with its input.
+ * matriarch-notify PROGRAM ARGUMENT...: becomes PROGRAM, with standard input connected to the socket that NOTIFY_SOCKET names.
+ *
+ * By default, systemd accepts notifications only from a service's main process. Java cannot open a Unix datagram socket, and the only
+ * inherited descriptors that it can write to are the three standard ones.
  */
 #define _GNU_SOURCE
+#include <errno.h>
 #include <stddef.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <sys/un.h>
+#include <unistd.h>
 
-int main(void) {
+static int connect_stdin(const char *name) {
     struct sockaddr_un manager = {.sun_family = AF_UNIX};
-    const char *name = getenv("NOTIFY_SOCKET");
-    size_t length = name ? strlen(name) : 0;
+    size_t length = strlen(name);
     if (length < 2 || length >= sizeof manager.sun_path || (name[0] != '/' && name[0] != '@')) {
-        fputs("matriarch-notify: NOTIFY_SOCKET is not a socket address. The matriarch daemon starts this program. Do not run it manually.\n", stderr);
-        return 2;
+        errno = EINVAL;
+        return -1;
     }
     memcpy(manager.sun_path, name, length);
-    /* Such a name is in no file system. */
+    /* An address in the abstract namespace. */
     if (name[0] == '@') manager.sun_path[0] = '\0';
     socklen_t size = (socklen_t)(offsetof(struct sockaddr_un, sun_path) + length);
-    int to = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
-    if (to < 0) {
-        perror("matriarch-notify: could not create socket");
-        return 1;
+    int to = socket(AF_UNIX, SOCK_DGRAM, 0);
+    if (to < 0 || connect(to, (struct sockaddr *)&manager, size) < 0 || dup2(to, STDIN_FILENO) < 0) return -1;
+    return to == STDIN_FILENO ? 0 : close(to);
+}
+
+int main(int count, char **arguments) {
+    const char *name = getenv("NOTIFY_SOCKET");
+    if (count < 2 || !name) {
+        fputs("matriarch-notify: the matriarch launcher starts this program. Do not run it manually.\n", stderr);
+        return 2;
     }
-    char line[256];
-    while (fgets(line, sizeof line, stdin)) {
-        /* Nobody waits for a manager that does not read: one that is lost is followed by the next. */
-        if (sendto(to, line, strcspn(line, "\n"), MSG_NOSIGNAL | MSG_DONTWAIT, (struct sockaddr *)&manager, size) < 0) perror("matriarch-notify: could not notify the service manager");
+    if (connect_stdin(name) < 0) {
+        fprintf(stderr, "matriarch-notify: could not connect to NOTIFY_SOCKET \"%s\": %s\n", name, strerror(errno));
+        unsetenv("NOTIFY_SOCKET");
     }
-    return 0;
+    execv(arguments[1], arguments + 1);
+    fprintf(stderr, "matriarch-notify: could not run \"%s\": %s\n", arguments[1], strerror(errno));
+    return 1;
 }

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.matriarch.cli.client.ConfiguredSessions;
 import io.matriarch.cli.client.RoutedMember;
 import io.matriarch.cli.client.Surroundings;
+import io.matriarch.cli.generate.FormerUnit;
 import io.matriarch.cli.generate.HaproxyFile;
 import io.matriarch.cli.generate.KeepalivedFile;
 import io.matriarch.cli.generate.PrimaryFollower;
@@ -339,7 +340,13 @@ class GenerateTest {
             assertThat(refused(ctl, "generate", "systemd", "--user", "a:b"))
                     .isEqualTo("Error: Invalid user name for a systemd unit: \"a:b\"");
         }
-        String text = new SystemdUnit(program.toString(), "/etc/my \"file\".yml", "pg").text();
+        String text =
+                new SystemdUnit(
+                                program.toString(),
+                                "/etc/my \"file\".yml",
+                                Map.of(),
+                                Optional.of("pg"))
+                        .text(FormerUnit.NONE);
         assertThat(text)
                 .contains("User=pg\n")
                 .contains("/a 100%% home/bin/matriarch\" run \"/etc/my \\\"file\\\".yml\"\n");

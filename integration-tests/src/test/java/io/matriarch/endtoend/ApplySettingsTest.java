@@ -40,6 +40,8 @@ class ApplySettingsTest extends ApplyFixture {
     }
 
     private void isFitForProduction() throws Exception {
+        assertThat(hosts.on("node2", "systemctl show -p RequiresMountsFor matriarch"))
+                .contains("/var/lib/postgresql/demo", "/var/lib/matriarch/raft");
         assertThat(
                         hosts.sql(
                                         "node2",

@@ -190,6 +190,15 @@ final class BareMachines implements AutoCloseable {
         Release.shell("rm -rf \"$1\"", folder.resolve(name));
     }
 
+    /** Shuts down a machine of {@link #add}, and boots it again from the same disk. */
+    void reboot(String name) throws Exception {
+        ProcessHandle init = ProcessHandle.of(machines.get(name)).orElseThrow();
+        ProcessHandle nspawn = init.parent().orElseThrow();
+        type(name, "systemctl poweroff");
+        nspawn.onExit().get(3, TimeUnit.MINUTES);
+        add(name);
+    }
+
     /** Whether a real systemd runs on all of them. */
     boolean areBooted() {
         return booted;

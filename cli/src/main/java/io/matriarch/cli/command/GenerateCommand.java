@@ -5,6 +5,7 @@ import io.matriarch.cli.client.RoutedMember;
 import io.matriarch.cli.flow.StoredSecret;
 import io.matriarch.cli.generate.AccountLine;
 import io.matriarch.cli.generate.Comments;
+import io.matriarch.cli.generate.FormerUnit;
 import io.matriarch.cli.generate.GeneratedFile;
 import io.matriarch.cli.generate.HaproxyFile;
 import io.matriarch.cli.generate.KeepalivedFile;
@@ -19,6 +20,7 @@ import io.matriarch.cli.generate.SystemdUnit;
 import io.matriarch.cli.terminal.CtlError;
 import io.matriarch.cli.terminal.Suggestion;
 import io.matriarch.cli.terminal.Verdict;
+import io.matriarch.engine.config.load.ConfigLoader;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -148,6 +150,13 @@ final class GenerateCommand extends CtlCommand {
                     "For keepalived: the network interface for the virtual IP address"
                             + " (default: eth0).")
     private String device = "eth0";
+
+    @Option(
+            names = "--from",
+            paramLabel = "FILE",
+            description =
+                    "For systemd: keep the user, environment, limits and dependencies of this unit, such as Patroni's.")
+    private Optional<Path> formerUnit = Optional.empty();
 
     @Spec private CommandSpec spec;
 
@@ -311,15 +320,14 @@ final class GenerateCommand extends CtlCommand {
 
     /** The launcher says where the distribution is; else it is where the manual puts it. */
     private String unit() {
+        Optional<Path> file = surroundings().sessions().file(options());
         return new SystemdUnit(
                         System.getProperty("matriarch.home", "/opt/matriarch") + "/bin/matriarch",
-                        surroundings()
-                                .sessions()
-                                .file(options())
-                                .map(file -> file.toAbsolutePath().normalize().toString())
+                        file.map(path -> path.toAbsolutePath().normalize().toString())
                                 .orElse("/etc/matriarch/matriarch.yml"),
-                        Optional.ofNullable(user).orElse("postgres"))
-                .text();
+                        ConfigLoader.document(file, surroundings().environment()),
+                        Optional.ofNullable(user))
+                .text(formerUnit.map(FormerUnit::read).orElse(FormerUnit.NONE));
     }
 
     /** For programs that ask HAProxy's ports or a script: no member is asked. */

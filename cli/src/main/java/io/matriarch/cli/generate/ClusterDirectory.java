@@ -264,10 +264,13 @@ public final class ClusterDirectory {
     }
 
     private static String installer(ClusterSpec cluster, ClusterNode node) throws IOException {
+        String mounts =
+                SystemdUnit.mounts(new ClusterConfigs(cluster).ofNode(node, cluster.configDir()));
         try (InputStream script = ClusterDirectory.class.getResourceAsStream(INSTALLER)) {
             return new String(script.readAllBytes(), StandardCharsets.UTF_8)
                     .replace("@TARGET@", cluster.configDir().toString())
-                    .replace("@ROLE@", node.witness() ? "witness" : "member");
+                    .replace("@ROLE@", node.witness() ? "witness" : "member")
+                    .replace("@MOUNTS@", mounts.replace("'", "'\\''"));
         }
     }
 

@@ -16,7 +16,7 @@ public enum Routing {
     KEEPALIVED("--member", "--address", "--interface"),
     NGINX("--port", "--part"),
     PGPOOL("--port", "--user", "--part"),
-    SYSTEMD("--user");
+    SYSTEMD("--user", "--from");
 
     public static final String WORDS = "haproxy|pgbouncer|keepalived|nginx|pgpool|systemd";
 

@@ -4,6 +4,7 @@
 set -eu
 target='@TARGET@'
 role='@ROLE@'
+mounts='@MOUNTS@'
 config=$target/matriarch.yml
 checksum=$target/.matriarch.yml.sha256
 cd "$(dirname "$0")"
@@ -77,6 +78,15 @@ if [ "$(digest "$config")" = "$(digest matriarch.yml)" ]; then
     (umask 077 && digest "$config" >"$checksum")
 else
     echo "kept $config, because it was edited; compare it with $PWD/matriarch.yml"
+fi
+
+# The packaged unit, which reads /etc/matriarch, does not know the data directories.
+drop_in=/etc/systemd/system/matriarch.service.d/mounts.conf
+if [ "$target" = /etc/matriarch ] && [ "$(id -u)" = 0 ] && [ -d /run/systemd/system ] && ! grep -qsxF "$mounts" "$drop_in"; then
+    mkdir -p "${drop_in%/*}"
+    printf '%s\n' '# Written by install.sh. Add your own settings with "systemctl edit matriarch".' '[Unit]' "$mounts" >"$drop_in"
+    systemctl daemon-reload
+    echo "installed $drop_in"
 fi
 
 override=/etc/systemd/system/matriarch.service.d/witness.conf

@@ -46,6 +46,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * One member's daemon from start to end. {@link #run} blocks until the end; {@link #stop} and
@@ -83,17 +84,12 @@ public final class MemberProcess {
     /**
      * @param local the configuration
      * @param providers where the store is found
-     * @param programs the folder of those that the daemon starts beside itself: one that ends
-     *     PostgreSQL when this daemon cannot, one that passes on what systemd is told
+     * @param programs the directory of the guardian
      */
     public MemberProcess(LocalFile local, DcsProviders providers, Optional<Path> programs) {
         this.local = local;
         this.guardian = programs.map(folder -> folder.resolve("matriarch-guardian"));
-        this.manager =
-                closing(
-                        ServiceManager.of(
-                                System.getenv(),
-                                programs.map(folder -> folder.resolve("matriarch-notify"))));
+        this.manager = closing(ServiceManager.ofThisProcess());
         this.providers = providers;
     }
 
@@ -161,9 +157,11 @@ public final class MemberProcess {
             // If the DCS responds, a duplicate name ends the daemon before it touches anything.
             store.read();
         } catch (DcsException.NotApplied | DcsException.OutcomeUnknown e) {
-            LOG.warn(
-                    "Can not get cluster from dcs: {}; starting without it, and retrying",
-                    e.getMessage());
+            // Embedded Raft often needs longer. That is urgent only if PostgreSQL already runs.
+            LOG.atLevel(serverRuns() ? Level.WARN : Level.INFO)
+                    .log(
+                            "Can not get cluster from dcs: {}; starting without it, and retrying",
+                            e.getMessage());
         }
         return stopped.getCount() == 0 ? 0 : serve(decision, relay, postgres, dcs, store, poolers);
     }
@@ -410,6 +408,9 @@ public final class MemberProcess {
                     r.rest().reload(local.restapi());
                     r.poolers().configure(local.config().poolers());
                     r.member().reload();
+                    if (stopped.getCount() > 0) {
+                        manager.reloaded();
+                    }
                 });
     }
 

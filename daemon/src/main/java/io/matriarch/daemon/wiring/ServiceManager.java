@@ -2,128 +2,94 @@ package io.matriarch.daemon.wiring;
 
 import io.matriarch.engine.port.Scheduler;
 import io.matriarch.spi.ErrorText;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Map;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Tells systemd that the member runs, that its decision lane does its work, and that it ends. Java
- * cannot write to systemd's socket, so a small program passes it on. Without such a service manager
- * nothing is done.
- */
+/** Sends systemd the notifications of sd_notify(3). Without systemd, it does nothing. */
 final class ServiceManager implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ServiceManager.class);
-    private static final String SOCKET = "NOTIFY_SOCKET";
 
-    /** In microseconds: without a word for so long the daemon is ended and started again. */
-    private static final String PATIENCE = "WATCHDOG_USEC";
+    private final Optional<OutputStream> socket;
+    private final Optional<Duration> keepAliveInterval;
 
-    private final Optional<Process> program;
-    private final Optional<Duration> pulse;
-    private final AtomicBoolean ready = new AtomicBoolean();
-
-    /** A program that does not read must not hold up decisions. */
-    private final ExecutorService lane =
+    /** A service manager that does not read must not block the HA loop. */
+    private final ExecutorService sender =
             Executors.newSingleThreadExecutor(Threads.named("systemd"));
 
-    private ServiceManager(Optional<Process> program, Optional<Duration> pulse) {
-        this.program = program;
-        this.pulse = pulse;
+    /**
+     * @param watchdogMicros systemd restarts a daemon that has sent no keep-alive for this long
+     */
+    ServiceManager(Optional<OutputStream> socket, String watchdogMicros) {
+        this.socket = socket;
+        this.keepAliveInterval =
+                Optional.of(watchdogMicros)
+                        .filter(text -> socket.isPresent() && text.matches("[1-9]\\d{0,17}"))
+                        .map(text -> Duration.of(Long.parseLong(text) / 3, ChronoUnit.MICROS));
     }
 
-    /**
-     * @param environment as systemd has set it for this process
-     * @param program that passes on what it reads
-     */
-    static ServiceManager of(Map<String, String> environment, Optional<Path> program) {
-        if (!environment.containsKey(SOCKET)) {
-            return new ServiceManager(Optional.empty(), Optional.empty());
-        }
-        if (program.filter(Files::isExecutable).isEmpty()) {
+    /** The launcher's matriarch-notify has connected standard input to systemd's socket. */
+    static ServiceManager ofThisProcess() {
+        boolean expected = !System.getenv().getOrDefault("NOTIFY_SOCKET", "").isEmpty();
+        boolean connected = expected && Boolean.getBoolean("matriarch.notify");
+        if (expected && !connected) {
             LOG.warn(
-                    "cannot notify systemd that the service has started: {} is missing or not"
-                            + " executable; restore it, or set Type=exec and remove WatchdogSec in the"
-                            + " unit",
-                    program.map(Path::toString).orElse("bin/matriarch-notify"));
-            return new ServiceManager(Optional.empty(), Optional.empty());
+                    "cannot notify systemd that the service has started: bin/matriarch-notify is missing or not executable; restore it, or set Type=exec and remove WatchdogSec in the unit");
         }
-        ProcessBuilder builder =
-                new ProcessBuilder(program.get().toString())
-                        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                        .redirectError(ProcessBuilder.Redirect.INHERIT);
-        builder.environment().keySet().retainAll(Set.of(SOCKET));
-        try {
-            return new ServiceManager(Optional.of(builder.start()), pulse(environment));
-        } catch (IOException e) {
-            LOG.warn("could not start the program that notifies systemd: {}", e.getMessage());
-            return new ServiceManager(Optional.empty(), Optional.empty());
-        }
+        return new ServiceManager(
+                connected ? Optional.of(new FileOutputStream(FileDescriptor.in)) : Optional.empty(),
+                System.getenv().getOrDefault("WATCHDOG_USEC", ""));
     }
 
-    /** Three in the time that is left to it. */
-    private static Optional<Duration> pulse(Map<String, String> environment) {
-        return Optional.ofNullable(environment.get(PATIENCE))
-                .filter(text -> text.matches("[1-9]\\d{0,17}"))
-                .map(text -> Duration.ofNanos(Long.parseLong(text) * 1000 / 3));
+    /** The keep-alives come from the HA loop's thread, so they stop if it hangs. */
+    void running(Scheduler loop) {
+        send("READY=1");
+        keepAliveInterval.ifPresent(interval -> keepAlive(loop, interval));
+    }
+
+    private void keepAlive(Scheduler loop, Duration interval) {
+        send("WATCHDOG=1");
+        loop.after(interval, () -> keepAlive(loop, interval));
     }
 
     /**
-     * The member runs; from now on each sign of life comes from this lane. A second call changes
-     * nothing.
+     * A unit with Type=notify-reload waits for both messages. On Linux, nanoTime is the
+     * CLOCK_MONOTONIC that systemd expects.
      */
-    void running(Scheduler decision) {
-        if (ready.getAndSet(true)) {
-            return;
-        }
-        tell("READY=1");
-        pulse.ifPresent(each -> beat(decision, each));
-    }
-
-    private void beat(Scheduler decision, Duration each) {
-        tell("WATCHDOG=1");
-        decision.after(each, () -> beat(decision, each));
+    void reloaded() {
+        send("RELOADING=1\nMONOTONIC_USEC=" + System.nanoTime() / 1000);
+        send("READY=1");
     }
 
     void stopping() {
-        tell("STOPPING=1");
+        send("STOPPING=1");
     }
 
-    private void tell(String state) {
-        program.ifPresent(process -> lane.execute(() -> write(process.getOutputStream(), state)));
+    private synchronized void send(String state) {
+        if (socket.isPresent() && !sender.isShutdown()) {
+            sender.execute(() -> write(socket.get(), state));
+        }
     }
 
     private static void write(OutputStream to, String state) {
         try {
             to.write((state + "\n").getBytes(StandardCharsets.US_ASCII));
-            to.flush();
         } catch (IOException e) {
-            LOG.debug("could not send {} to systemd: {}", state, ErrorText.of(e));
+            LOG.warn("could not send {} to systemd: {}", state, ErrorText.of(e));
         }
     }
 
-    /** The program ends with its input, after it has passed on the rest. */
     @Override
-    public void close() {
-        program.ifPresent(process -> lane.execute(() -> end(process)));
-        lane.shutdown();
-    }
-
-    private static void end(Process process) {
-        try {
-            process.getOutputStream().close();
-        } catch (IOException e) {
-            LOG.debug("could not close the pipe for systemd notifications: {}", ErrorText.of(e));
-        }
+    public synchronized void close() {
+        sender.shutdown();
     }
 }

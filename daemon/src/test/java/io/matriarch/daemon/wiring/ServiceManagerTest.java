@@ -3,47 +3,30 @@ package io.matriarch.daemon.wiring;
 import static io.matriarch.daemon.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-/** What systemd hears, with a script that writes it down in place of the program. */
+/** The notifications for systemd. MigratedServiceTest has the real one. */
 class ServiceManagerTest {
 
-    @TempDir private Path folder;
+    private final ByteArrayOutputStream sent = new ByteArrayOutputStream();
 
-    private Path heard;
-
-    private ServiceManager manager(String patience) throws Exception {
-        heard = folder.resolve("heard");
-        Path program = folder.resolve("notify");
-        Files.writeString(program, "#!/bin/sh\nexec >>'" + heard + "'\ncat\necho ended\n");
-        Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------"));
-        return ServiceManager.of(
-                Map.of("NOTIFY_SOCKET", "/nowhere", "WATCHDOG_USEC", patience),
-                Optional.of(program));
-    }
-
-    private long count(String state) throws Exception {
-        return Files.exists(heard)
-                ? Files.readAllLines(heard).stream().filter(state::equals).count()
-                : 0;
+    private long count(String state) {
+        return sent.toString(StandardCharsets.US_ASCII).lines().filter(state::equals).count();
     }
 
     @Test
     void aLaneThatStandsStillGivesNoSignOfLife() throws Exception {
         CountDownLatch stuck = new CountDownLatch(1);
-        try (ServiceManager manager = manager("60000");
+        try (ServiceManager manager = new ServiceManager(Optional.of(sent), "60000");
                 DecisionLane decision = new DecisionLane()) {
             manager.running(decision);
             eventually().until(() -> count("WATCHDOG=1") > 3);
-            assertThat(Files.readAllLines(heard).get(0)).isEqualTo("READY=1");
+            assertThat(sent.toString(StandardCharsets.US_ASCII)).startsWith("READY=1\n");
 
             CountDownLatch reached = new CountDownLatch(1);
             decision.execute(
@@ -59,7 +42,16 @@ class ServiceManagerTest {
             stuck.countDown();
             eventually().until(() -> count("WATCHDOG=1") > before);
         }
-        eventually().until(() -> count("ended") == 1);
+    }
+
+    @Test
+    void aReloadIsConfirmed() {
+        try (ServiceManager manager = new ServiceManager(Optional.of(sent), "")) {
+            manager.reloaded();
+            eventually().until(() -> count("READY=1") == 1);
+        }
+        assertThat(sent.toString(StandardCharsets.US_ASCII))
+                .matches("RELOADING=1\nMONOTONIC_USEC=\\d+\nREADY=1\n");
     }
 
     private static void awaitQuietly(CountDownLatch latch) {

@@ -136,6 +136,12 @@ public final class ConfigLoader {
         return ConfigSources.parsed(file.toString(), text);
     }
 
+    /** The files with the environment merged over them, as an unchecked document. */
+    public static Map<String, Object> document(
+            Optional<Path> fileOrDirectory, Map<String, String> environment) {
+        return sources(fileOrDirectory, environment, PlugIns.NONE).values();
+    }
+
     /** What the environment says, as a document. */
     public static Map<String, Object> environment(
             Map<String, String> environment, PlugIns plugIns) {
