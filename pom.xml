@@ -27,6 +27,7 @@
     <module>daemon</module>
     <module>cli</module>
     <module>distribution</module>
+    <module>distribution/test-lab</module>
     <module>integration-tests</module>
     <module>benchmarks</module>
   </modules>

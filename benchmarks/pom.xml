@@ -12,7 +12,7 @@
   <name>Matriarch benchmarks</name>
   <dependencies>
     <!-- The clusters come from io.matriarch.lab; the daemons run from the built distribution. -->
-    <dependency><groupId>io.matriarch</groupId><artifactId>matriarch-distribution</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.matriarch</groupId><artifactId>matriarch-test-lab</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>org.postgresql</groupId><artifactId>postgresql</artifactId></dependency>

@@ -66,8 +66,9 @@ public final class SwitchoverBenchmark implements Callable<Integer> {
     @Option(
             names = "--release",
             paramLabel = "DIRECTORY",
-            description = "Also measure the distribution of another release in DIRECTORY.")
-    private Optional<Path> release = Optional.empty();
+            description =
+                    "Also measure the distribution of another release or build in DIRECTORY. Can be repeated.")
+    private List<Path> releases = new ArrayList<>();
 
     @Option(names = "--no-peer", description = "Do not measure Patroni.")
     private boolean withoutPatroni;
@@ -121,9 +122,11 @@ public final class SwitchoverBenchmark implements Callable<Integer> {
         Trigger trigger = sigterm ? Trigger.SIGTERM : Trigger.REQUEST;
         List<Contender> all = new ArrayList<>();
         all.add(new Contender(MATRIARCH, Product.MATRIARCH, home, trigger));
-        release.ifPresent(
+        releases.forEach(
                 other ->
-                        all.add(new Contender("Other release", Product.MATRIARCH, other, trigger)));
+                        all.add(
+                                new Contender(
+                                        other.toString(), Product.MATRIARCH, other, trigger)));
         if (!withoutPatroni) {
             all.add(new Contender(PATRONI, Product.PEER, home, trigger));
         }
@@ -161,7 +164,7 @@ public final class SwitchoverBenchmark implements Callable<Integer> {
         if (logs.isEmpty()) {
             return;
         }
-        Path target = logs.get().resolve(round + "-" + contender.title().replace(' ', '-'));
+        Path target = logs.get().resolve(round + "-" + contender.title().replaceAll("[ /]", "-"));
         Files.createDirectories(target);
         Lab lab = running.get(contender);
         for (LabMember member : lab.members()) {

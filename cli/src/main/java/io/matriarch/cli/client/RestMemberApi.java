@@ -13,6 +13,7 @@ import java.net.UnknownHostException;
 import java.net.http.HttpConnectTimeoutException;
 import java.nio.channels.UnresolvedAddressException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
@@ -23,6 +24,7 @@ import javax.net.ssl.SSLHandshakeException;
 public final class RestMemberApi implements MemberApi {
     private final CtlConfig config;
     private Optional<RestClient> client = Optional.empty();
+    private Optional<RestClient> anonymous = Optional.empty();
 
     public RestMemberApi(CtlConfig config) {
         this.config = config;
@@ -46,17 +48,24 @@ public final class RestMemberApi implements MemberApi {
                                                         + " has not published an api_url",
                                                 false,
                                                 null));
-        return send(url, method, path, body, limit);
+        return send(client(), url, method, path, body, limit);
     }
 
     @Override
     public ApiAnswer get(String url, String path, Duration limit) throws ApiException {
-        return url.startsWith("http://")
-                ? PlainGet.send(url, path, limit)
-                : send(url, "GET", path, Optional.empty(), limit);
+        // Without TLS, the password would be sent in clear text, and an unusable key does not
+        // matter.
+        return send(
+                url.startsWith("http://") ? anonymous() : client(),
+                url,
+                "GET",
+                path,
+                Optional.empty(),
+                limit);
     }
 
-    private ApiAnswer send(
+    private static ApiAnswer send(
+            RestClient client,
             String url,
             String method,
             String path,
@@ -64,7 +73,7 @@ public final class RestMemberApi implements MemberApi {
             Duration limit)
             throws ApiException {
         try {
-            Answer answer = client().send(method, url, path, body.map(Json::spaced), limit).get();
+            Answer answer = client.send(method, url, path, body.map(Json::spaced), limit).get();
             return new ApiAnswer(answer.status(), answer.body());
         } catch (ExecutionException e) {
             throw noAnswer(e.getCause());
@@ -72,6 +81,18 @@ public final class RestMemberApi implements MemberApi {
             Thread.currentThread().interrupt();
             throw new ApiException("interrupted while waiting for " + url, true, e);
         }
+    }
+
+    private synchronized RestClient anonymous() {
+        if (anonymous.isEmpty()) {
+            Optional<String> none = Optional.empty();
+            anonymous =
+                    Optional.of(
+                            RestClient.ofOperator(
+                                    new CtlConfig(
+                                            false, none, none, none, none, none, none, List.of())));
+        }
+        return anonymous.get();
     }
 
     private synchronized RestClient client() {

@@ -186,8 +186,7 @@ final class Connection implements AutoCloseable {
                 asked,
                 ticker,
                 (server, again) -> tls.beforeAttempt(config, server, again),
-                server -> Hosts.isAway(server, settings.tls().isPresent()),
-                Nap::skip);
+                server -> Hosts.isAway(server, settings.tls().isPresent()));
     }
 
     /** What happens to one handle. */

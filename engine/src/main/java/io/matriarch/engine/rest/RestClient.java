@@ -36,7 +36,7 @@ import javax.net.ssl.SSLContext;
  */
 public final class RestClient {
     /** The largest response that a tool reads. A snapshot contains all keys of the cluster. */
-    public static final int MAX_RESPONSE_BYTES = 4 * InputLimits.MAX_BYTES;
+    private static final int MAX_RESPONSE_BYTES = 4 * InputLimits.MAX_BYTES;
 
     private static final int THREADS = 3;
 
