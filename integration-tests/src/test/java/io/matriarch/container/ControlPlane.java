@@ -21,7 +21,7 @@ final class ControlPlane implements AutoCloseable {
 
     /** The other controllers need real nodes or a storage provider. */
     private static final String CONTROLLERS =
-            "statefulset,endpoint,endpointslice,endpointslicemirroring,disruption,serviceaccount,"
+            "statefulset,endpointslice,clusterrole-aggregation,disruption,serviceaccount,"
                     + "root-ca-cert-publisher";
 
     private final Path directory;
@@ -36,7 +36,7 @@ final class ControlPlane implements AutoCloseable {
         this.network = network;
     }
 
-    void start() throws IOException, InterruptedException {
+    void start(List<String> extraControllers) throws IOException, InterruptedException {
         tools = installed("../dev/kube-tools");
         Path program = installed("../dev/kube-apiserver");
         Files.writeString(directory.resolve("tokens.csv"), token + ",admin,1,system:masters\n");
@@ -58,14 +58,26 @@ final class ControlPlane implements AutoCloseable {
                         "--service-account-signing-key-file=" + file("accounts.key"),
                         "--service-cluster-ip-range=10.99.9.0/24");
         awaitReady();
+        List<String> controllers = new ArrayList<>(extraControllers);
+        controllers.add(CONTROLLERS);
         start(
                 "kube-controller-manager",
                 tools.resolve("kube-controller-manager").toString(),
                 "--kubeconfig=" + kubeconfig(),
-                "--controllers=" + CONTROLLERS,
+                "--controllers=" + String.join(",", controllers),
                 "--root-ca-file=" + certificate(),
                 "--leader-elect=false",
                 "--secure-port=0");
+        await("the rules of the built-in admin role")
+                .atMost(Duration.ofMinutes(1))
+                .pollInterval(Duration.ofSeconds(1))
+                .until(this::adminRoleIsAggregated);
+    }
+
+    /** The rules of the view role, such as the one for pods/log, reach the admin role last. */
+    private boolean adminRoleIsAggregated() throws IOException, InterruptedException {
+        JsonNode role = get("/apis/rbac.authorization.k8s.io/v1/clusterroles/admin");
+        return role.path("rules").toString().contains("pods/log");
     }
 
     /** These scripts print a path on their last line. */

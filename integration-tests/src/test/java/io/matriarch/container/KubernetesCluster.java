@@ -36,8 +36,8 @@ final class KubernetesCluster implements AutoCloseable {
         kubelet = new SimulatedKubelet(api, network, image, directory);
     }
 
-    void start() throws IOException, InterruptedException {
-        api.start();
+    void start(List<String> extraControllers) throws IOException, InterruptedException {
+        api.start(extraControllers);
         kubelet.registerNode();
     }
 
@@ -113,7 +113,9 @@ final class KubernetesCluster implements AutoCloseable {
                 api;
                 kubelet) {
             // The logs of the servers and the containers outlive the test.
-            Path kept = Files.createDirectories(Path.of("target", "kubernetes-logs"));
+            Path kept =
+                    Files.createDirectories(
+                            Path.of("target", "kubernetes-logs").resolve(directory.getFileName()));
             try (DirectoryStream<Path> logs = Files.newDirectoryStream(directory, "*.log")) {
                 for (Path log : logs) {
                     Files.write(kept.resolve(log.getFileName()), Files.readAllBytes(log));

@@ -9,34 +9,51 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.AfterParameterizedClassInvocation;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Runs the commands of docs/kubernetes-deployment.md, and injects faults into the resulting
- * cluster. Each test must leave a primary and two replicas that have all rows.
+ * Runs the commands of docs/kubernetes-deployment.md with each variant of the manifests, and
+ * injects faults into the resulting cluster. Each test must leave a primary and two replicas that
+ * have all rows.
  */
 @Tag("real")
 @Tag("long")
 @ExtendWith(SharedImage.class)
+@ParameterizedClass
+@MethodSource("variants")
 class KubernetesDeploymentTest {
     private static final String NAMESPACE = "demo";
     private static final Pattern BLOCK = Pattern.compile("(?s)```sh\n(.*?)```");
 
-    @TempDir private static Path directory;
+    @TempDir private static Path scratch;
+    private static Path directory;
+    private static ManifestVariant variant;
     private static KubernetesCluster cluster;
     private static String password;
     private static int rows;
 
-    @BeforeAll
-    static void deploy(Image image) throws Exception {
+    /** JUnit passes the variant to {@link #deploy} only if the constructor declares it. */
+    KubernetesDeploymentTest(ManifestVariant deployed) {}
+
+    static List<ManifestVariant> variants() {
+        return List.of(ManifestVariant.ENDPOINTS, ManifestVariant.CONFIG_MAPS);
+    }
+
+    @BeforeParameterizedClassInvocation
+    static void deploy(ManifestVariant next, Image image) throws Exception {
+        variant = next;
+        rows = 0;
+        directory = Files.createDirectory(scratch.resolve(variant.directory()));
         cluster = new KubernetesCluster(directory, image);
-        cluster.start();
+        cluster.start(variant.controllers());
         // kubectl prints a warning for an unknown field or a violated Pod Security Standard.
         assertThat(follow("Deploy a cluster")).doesNotContain("Warning").contains("Leader");
         password = follow("Connect");
@@ -45,7 +62,7 @@ class KubernetesDeploymentTest {
         insertRow();
     }
 
-    @AfterAll
+    @AfterParameterizedClassInvocation
     static void stop() throws IOException {
         if (cluster != null) {
             cluster.close();
@@ -106,8 +123,11 @@ class KubernetesDeploymentTest {
                             "the database system is",
                             "Is the server running");
             cluster.await(
-                    "the Service to lead to the new primary",
-                    () -> backends("demo").stream().anyMatch(replicas::contains));
+                    "the Service to lead only to the new primary",
+                    () -> {
+                        List<RunningPod> pods = backends(variant.primaryService());
+                        return pods.size() == 1 && replicas.containsAll(pods);
+                    });
             sql(primary(), "INSERT INTO ledger VALUES (" + ++rows + ")").checked();
         } finally {
             cluster.network().connect(old.network());
@@ -193,11 +213,32 @@ class KubernetesDeploymentTest {
     @Test
     void theRoleAllowsNothingElse() throws Exception {
         String canI = "auth can-i --as system:serviceaccount:demo:demo ";
-        assertThat(kubectl(canI + "patch endpoints/demo").output()).isEqualTo("yes");
+        assertThat(kubectl(canI + "patch " + variant.leaderObject()).output()).isEqualTo("yes");
         for (String request :
-                List.of("get secrets", "create services", "delete pods", "patch endpoints/other")) {
+                List.of(
+                        "get secrets",
+                        "create services",
+                        "delete pods",
+                        "patch endpoints/other",
+                        "patch configmaps/other",
+                        "patch " + variant.other().leaderObject())) {
             assertThat(kubectl(canI + request).output()).as(request).isEqualTo("no");
         }
+    }
+
+    @Test
+    void theOtherVariantIsRefusedAndChangesNoObject() throws Exception {
+        String get =
+                "get -k container/"
+                        + variant.directory()
+                        + " -o jsonpath='{.items[*].spec}{.items[*].rules}{.items[*].roleRef}{.items[*].data}'";
+        String before = kubectl(get).checked();
+        assertThat(before).contains("volumeClaimTemplates", "resourceNames");
+        Command.Result result = kubectl("apply -k container/" + variant.other().directory());
+        assertThat(result.code()).isNotZero();
+        assertThat(result.output())
+                .contains("cannot change roleRef", "updates to statefulset spec");
+        assertThat(kubectl(get).checked()).isEqualTo(before);
     }
 
     /** Runs the shell blocks of a chapter, and returns their output. */
@@ -206,9 +247,21 @@ class KubernetesDeploymentTest {
         String chapter = page.split("\n## " + title + "\n")[1].split("\n## ")[0];
         List<String> blocks = BLOCK.matcher(chapter).results().map(it -> it.group(1)).toList();
         assertThat(blocks).isNotEmpty();
-        String output = cluster.shell(String.join("", blocks)).checked();
+        String script =
+                String.join("", blocks)
+                        .replace("kubectl -n demo apply -k container/kubernetes\n", applyAsUser());
+        String output = cluster.shell(script).checked();
         System.out.println(output);
         return output;
+    }
+
+    /** Applies the variant as a user who has a role in this namespace only. */
+    private static String applyAsUser() {
+        return """
+                kubectl -n demo create rolebinding dba --user dba --clusterrole %s
+                kubectl -n demo apply --as dba -k container/%s
+                """
+                .formatted(variant.clusterRole(), variant.directory());
     }
 
     private static Command.Result kubectl(String arguments) throws Exception {
@@ -231,7 +284,7 @@ class KubernetesDeploymentTest {
     }
 
     private static RunningPod primary() throws Exception {
-        List<RunningPod> pods = backends("demo");
+        List<RunningPod> pods = backends(variant.primaryService());
         assertThat(pods).hasSize(1);
         return pods.get(0);
     }
@@ -242,7 +295,7 @@ class KubernetesDeploymentTest {
         cluster.await(
                 "a primary and two replicas",
                 () -> {
-                    List<RunningPod> primary = backends("demo");
+                    List<RunningPod> primary = backends(variant.primaryService());
                     List<RunningPod> replicas = backends("demo-replicas");
                     return primary.size() == 1
                             && replicas.size() == 2
