@@ -107,6 +107,10 @@ class ApplyMembersTest extends ApplyFixture {
         assertThat(chores.apply("")).contains("add a witness");
         hosts.add("node8", address(8));
         add("name: node8, witness: true, host: " + address(8));
+        // A witness has Type=simple, so systemd reports its start before this delay.
+        hosts.on(
+                "node8",
+                "sed -i --follow-symlinks '1a [ $1 != witness ] || sleep 20' /usr/bin/matriarch");
         chores.apply("");
         chores.failOver();
 

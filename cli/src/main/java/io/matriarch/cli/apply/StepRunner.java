@@ -23,6 +23,7 @@ import io.matriarch.engine.model.LoginRejection;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.RemovedMembers;
 import io.matriarch.engine.model.Term;
+import io.matriarch.engine.plugin.RaftAdministration;
 import io.matriarch.engine.rest.ClusterSettings;
 import io.matriarch.spi.DcsException;
 import java.time.Duration;
@@ -67,8 +68,8 @@ record StepRunner(
             case INSTALL -> install(nodes);
             case START -> call(nodes, "start");
             case WAIT -> awaitHealthy(nodes);
-            case ADD_VOTER -> client.raft().add(targets.get(0));
-            case REMOVE_VOTER -> client.raft().remove(targets.get(0));
+            case ADD_VOTER -> changeVoters(() -> client.raft().add(targets.get(0)));
+            case REMOVE_VOTER -> changeVoters(() -> client.raft().remove(targets.get(0)));
             case SWITCH_OVER -> switchOver(targets.get(0));
             case RETIRE -> retire(targets.get(0));
             case RECORD_REMOVALS -> await(this::recordRemovals);
@@ -85,6 +86,19 @@ record StepRunner(
             case DROP_OLD_CA -> dropOldCa();
             case CHECK_LOGINS -> await(LOGIN_TIMEOUT, view -> rejectedLogin(view, targets));
         }
+    }
+
+    /** Retries, because a daemon opens its Raft port only some time after it has started. */
+    private void changeVoters(Runnable change) throws InterruptedException {
+        await(
+                view -> {
+                    try {
+                        change.run();
+                        return Optional.empty();
+                    } catch (RaftAdministration.NotDone e) {
+                        return Optional.of(e.getMessage());
+                    }
+                });
     }
 
     private Optional<String> rejectedLogin(ClusterView view, List<String> servers) {
