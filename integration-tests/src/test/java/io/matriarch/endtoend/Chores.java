@@ -62,7 +62,14 @@ final class Chores {
         if (!output.contains("switch over from")) {
             assertThat(failures).isEmpty();
         }
-        assertThat(hosts.admin(SshHosts.APPLY)).contains("Nothing to do");
+        String second = hosts.admin(SshHosts.APPLY);
+        if (second.contains("Warning: the Raft voter")) {
+            // On a busy machine, a voter can respond too late. The run may then only wait and
+            // check.
+            assertThat(second).contains("[1/2] wait for", "[2/2] check that");
+            second = hosts.admin(SshHosts.APPLY);
+        }
+        assertThat(second).contains("Nothing to do");
         return output;
     }
 

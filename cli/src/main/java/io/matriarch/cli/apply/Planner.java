@@ -9,11 +9,13 @@ import io.matriarch.engine.codec.MaintenanceRunCodec;
 import io.matriarch.engine.model.ClusterView;
 import io.matriarch.engine.model.MaintenanceRun;
 import io.matriarch.engine.rest.ClusterSettings;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** Makes the plan of {@code apply}. Pure. */
@@ -136,9 +138,18 @@ final class Planner {
             plan.addFor(Kind.DROP_OLD_CA, nodes, any -> true);
             plan.warn("clients that do not trust the new CA can no longer connect");
         }
-        if (plan.affectsCluster()
-                || !facts.cluster().faults().isEmpty()
-                || facts.cluster().voters().containsValue(false)) {
+        List<String> faults = new ArrayList<>(facts.cluster().faults());
+        new TreeMap<>(facts.cluster().voters())
+                .forEach(
+                        (address, healthy) -> {
+                            if (!healthy) {
+                                faults.add(
+                                        "the Raft voter "
+                                                + address
+                                                + " does not respond, or has no leader");
+                            }
+                        });
+        if (plan.affectsCluster() || !faults.isEmpty()) {
             awaitAll();
             plan.addFor(Kind.CHECK_LOGINS, nodes, node -> !node.spec().witness());
         }
@@ -146,7 +157,7 @@ final class Planner {
             plan.refuse(
                     "maintenance mode is on, so the daemons do not start or stop PostgreSQL; run \"matriarchctl resume\" first");
         }
-        plan.warnings.addAll(facts.cluster().faults());
+        plan.warnings.addAll(faults);
         MaintenanceRunCodec.read(view).ifPresent(this::checkProcedure);
     }
 
