@@ -64,8 +64,7 @@ final class Chores {
         }
         String second = hosts.admin(SshHosts.APPLY);
         if (second.contains("Warning: the Raft voter")) {
-            // On a busy machine, a voter can respond too late. The run may then only wait and
-            // check.
+            // A busy voter can look unhealthy for a moment. The run may then only wait and check.
             assertThat(second).contains("[1/2] wait for", "[2/2] check that");
             second = hosts.admin(SshHosts.APPLY);
         }

@@ -51,7 +51,7 @@ public final class SwitchoverBenchmark implements Callable<Integer> {
             description = "Switchovers of each product (default: ${DEFAULT-VALUE}).")
     private int rounds = 10;
 
-    /** A daemon warms up and shrinks its heap in its first half minute. */
+    /** A daemon warms up in its first half minute. */
     @Option(
             names = "--settle",
             paramLabel = "SECONDS",

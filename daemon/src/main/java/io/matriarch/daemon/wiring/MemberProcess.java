@@ -236,14 +236,12 @@ public final class MemberProcess {
                         new UpgradeConnections(member, store, () -> client),
                         decision);
         RestoreService restore = restoreService(postgres, member, store, decision);
-        LeftOvers leftOvers = new LeftOvers(decision, System::gc);
         decision.watchedBy(
                 () -> {
                     MemberReport report = member.report();
                     metrics.see(report);
                     upgrade.observe(report);
                     restore.observe(report);
-                    leftOvers.see(report.rule());
                     running.ifPresent(r -> r.rest().observe(report));
                 });
         relay.bind(member);
