@@ -100,7 +100,7 @@ public final class Reasons {
                         + " bytes behind the leader, and maximum_lag_on_failover is "
                         + s.settings().maximumLagOnFailover(),
                 hasLeader()
-                        ? "wait until it has caught up, or let a failover lose that much:  "
+                        ? "wait until it has caught up, or let a failover lose that much: "
                                 + command("edit-config", " -s maximum_lag_on_failover=" + missing)
                         : orFailOver("start a member that has more WAL"));
     }
