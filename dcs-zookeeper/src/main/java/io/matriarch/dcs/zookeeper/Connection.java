@@ -186,7 +186,8 @@ final class Connection implements AutoCloseable {
                 asked,
                 ticker,
                 (server, again) -> tls.beforeAttempt(config, server, again),
-                server -> Hosts.isAway(server, settings.tls().isPresent()));
+                server -> Hosts.isAway(server, settings.tls().isPresent()),
+                Nap::skip);
     }
 
     /** What happens to one handle. */

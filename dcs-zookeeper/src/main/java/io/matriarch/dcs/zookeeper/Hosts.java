@@ -25,12 +25,20 @@ import org.apache.zookeeper.client.HostProvider;
  * far too long to find out that one of three servers is frozen, hence the size that is told.
  *
  * <p>After an attempt that failed, servers that are away are passed over. While all are, the
- * library is held here, and then sent to the first that is back. The library itself waits for up to
- * a second before each attempt to reconnect.
+ * library is held here, and then sent to the first that is back without its {@link Nap}. Servers
+ * that are there and fail, which may be overloaded, are tried at the library's own pace. An attempt
+ * that took long, as one at a silent server does, has kept that pace by itself: the next few follow
+ * at once. A server that goes on after silence may hang up on a session that it is about to end.
  */
 final class Hosts implements HostProvider {
     /** A second of them. Then the library looks whether it was closed, and tries for itself. */
     static final int LAPS = 20;
+
+    /** A server that has just come back may fail once or twice more. */
+    static final int HURRIED = 3;
+
+    /** An attempt of this length has kept the library's pace. */
+    private static final Duration PACE = Nap.LONGEST.dividedBy(2);
 
     /** For a proxy to hang up on a knock that says nothing. */
     private static final Duration LISTENING = Duration.ofMillis(10);
@@ -49,10 +57,13 @@ final class Hosts implements HostProvider {
     private final Ticker ticker;
     private final Attempts attempts;
     private final Predicate<InetSocketAddress> away;
-
+    private final Runnable hurry;
+    private int hurried;
+    private int sinceSlow = HURRIED;
+    private boolean begun;
+    private boolean naps;
     private int next;
     private int sinceConnected;
-    private boolean allWereAway;
     private volatile long attemptAt;
 
     Hosts(
@@ -60,7 +71,8 @@ final class Hosts implements HostProvider {
             Connection.Terms terms,
             Ticker ticker,
             Attempts attempts,
-            Predicate<InetSocketAddress> away) {
+            Predicate<InetSocketAddress> away,
+            Runnable hurry) {
         this.servers = new ArrayList<>(servers);
         Collections.shuffle(this.servers);
         this.toldSize =
@@ -72,6 +84,7 @@ final class Hosts implements HostProvider {
         this.ticker = ticker;
         this.attempts = attempts;
         this.away = away;
+        this.hurry = hurry;
         this.attemptAt = ticker.nanos();
     }
 
@@ -89,15 +102,27 @@ final class Hosts implements HostProvider {
     @Override
     public InetSocketAddress next(long pauseMillis) {
         boolean failed = sinceConnected > 0;
-        if (failed && sinceConnected % servers.size() == 0) {
+        boolean slow =
+                ticker.nanos() - attemptAt >= (naps ? PACE.plus(Nap.LONGEST) : PACE).toNanos();
+        sinceSlow = slow ? 0 : Math.min(sinceSlow + 1, HURRIED);
+        if (failed && !hurries() && sinceConnected % servers.size() == 0) {
             pause(Math.min(pauseMillis, 100));
         }
         sinceConnected++;
-        allWereAway = false;
         InetSocketAddress found = failed ? awaited() : following();
-        attempts.next(found, failed && !allWereAway);
+        attempts.next(found, failed && hurried == 0);
+        if (hurries()) {
+            hurry.run();
+        }
+        naps = begun && !hurries();
+        begun = true;
+        hurried = Math.max(0, hurried - 1);
         attemptAt = ticker.nanos();
         return found;
+    }
+
+    private boolean hurries() {
+        return hurried > 0 || sinceSlow < HURRIED;
     }
 
     private InetSocketAddress awaited() {
@@ -108,7 +133,7 @@ final class Hosts implements HostProvider {
                     return server;
                 }
             }
-            allWereAway = true;
+            hurried = HURRIED;
             pause(TimeUnit.NANOSECONDS.toMillis(Backoff.SHORTEST));
         }
         return following();
@@ -156,6 +181,7 @@ final class Hosts implements HostProvider {
     @Override
     public void onConnected() {
         sinceConnected = 0;
+        hurried = 0;
     }
 
     @Override
