@@ -354,6 +354,17 @@ class GenerateTest {
     }
 
     @Test
+    void aUnitIsGeneratedForAnEmptyConfigurationFile() throws IOException {
+        String file = Files.createFile(folder.resolve("empty.yml")).toString();
+        try (CtlRun ctl = new CtlRun()) {
+            CtlRun.Result result = ctl.run("", "-c", file, "generate", "systemd");
+            assertThat(result.code()).as(result.err()).isZero();
+            assertThat(result.out()).contains(file, "RequiresMountsFor=/var/lib/postgresql");
+            assertThat(result.err()).contains("only the default directories");
+        }
+    }
+
+    @Test
     void poolersSitBehindHaproxyOrFollowByThemselves() throws IOException {
         try (CtlRun ctl = new CtlRun().threeMembers()) {
             assertThat(generated(ctl, "pgbouncer", "--user", "look up"))

@@ -21,9 +21,11 @@ import io.matriarch.cli.terminal.CtlError;
 import io.matriarch.cli.terminal.Suggestion;
 import io.matriarch.cli.terminal.Verdict;
 import io.matriarch.engine.config.load.ConfigLoader;
+import io.matriarch.engine.config.value.ConfigException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -325,9 +327,22 @@ final class GenerateCommand extends CtlCommand {
                         System.getProperty("matriarch.home", "/opt/matriarch") + "/bin/matriarch",
                         file.map(path -> path.toAbsolutePath().normalize().toString())
                                 .orElse("/etc/matriarch/matriarch.yml"),
-                        ConfigLoader.document(file, surroundings().environment()),
+                        memberConfig(file),
                         Optional.ofNullable(user))
                 .text(formerUnit.map(FormerUnit::read).orElse(FormerUnit.NONE));
+    }
+
+    /** A script may generate the unit before it has written the member's configuration. */
+    private Map<String, Object> memberConfig(Optional<Path> file) {
+        try {
+            return ConfigLoader.document(file, surroundings().environment());
+        } catch (ConfigException e) {
+            console()
+                    .errorLine(
+                            "Warning: RequiresMountsFor lists only the default directories: "
+                                    + e.getMessage());
+            return Map.of();
+        }
     }
 
     /** For programs that ask HAProxy's ports or a script: no member is asked. */
