@@ -1,7 +1,6 @@
 package io.matriarch.benchmark;
 
 import io.matriarch.benchmark.measuring.Health;
-import io.matriarch.benchmark.measuring.Writers;
 import io.matriarch.lab.ClusterPicture;
 import io.matriarch.lab.Ending;
 import io.matriarch.lab.Lab;
@@ -12,6 +11,7 @@ import io.matriarch.lab.Ledger;
 import io.matriarch.lab.MemberFile;
 import io.matriarch.lab.MemberWriter;
 import io.matriarch.lab.Signals;
+import io.matriarch.lab.WriterGroup;
 import java.lang.management.ManagementFactory;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -93,11 +93,12 @@ final class Contestant {
                         "waiting for a healthy cluster before \"" + fault.title() + "\"", PATIENCE);
         emptyTable(before);
         Ledger ledger = new Ledger();
-        Writers writers = Writers.start(lab, ledger);
+        WriterGroup writers = new WriterGroup(ledger);
+        writers.startRemote(lab.members(), lab.password());
         try {
             return underWrites(fault, leaseAge, ledger);
         } finally {
-            writers.end();
+            writers.stop();
         }
     }
 

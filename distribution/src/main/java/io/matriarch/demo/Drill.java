@@ -8,6 +8,7 @@ import io.matriarch.lab.LabMember;
 import io.matriarch.lab.Ledger;
 import io.matriarch.lab.MemberWriter;
 import io.matriarch.lab.Signals;
+import io.matriarch.lab.WriterGroup;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -32,14 +33,12 @@ final class Drill {
     private static final Duration QUIET_PERIOD = Duration.ofSeconds(2);
 
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
-    private static final Duration WRITER_STOP_TIMEOUT = Duration.ofSeconds(8);
 
     private final Lab cluster;
     private final DemoOutput output;
     private final Ending ending;
-    private final Ending writersEnding = new Ending();
     private final Ledger ledger = new Ledger();
-    private final List<Thread> writers = new ArrayList<>();
+    private final WriterGroup writers = new WriterGroup(ledger);
     private final List<DrillReport.Step> done = new ArrayList<>();
 
     Drill(Lab cluster, DemoOutput output, Ending ending) {
@@ -83,7 +82,7 @@ final class Drill {
 
     private void runSteps() throws LabException, InterruptedException {
         try {
-            startWriters();
+            writers.startRemoteAndLocal(cluster);
             output.paragraph(
                     "Clients are writing to every member. The leader lease is "
                             + cluster.plan().ttl()
@@ -97,7 +96,7 @@ final class Drill {
                 step("node_lost", "primary's node lost", this::loseNode);
             }
         } finally {
-            stopWriters();
+            writers.stop();
         }
     }
 
@@ -234,28 +233,6 @@ final class Drill {
     private void pause(Duration time) throws LabException, InterruptedException {
         if (ending.pause(time)) {
             throw new LabException("interrupted before the drill had finished");
-        }
-    }
-
-    private void startWriters() {
-        for (LabMember member : cluster.members()) {
-            for (boolean outside : new boolean[] {true, false}) {
-                Thread writer =
-                        new Thread(
-                                new MemberWriter(
-                                        member, outside, cluster.password(), ledger, writersEnding),
-                                "writer-" + member.name());
-                writer.setDaemon(true);
-                writers.add(writer);
-                writer.start();
-            }
-        }
-    }
-
-    private void stopWriters() throws InterruptedException {
-        writersEnding.tell();
-        for (Thread writer : writers) {
-            writer.join(WRITER_STOP_TIMEOUT.toMillis());
         }
     }
 

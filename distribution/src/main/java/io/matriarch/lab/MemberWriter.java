@@ -19,9 +19,6 @@ import java.util.Set;
 public final class MemberWriter implements Runnable {
     public static final String TABLE = "drill";
 
-    /** As close as one row follows another where outages are measured. */
-    private static final Duration BRISK = Duration.ofMillis(5);
-
     private static final Duration RETRY = Duration.ofMillis(10);
     private static final String READ_ONLY = "25006";
 
@@ -32,18 +29,12 @@ public final class MemberWriter implements Runnable {
     private final Ending ending;
     private final Duration pace;
 
-    /** A row every 5 ms. */
-    public MemberWriter(
-            LabMember member, boolean outside, String password, Ledger ledger, Ending ending) {
-        this(member, outside, password, ledger, ending, BRISK);
-    }
-
     /**
      * @param outside reaches the member as other hosts do; otherwise from beside it, and so also
      *     while it is cut off
      * @param pace pause between two rows; writers on many members take a good part of a processor
      */
-    public MemberWriter(
+    MemberWriter(
             LabMember member,
             boolean outside,
             String password,

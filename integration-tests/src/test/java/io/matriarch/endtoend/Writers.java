@@ -3,16 +3,14 @@ package io.matriarch.endtoend;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.matriarch.lab.Ending;
 import io.matriarch.lab.Lab;
 import io.matriarch.lab.LabMember;
 import io.matriarch.lab.Ledger;
 import io.matriarch.lab.MemberWriter;
+import io.matriarch.lab.WriterGroup;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 
 /**
  * Two clients of each member try to write all the time. What they were told is looked at span by
@@ -20,14 +18,12 @@ import java.util.List;
  */
 final class Writers {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
-    private static final Duration END = Duration.ofSeconds(10);
 
     /** Fine enough to see two members that take writes at one time. */
     private static final Duration PACE = Duration.ofMillis(25);
 
-    private final Ending ending = new Ending();
     private final Ledger ledger = new Ledger();
-    private final List<Thread> threads = new ArrayList<>();
+    private final WriterGroup group = new WriterGroup(ledger, PACE);
     private long spanStart = System.nanoTime();
 
     /** Makes the table in the primary and starts all writers. */
@@ -36,18 +32,7 @@ final class Writers {
                 MemberWriter.connectPatiently(primary.publicPostgresPort(), lab.password())) {
             MemberWriter.makeTable(connection);
         }
-        for (LabMember member : lab.members()) {
-            for (boolean outside : new boolean[] {true, false}) {
-                Thread thread =
-                        new Thread(
-                                new MemberWriter(
-                                        member, outside, lab.password(), ledger, ending, PACE),
-                                "writer-" + member.name());
-                thread.setDaemon(true);
-                threads.add(thread);
-                thread.start();
-            }
-        }
+        group.startRemoteAndLocal(lab);
         span();
     }
 
@@ -83,10 +68,7 @@ final class Writers {
                 .until(() -> ledger.movedSince(member, now));
     }
 
-    void end() throws InterruptedException {
-        ending.tell();
-        for (Thread thread : threads) {
-            thread.join(END.toMillis());
-        }
+    void end() {
+        group.stop();
     }
 }

@@ -1,12 +1,11 @@
 package io.matriarch.faults;
 
 import io.matriarch.lab.ClusterPicture;
-import io.matriarch.lab.Ending;
 import io.matriarch.lab.Lab;
 import io.matriarch.lab.LabException;
-import io.matriarch.lab.LabMember;
 import io.matriarch.lab.Ledger;
 import io.matriarch.lab.MemberWriter;
+import io.matriarch.lab.WriterGroup;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -19,23 +18,18 @@ import java.util.Set;
 
 /** Two writers on each member, one outside and one beside it, until they are stopped. */
 final class Writers {
-    private static final Duration END = Duration.ofSeconds(8);
 
     /** Fine enough to see two members that take writes at one time. */
     private static final Duration PACE = Duration.ofMillis(25);
 
     private final Ledger ledger = new Ledger();
-    private final Ending ending = new Ending();
-    private final List<Thread> threads = new ArrayList<>();
+    private final WriterGroup group = new WriterGroup(ledger, PACE);
 
     /** Makes their table in the primary, if nobody has, and starts them. */
     static Writers on(Lab lab) throws LabException, SQLException, InterruptedException {
         makeTable(lab);
         Writers writers = new Writers();
-        for (LabMember member : lab.members()) {
-            writers.start(member, true, lab.password());
-            writers.start(member, false, lab.password());
-        }
+        writers.group.startRemoteAndLocal(lab);
         return writers;
     }
 
@@ -43,16 +37,6 @@ final class Writers {
         try (Connection primary = primary(lab)) {
             MemberWriter.makeTable(primary);
         }
-    }
-
-    private void start(LabMember member, boolean outside, String password) {
-        Thread thread =
-                new Thread(
-                        new MemberWriter(member, outside, password, ledger, ending, PACE),
-                        "writer-" + member.name());
-        thread.setDaemon(true);
-        threads.add(thread);
-        thread.start();
     }
 
     /** A connection to who leads. */
@@ -112,10 +96,7 @@ final class Writers {
         return found;
     }
 
-    void stop() throws InterruptedException {
-        ending.tell();
-        for (Thread thread : threads) {
-            thread.join(END.toMillis());
-        }
+    void stop() {
+        group.stop();
     }
 }

@@ -1,13 +1,13 @@
 package io.matriarch.benchmark.switchover;
 
 import io.matriarch.benchmark.measuring.Health;
-import io.matriarch.benchmark.measuring.Writers;
 import io.matriarch.lab.Lab;
 import io.matriarch.lab.LabException;
 import io.matriarch.lab.LabMember;
 import io.matriarch.lab.Ledger;
 import io.matriarch.lab.MemberWriter;
 import io.matriarch.lab.ToolRun;
+import io.matriarch.lab.WriterGroup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -106,7 +106,8 @@ final class FreshCluster {
         // The files of the other clusters must not delay this one's fsync calls.
         new ProcessBuilder("sync").start().waitFor();
         Ledger ledger = new Ledger();
-        Writers writers = Writers.start(lab, ledger);
+        WriterGroup writers = new WriterGroup(ledger);
+        writers.startRemote(lab.members(), lab.password());
         try {
             Thread.sleep(WRITES_BEFORE.toMillis());
             Map<Path, Integer> logged = logLengths();
@@ -119,7 +120,7 @@ final class FreshCluster {
             Thread.sleep(LOG_DELAY.toMillis());
             return new Result(ledger.outageNanos(begun, ended) / 1e6, Phases.of(logsAfter(logged)));
         } finally {
-            writers.end();
+            writers.stop();
         }
     }
 

@@ -9,7 +9,6 @@ import static io.matriarch.benchmark.upgrade.UpgradeBenchmark.say;
 import static io.matriarch.benchmark.upgrade.UpgradeBenchmark.target;
 
 import io.matriarch.benchmark.measuring.Environment;
-import io.matriarch.lab.Ending;
 import io.matriarch.lab.Lab;
 import io.matriarch.lab.LabException;
 import io.matriarch.lab.LabMember;
@@ -17,6 +16,7 @@ import io.matriarch.lab.LabPlan;
 import io.matriarch.lab.Ledger;
 import io.matriarch.lab.MemberWriter;
 import io.matriarch.lab.Pgbench;
+import io.matriarch.lab.WriterGroup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -65,7 +65,8 @@ public final class RestoreBenchmark implements Callable<Integer> {
 
     private static boolean measure(int megabytes)
             throws LabException, IOException, SQLException, InterruptedException {
-        Ending ending = new Ending();
+        Ledger ledger = new Ledger();
+        WriterGroup writers = new WriterGroup(ledger);
         try (Lab lab =
                 Lab.prepare(
                         LabPlan.three().timed(30, 10, 10),
@@ -97,11 +98,7 @@ public final class RestoreBenchmark implements Callable<Integer> {
                             "-cfast",
                             "-Xnone",
                             "-D" + lab.directory().resolve("backup")));
-            Ledger ledger = new Ledger();
-            for (LabMember member : lab.members()) {
-                new Thread(new MemberWriter(member, true, lab.password(), ledger, ending), "writer")
-                        .start();
-            }
+            writers.startRemote(lab.members(), lab.password());
             run(lab, lab.toolOf(LabPlan.Product.MATRIARCH, "restore", "--force", "--to-end"));
             double promote = outage(lab, ledger, "restore", "--force", "--promote");
             double switchover = outage(lab, ledger, "switchover", "--force");
@@ -110,7 +107,7 @@ public final class RestoreBenchmark implements Callable<Integer> {
                     megabytes, promote / switchover, switchover);
             return target("write outage in seconds", promote, MAX_OUTAGE_SECONDS);
         } finally {
-            ending.tell();
+            writers.stop();
         }
     }
 

@@ -1,7 +1,6 @@
 package io.matriarch.benchmark.upgrade;
 
 import io.matriarch.benchmark.measuring.Environment;
-import io.matriarch.lab.Ending;
 import io.matriarch.lab.Lab;
 import io.matriarch.lab.LabException;
 import io.matriarch.lab.LabMember;
@@ -9,6 +8,7 @@ import io.matriarch.lab.LabPlan;
 import io.matriarch.lab.Ledger;
 import io.matriarch.lab.MemberWriter;
 import io.matriarch.lab.Pgbench;
+import io.matriarch.lab.WriterGroup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -159,7 +159,8 @@ public final class UpgradeBenchmark implements Callable<Integer> {
                                                 .replace(
                                                         "    loop_wait:",
                                                         "    synchronous_mode: true\n    loop_wait:"));
-        Ending ending = new Ending();
+        Ledger ledger = new Ledger();
+        WriterGroup writers = new WriterGroup(ledger);
         try (Lab lab = Lab.prepare(plan, Path.of(System.getProperty("matriarch.home")))) {
             Runtime.getRuntime().addShutdownHook(new Thread(() -> close(lab), "end"));
             lab.start();
@@ -180,17 +181,12 @@ public final class UpgradeBenchmark implements Callable<Integer> {
             ResourceUse use = new ResourceUse(lab);
             double checkTime = check(lab, use);
 
-            Ledger ledger = new Ledger();
             try (Connection connection =
                     MemberWriter.connectPatiently(leader.postgresPort(), lab.password())) {
                 MemberWriter.makeTable(connection);
             }
-            Thread writer =
-                    new Thread(
-                            new MemberWriter(leader, true, lab.password(), ledger, ending),
-                            "writer");
-            writer.start();
-            ending.pause(Duration.ofSeconds(2));
+            writers.startRemote(List.of(leader), lab.password());
+            TimeUnit.SECONDS.sleep(2);
             long begun = System.nanoTime();
             run(
                     lab,
@@ -202,8 +198,7 @@ public final class UpgradeBenchmark implements Callable<Integer> {
                             "--force"));
             double outage = ledger.outageNanos(begun, System.nanoTime()) / 1e9;
             use.sampleDaemons();
-            ending.tell();
-            writer.join();
+            writers.stop();
             try (Connection connection =
                     MemberWriter.connectPatiently(leader.postgresPort(), lab.password())) {
                 Result result =
@@ -228,7 +223,7 @@ public final class UpgradeBenchmark implements Callable<Integer> {
                 return result;
             }
         } finally {
-            ending.tell();
+            writers.stop();
         }
     }
 

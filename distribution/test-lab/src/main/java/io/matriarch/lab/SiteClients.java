@@ -3,23 +3,20 @@ package io.matriarch.lab;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 
 /**
  * A client for each member of two sites, which tries to write there all the time. So the ledger
  * tells for how long nobody took rows, and whether two members did at one time.
  */
 public final class SiteClients implements AutoCloseable {
-    private static final Duration END = Duration.ofSeconds(8);
 
     private final TwoSites sites;
     private final Ledger ledger = new Ledger();
-    private final Ending ending = new Ending();
-    private final List<Thread> threads = new ArrayList<>();
+    private final WriterGroup writers;
 
-    private SiteClients(TwoSites sites) {
+    private SiteClients(TwoSites sites, Duration pace) {
         this.sites = sites;
+        this.writers = new WriterGroup(ledger, pace);
     }
 
     /**
@@ -29,25 +26,14 @@ public final class SiteClients implements AutoCloseable {
      */
     public static SiteClients start(TwoSites sites, Duration pace)
             throws LabException, InterruptedException {
-        SiteClients clients = new SiteClients(sites);
+        SiteClients clients = new SiteClients(sites, pace);
         try (Connection primary = clients.primary(sites.first())) {
             MemberWriter.makeTable(primary);
         } catch (SQLException e) {
             throw new LabException("could not create the test table: " + e.getMessage(), e);
         }
-        for (LabMember member : sites.members()) {
-            clients.start(member, pace);
-        }
+        clients.writers.startRemote(sites.members(), sites.password());
         return clients;
-    }
-
-    private void start(LabMember member, Duration pace) {
-        MemberWriter writer =
-                new MemberWriter(member, true, sites.password(), ledger, ending, pace);
-        Thread thread = new Thread(writer, "client of " + member.name());
-        thread.setDaemon(true);
-        threads.add(thread);
-        thread.start();
     }
 
     private Connection primary(Lab site) throws LabException, InterruptedException, SQLException {
@@ -72,14 +58,6 @@ public final class SiteClients implements AutoCloseable {
 
     @Override
     public void close() {
-        ending.tell();
-        try {
-            for (Thread thread : threads) {
-                thread.join(END.toMillis());
-            }
-        } catch (InterruptedException e) {
-            // They were told and are daemons: nobody waits for them.
-            Thread.currentThread().interrupt();
-        }
+        writers.stop();
     }
 }
