@@ -1,5 +1,6 @@
 package io.matriarch.engine.decide.lease;
 
+import io.matriarch.engine.decide.lease.LeaseMemory.Limit;
 import io.matriarch.engine.decide.lease.LeaseMemory.Renewals;
 import io.matriarch.engine.decide.lease.LeaseMemory.Request;
 import io.matriarch.engine.port.StoreAnswer;
@@ -146,6 +147,10 @@ public final class LeaseMachine {
         if (request.isPresent()) {
             request = request.map(Request::withRenewalWaiting);
             return;
+        }
+        if (status.state() == LeaseState.INHERITED) {
+            // The previous daemon may have had a longer ttl.
+            limitTo(context.effectiveTtl());
         }
         request = Optional.of(new Request(now));
         renewals = renewals.sentAt(now);
@@ -326,7 +331,7 @@ public final class LeaseMachine {
 
     /** From now on, a renewal may shorten the lease in the DCS even if its response is lost. */
     private void limitTo(Duration ttl) {
-        request = request.map(it -> it.limitedTo(now + ttl.toNanos()));
+        request = request.map(it -> it.limitedTo(ttl, now));
         if (status.lease().isEmpty() || haveWritesEnded()) {
             return;
         }
@@ -356,7 +361,7 @@ public final class LeaseMachine {
     /** After the end of the lease, acknowledgements are too late: another member may have led. */
     private void extend(Acknowledgements received) {
         boolean inherited = status.state() == LeaseState.INHERITED;
-        if (!status.isExtendable() || (inherited ? now - inheritedUntil >= 0 : haveWritesEnded())) {
+        if (!status.isExtendable() || haveWritesEnded() || inherited && now - inheritedUntil >= 0) {
             return;
         }
         LeaseStatus before = status;
@@ -393,21 +398,25 @@ public final class LeaseMachine {
     // ---- shared steps
 
     private void hold(Lease lease, boolean found, Request ended) {
-        enter(LeaseState.HELD, Optional.of(lease), found);
-        Duration ttl = status.effectiveTtl();
+        Duration reported = ttlOf(Optional.of(lease));
+        Duration ttl = LeaseStatus.min(reported, ended.limit().map(Limit::ttl).orElse(reported));
+        enter(new LeaseStatus(LeaseState.HELD, Optional.of(lease), ttl, found));
         Duration interval = ttl.dividedBy(ttl.compareTo(SHORT_TTL) < 0 ? 5 : 3);
         setTimerAfter(ended, LeaseStatus.min(interval, context.loopWait()));
         arm();
     }
 
-    /** Failsafe acknowledgements count only while the lease stays held. */
     private void enter(LeaseState state, Optional<Lease> lease, boolean found) {
-        LeaseStatus next = new LeaseStatus(state, lease, ttlOf(lease), found);
+        enter(new LeaseStatus(state, lease, ttlOf(lease), found));
+    }
+
+    /** Failsafe acknowledgements count only while the lease stays held. */
+    private void enter(LeaseStatus next) {
         Acknowledgements last =
                 status.acknowledgements().limitedTo(now + next.effectiveTtl().toNanos());
         status =
                 status.held() && next.held()
-                        ? next.with(state == LeaseState.HELD ? last.settled() : last)
+                        ? next.with(next.state() == LeaseState.HELD ? last.settled() : last)
                         : next;
     }
 
@@ -451,7 +460,13 @@ public final class LeaseMachine {
     private static Optional<Lease> granted(Request ended, StoreAnswer<Outcome<Lease>> response) {
         return response.answer()
                 .flatMap(outcome -> outcome.applied())
-                .map(lease -> limited(lease, ended.limit().orElse(lease.validUntil())));
+                .map(
+                        lease ->
+                                limited(
+                                        lease,
+                                        ended.limit()
+                                                .map(Limit::until)
+                                                .orElse(lease.validUntil())));
     }
 
     private static Lease limited(Lease lease, long latest) {

@@ -25,26 +25,33 @@ public record LeaseMemory(
      *
      * @param startedAt for an acquisition, the time of the election
      * @param obsolete the lease has been forgotten since, so the response does not count
-     * @param limit the ttl has changed since, so a granted lease counts only until this instant
+     * @param limit the ttl has changed since
      * @param renewalWaits a renewal has become due meanwhile
      */
-    record Request(long startedAt, boolean obsolete, OptionalLong limit, boolean renewalWaits) {
+    record Request(long startedAt, boolean obsolete, Optional<Limit> limit, boolean renewalWaits) {
         Request(long startedAt) {
-            this(startedAt, false, OptionalLong.empty(), false);
+            this(startedAt, false, Optional.empty(), false);
         }
 
         Request madeObsolete() {
             return new Request(startedAt, true, limit, false);
         }
 
-        Request limitedTo(long instant) {
-            return new Request(startedAt, obsolete, OptionalLong.of(instant), renewalWaits);
+        Request limitedTo(Duration ttl, long now) {
+            return new Request(
+                    startedAt,
+                    obsolete,
+                    Optional.of(new Limit(ttl, now + ttl.toNanos())),
+                    renewalWaits);
         }
 
         Request withRenewalWaiting() {
             return new Request(startedAt, obsolete, limit, true);
         }
     }
+
+    /** The new ttl, and the instant until which a lease that was requested earlier counts. */
+    record Limit(Duration ttl, long until) {}
 
     /**
      * @param lastSentAt when the last renewal was sent

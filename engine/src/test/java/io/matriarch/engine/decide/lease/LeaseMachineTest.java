@@ -161,6 +161,25 @@ class LeaseMachineTest {
     }
 
     @Test
+    void anAcquisitionInFlightIsValidWithTheLoweredTtl() {
+        send(election());
+        send(new LeaseEvent.TtlChanged(Duration.ofSeconds(5)));
+        send(new LeaseEvent.AcquireEnded(granted()));
+        assertThat(status().stopAt()).isBetween(millis(3_000), millis(5_000));
+    }
+
+    @Test
+    void aRenewalWithoutResponseMayHaveShortenedTheInheritedLease() {
+        send(new LeaseEvent.Inherited("a", millis(200_000)));
+        renew(NO_RESPONSE);
+        assertThat(validUntil()).isEqualTo(TTL.toNanos());
+
+        now = millis(61_000);
+        allAcknowledge();
+        assertThat(status().writesEndAt()).isLessThan(now);
+    }
+
+    @Test
     void aLoweredTtlRenewsTheLeaseAtOnce() {
         lead();
 
