@@ -48,19 +48,26 @@ final class Sessions implements AutoCloseable {
     }
 
     /** The time of the session that is in use, or else the one that will be asked for. */
-    synchronized Duration effectiveTtl() {
+    private synchronized Duration granted() {
         return current.live()
                 .map(live -> Duration.ofNanos(live.sessionNanos()))
                 .orElse(current.terms().session());
     }
 
     /**
-     * How long a lease on this session is valid. The next renewal can move it to a shorter session,
-     * and its response can be lost.
+     * A lower ttl counts before its session exists: the next renewal can move the lease there, and
+     * its response can be lost.
      */
-    synchronized long leaseNanos(Live live) {
-        long usable = Math.min(live.sessionNanos(), effectiveTtl().toNanos());
-        return next.map(it -> Math.min(usable, it.terms().session().toNanos())).orElse(usable);
+    synchronized Duration effectiveTtl() {
+        Duration granted = granted();
+        return next.map(it -> it.terms().session())
+                .filter(asked -> asked.compareTo(granted) < 0)
+                .orElse(granted);
+    }
+
+    /** How long a lease on this session is valid. */
+    long leaseNanos(Live live) {
+        return Math.min(live.sessionNanos(), effectiveTtl().toNanos());
     }
 
     private synchronized Connection.Terms wanted() {
@@ -69,7 +76,7 @@ final class Sessions implements AutoCloseable {
 
     /** What to tell an operator when the time in use is another than the one asked for. */
     synchronized String difference() {
-        Duration granted = effectiveTtl();
+        Duration granted = granted();
         int sign = granted.compareTo(current.terms().session());
         if (sign > 0) {
             return "ZooKeeper's minimum session timeout is "
@@ -118,8 +125,7 @@ final class Sessions implements AutoCloseable {
             throw new DcsException.NotApplied(
                     "could not " + what + ": timed out waiting for ZooKeeper");
         }
-        // For a session on new terms while the old one would do.
-        Deadline patience = deadline.atMost(wanted().attempt());
+        Deadline patience = patience(deadline);
         boolean revived = false;
         while (true) {
             Optional<Live> found = found(patience, deadline);
@@ -144,6 +150,16 @@ final class Sessions implements AutoCloseable {
                 }
             }
         }
+    }
+
+    /**
+     * How long a call waits for the next session while the current one works. The lease still has
+     * the current timing, and the request needs time too.
+     */
+    private synchronized Deadline patience(Deadline deadline) {
+        return deadline.atMost(wanted().attempt())
+                .atMost(current.terms().attempt())
+                .atMost(deadline.remaining().dividedBy(2));
     }
 
     private synchronized Optional<Live> found(Deadline patience, Deadline deadline) {

@@ -272,6 +272,26 @@ class ZooKeeperWireTest {
             assertThat(dcs.traits().note()).contains("has not yet granted");
             assertThat(lease.validUntil() - Opening.TICKER.nanos())
                     .isLessThanOrEqualTo(lowered.toNanos());
+            assertThat(dcs.traits().effectiveTtl()).isEqualTo(lowered);
+        }
+    }
+
+    @Test
+    void theOldSessionRenewsTheLeaseWhileTheNewOneIsRefused() {
+        try (Ensemble full = Ensemble.start(1, "maxClientCnxns=1");
+                Dcs dcs = Opened.member(full.hosts(), "a", hint -> {})) {
+            Lease before = acquired(dcs);
+            Snapshot seen = dcs.read(Opening.SCOPE, Opening.within(5));
+            dcs.reconfigure(
+                    new DcsSettings(
+                            Duration.ofSeconds(60),
+                            Duration.ofSeconds(10),
+                            Duration.ofSeconds(25)));
+            assertThat(
+                            dcs.renew(seen, LeaderUpdate.NONE, Opening.within(2))
+                                    .applied()
+                                    .map(Lease::epoch))
+                    .contains(before.epoch());
         }
     }
 
