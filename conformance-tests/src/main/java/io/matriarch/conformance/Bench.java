@@ -219,6 +219,10 @@ final class Bench implements AutoCloseable {
         return open(Optional.of(name), scope, section);
     }
 
+    Client member(String name, Scope scope, DcsSettings settings) {
+        return open(Optional.of(name), scope, section, settings);
+    }
+
     /** A read-only client of {@link #scope()}. */
     Client reader() {
         return open(Optional.empty(), scope(), section);

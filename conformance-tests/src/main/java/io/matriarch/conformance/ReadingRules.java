@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.matriarch.conformance.StoreControl.Ability;
 import io.matriarch.conformance.report.NotKept;
 import io.matriarch.spi.DcsException;
+import io.matriarch.spi.DcsSettings;
 import io.matriarch.spi.Entry;
 import io.matriarch.spi.EntryKind;
 import io.matriarch.spi.Guard;
@@ -13,7 +14,6 @@ import io.matriarch.spi.Lease;
 import io.matriarch.spi.Snapshot;
 import io.matriarch.spi.Version;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -258,16 +258,13 @@ interface ReadingRules extends Rules {
     @Test
     default void R4_scopesWithACommonPrefixAreApart() {
         List<String> names = List.of("bat", "batman", "batman2", "batman-2");
-        // All connect first: on a busy machine that may take longer than a short lease lasts.
-        List<Client> clients = new ArrayList<>();
-        for (String name : names) {
-            Client client = bench().member("of-" + name, bench().scope(name));
-            client.put(EntryKind.CONFIG, name);
-            clients.add(client);
-        }
+        // Nothing renews these leases, so they must outlast the test on a busy machine.
+        DcsSettings settings = bench().timing().settings(bench().timing().ttl().plusSeconds(20));
         Client reader = bench().reader();
         reader.read();
-        for (Client client : clients) {
+        for (String name : names) {
+            Client client = bench().member("of-" + name, bench().scope(name), settings);
+            client.put(EntryKind.CONFIG, name);
             client.touch("{}");
             client.take();
         }
