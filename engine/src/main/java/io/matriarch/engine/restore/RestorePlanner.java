@@ -131,7 +131,9 @@ public record RestorePlanner(
                         && !order.cutover().isUnderWay()
                         && states().noneMatch(RestoreState::held),
                 "an earlier restore has begun a cutover; end it first, with "
-                        + (hasPrimary() ? "--finish" : "--abandon"));
+                        + (run().isPresent() && order.cutover().isUnderWay()
+                                ? "--promote or --rollback"
+                                : hasPrimary() ? "--finish" : "--abandon"));
         require(
                 order.host().equals(host),
                 order.host()

@@ -69,7 +69,10 @@ final class RestoreStatus {
     private static Directive failed(RestoreFacts f, String failure) {
         Optional<String> error = Optional.of(f.me() + ": " + failure);
         String hint =
-                "This has not changed the cluster. Fix the cause and run matriarchctl restore again"
+                (f.cutover().isUnderWay()
+                                ? "The earlier cutover is unfinished, so the cluster may have no primary."
+                                : "This has not changed the cluster.")
+                        + " Fix the cause and run matriarchctl restore again"
                         + (f.cutover().hasSwitched() ? "." : ", or run it with --discard.");
         Directive.Write write =
                 Directive.Write.of(withProgress(f).released(error).withStatus(error, hint));

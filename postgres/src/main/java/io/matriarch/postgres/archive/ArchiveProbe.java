@@ -42,6 +42,7 @@ public record ArchiveProbe(ProgramRunner programs, String command, int lastNotFo
     private Optional<String> fetch(Path directory, String name) throws IOException {
         Commands.Result result =
                 programs.attempt(
+                                "restore_command",
                                 List.of(
                                         "/bin/sh",
                                         "-c",

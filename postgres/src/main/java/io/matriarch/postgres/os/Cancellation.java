@@ -1,7 +1,12 @@
 package io.matriarch.postgres.os;
 
+import io.matriarch.spi.ErrorText;
+import java.io.IOException;
 import java.time.Duration;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 
 /** The wish that one action ends early. Waits of the action end with it. */
@@ -20,6 +25,36 @@ public final class Cancellation {
 
     public boolean cancelled() {
         return cancelled.getCount() == 0;
+    }
+
+    /** Throws if the action was cancelled. */
+    public void check() throws IOException {
+        if (cancelled()) {
+            throw new IOException("the step was cancelled");
+        }
+    }
+
+    /**
+     * Runs a call that cannot be cancelled, and stops waiting for it at a cancellation. The call
+     * then continues, so it must be harmless.
+     */
+    public <T> T await(Callable<T> call) throws IOException {
+        FutureTask<T> task = new FutureTask<>(call);
+        Thread thread = new Thread(task, "postgres-blocking-call");
+        thread.setDaemon(true);
+        thread.start();
+        while (!task.isDone()) {
+            tick();
+            check();
+        }
+        try {
+            return task.get();
+        } catch (ExecutionException e) {
+            throw new IOException(ErrorText.of(e.getCause()), e.getCause());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("the daemon is shutting down", e);
+        }
     }
 
     /**

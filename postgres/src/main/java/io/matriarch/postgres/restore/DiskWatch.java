@@ -64,7 +64,7 @@ final class DiskWatch {
                 throw new DiskFull(
                         "not enough disk space in "
                                 + entry.getValue()
-                                + ": the restore was stopped before it filled the disk, and its files were deleted");
+                                + ": the restore was stopped before it filled the disk; free some space");
             }
         }
     }

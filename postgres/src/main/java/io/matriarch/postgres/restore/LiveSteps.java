@@ -41,7 +41,7 @@ record LiveSteps(
         }
     }
 
-    void hold() throws IOException, SQLException {
+    void hold() throws IOException {
         directory.update(state -> state.holding(false));
         server.awaitActions(cancellation);
         boolean primary = server.isRunning() && !installation.get().directory().standbyConfigured();
@@ -51,10 +51,14 @@ record LiveSteps(
         if (directory.state().orElseThrow().order().needsAllCommits()
                 && server.acceptsConnections()) {
             // Leaves little to write for the shutdown.
-            try (Connection connection = server.connect();
-                    Statement statement = connection.createStatement()) {
-                Sql.checkpointBeforeShutdown(statement);
-            }
+            cancellation.await(
+                    () -> {
+                        try (Connection connection = server.connect();
+                                Statement statement = connection.createStatement()) {
+                            Sql.checkpointBeforeShutdown(statement);
+                            return null;
+                        }
+                    });
         }
     }
 
@@ -65,6 +69,7 @@ record LiveSteps(
         if (checkpoint.isPresent()) {
             server.startStandby(cancellation);
             if (!server.awaitReplay(checkpoint.get(), cancellation)) {
+                cancellation.check();
                 throw new IOException(
                         "it has not replayed all WAL of the primary, so a rollback would lose commits");
             }

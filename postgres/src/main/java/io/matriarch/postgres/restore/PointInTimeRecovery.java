@@ -230,8 +230,12 @@ record PointInTimeRecovery(
         try {
             return leader.isEmpty()
                     ? Optional.empty()
-                    : Optional.of(cluster.archiveWal(leader.get().name()));
+                    : Optional.of(
+                            server.programs()
+                                    .cancellation()
+                                    .await(() -> cluster.archiveWal(leader.get().name())));
         } catch (IOException e) {
+            server.programs().requireNotCancelled();
             String text = "could not archive the primary's current WAL: " + ErrorText.of(e);
             if (target.kind() == RestoreTarget.Kind.END) {
                 throw new IOException(text, e);

@@ -168,6 +168,11 @@ public final class RestoreDirectory {
         while (!Files.exists(existing)) {
             existing = existing.getParent();
         }
+        if (Files.isDirectory(directory) && !Files.isWritable(directory)) {
+            throw new IOException(
+                    "cannot write to \"%s\"; give the user %s write access to that directory"
+                            .formatted(directory, System.getProperty("user.name")));
+        }
         if (!Files.isDirectory(existing) || !Files.isWritable(existing)) {
             throw new IOException(
                     "cannot write to \"%s\"; create that directory as root: install -d -m 700 -o %s %s"

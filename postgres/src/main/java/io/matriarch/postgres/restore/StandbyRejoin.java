@@ -200,7 +200,7 @@ record StandbyRejoin(
             } else if (result.failure().isPresent()
                     && isPermanent(result.failure().get(), stalled)) {
                 return Optional.of(
-                        "neither the leader nor the archive has the WAL that it needs ("
+                        "it could not get the WAL that it needs ("
                                 + result.failure().get().error()
                                 + ")");
             } else if (stalled.compareTo(STALL_LIMIT) > 0) {

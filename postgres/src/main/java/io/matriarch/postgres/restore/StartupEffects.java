@@ -2,6 +2,7 @@ package io.matriarch.postgres.restore;
 
 import io.matriarch.postgres.sql.Sql;
 import io.matriarch.postgres.sql.SqlErrors;
+import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -26,7 +27,7 @@ record StartupEffects(SideServer server) {
      *
      * @param prepared the names of the open prepared transactions
      */
-    List<String> list(List<String> prepared) throws SQLException {
+    List<String> list(List<String> prepared) throws IOException, SQLException {
         List<String> notes = new ArrayList<>();
         note(
                         "These prepared transactions will be open, and hold their locks until you run COMMIT PREPARED or ROLLBACK PREPARED",
@@ -63,11 +64,12 @@ record StartupEffects(SideServer server) {
         return notes;
     }
 
-    private List<String> ofDatabases(List<String> databases) {
+    private List<String> ofDatabases(List<String> databases) throws IOException {
         List<String> unlogged = new ArrayList<>();
         List<String> jobs = new ArrayList<>();
         List<String> unchecked = new ArrayList<>();
         for (String database : databases) {
+            server.programs().requireNotCancelled();
             try (Connection connection = server.connectOnce(database)) {
                 unlogged.addAll(Sql.column(connection, UNLOGGED));
                 if (Sql.column(connection, "SELECT extname FROM pg_extension")

@@ -114,10 +114,15 @@ public record ProgramRunner(
 
     /** Runs a short program. Fails only if it does not finish. */
     public Output attempt(List<String> words) throws IOException {
+        return attempt(words.get(0), words);
+    }
+
+    /** Like {@link #attempt(List)}, with another name for the program in an error message. */
+    public Output attempt(String name, List<String> words) throws IOException {
         Path file = Files.createTempFile("matriarch-restore", ".out");
         try {
             Commands.Result result =
-                    executeShort(words.get(0), inShell("exec \"$@\" >\"$0\"", file, words));
+                    executeShort(name, inShell("exec \"$@\" >\"$0\"", file, words));
             return new Output(result, new String(Files.readAllBytes(file), StandardCharsets.UTF_8));
         } finally {
             Files.deleteIfExists(file);
@@ -159,6 +164,7 @@ public record ProgramRunner(
                             () -> check(watch),
                             line -> log.info("restore: {}", line));
             if (!result.ok()) {
+                requireNotCancelled();
                 throw failure(words.get(0), result.code(), result.output());
             }
         } catch (UncheckedIOException e) {
@@ -213,9 +219,7 @@ public record ProgramRunner(
     }
 
     public void requireNotCancelled() throws IOException {
-        if (cancellation.cancelled()) {
-            throw new IOException("the step was cancelled");
-        }
+        cancellation.check();
     }
 
     /** Kills the marked processes. */
