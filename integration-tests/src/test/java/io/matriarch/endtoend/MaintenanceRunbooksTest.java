@@ -61,13 +61,16 @@ class MaintenanceRunbooksTest {
 
         // A replica that was promoted by mistake needs all three passwords to come back.
         Node replica = cluster.node("node2");
+        // The login checks of the members can have failed before the reload.
+        String rejected = "password authentication failed for user \"re";
+        List<String> earlier = replica.logLines(rejected);
         runbook.shell(
                 onServer(replica, "NEW_SUPERUSER_PASSWORD")
                         + "psql -U postgres -c 'select pg_promote(false)'",
                 "");
         cluster.await("a rewind", () -> !replica.logLines("pg_rewind").isEmpty());
         cluster.await("streaming", () -> replica.status("/readiness") == 200);
-        assertThat(replica.logLines("password authentication failed for user \"re")).isEmpty();
+        assertThat(replica.logLines(rejected)).isEqualTo(earlier);
     }
 
     /** Without a terminal, psql reads the passwords from its standard input. */

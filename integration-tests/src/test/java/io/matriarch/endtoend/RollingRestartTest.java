@@ -91,7 +91,8 @@ class RollingRestartTest {
         Lab lab = cluster.lab();
         Node broken = cluster.node("node3");
         Path settings = broken.dataDirectory().resolve("postgresql.auto.conf");
-        Files.writeString(settings, "shared_preload_libraries = 'missing'\n");
+        // The restart check does not notice the missing certificate.
+        Files.writeString(settings, "ssl = on\n");
         long untouched = primary.postmaster();
 
         ToolRun failed = tool(lab, "restart", "demo", "--rolling", "--force", "--timeout", "60");

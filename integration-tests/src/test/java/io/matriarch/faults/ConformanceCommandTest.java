@@ -95,8 +95,7 @@ class ConformanceCommandTest {
             Ended ended =
                     run(
                             "etcd3: {hosts: '127.0.0.1:" + ports.get(0) + "'}",
-                            "--rules=W1,W2,R4,O2,O3",
-                            "--histories=2");
+                            "--rules=W1,W2,R4,O2,O3");
             assertThat(ended.code()).as(ended.said()).isZero();
             assertThat(ended.said())
                     .contains(
