@@ -207,6 +207,11 @@ final class MeantDifferences {
                             "generates [a new cluster](install.md), or [files for other tools](clients.md)"),
                     added(
                             Section.TOOL,
+                            "generate --from",
+                            ONLY_HERE,
+                            "keeps the settings of a [systemd unit](migrating.md#prepare-the-systemd-service)"),
+                    added(
+                            Section.TOOL,
                             "generate.*",
                             ONLY_HERE,
                             "generates [configuration files](clients.md) for HAProxy and other"

@@ -159,8 +159,7 @@ final class ServiceRecord {
 
     /**
      * An agent loses a service when it restarts without its files, or when the health check fails
-     * for long. The check cannot exist without the service, so one request covers both. Tags are
-     * not compared, because others may change them.
+     * for long. The check cannot exist without the service, so one request covers both.
      */
     private boolean isMissing(Deadline deadline) {
         Ask checks =
@@ -228,7 +227,6 @@ final class ServiceRecord {
         service.addProperty("Address", place.host().replaceAll("[\\[\\]]", ""));
         service.addProperty("Port", place.port() < 0 ? DEFAULT_PORT : place.port());
         service.add("Tags", tags);
-        service.addProperty("EnableTagOverride", true);
         service.add("Check", check);
         return service.toString();
     }

@@ -220,7 +220,7 @@ public final class SwitchoverChecks {
             return Optional.of(new Reply(200, moved(now.leaderMember().orElseThrow())));
         }
         // While nobody holds the lease the last word is not spoken, whatever became of the request.
-        boolean over = now.failover().isEmpty() && now.leader().equals(view.leader());
+        boolean over = now.failover().isEmpty() && now.leader().isPresent();
         return over ? Optional.of(new Reply(503, title() + " failed")) : Optional.empty();
     }
 

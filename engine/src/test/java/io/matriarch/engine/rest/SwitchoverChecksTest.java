@@ -94,6 +94,16 @@ class SwitchoverChecksTest {
     }
 
     @Test
+    void aFailoverHasNotFailedWhileThereIsStillNoLeader() {
+        Situation leaderless = situation("async");
+        leaderless.entries.remove(EntryKind.LEADER);
+        assertThat(
+                        checks("failover", "{\"candidate\": \"pg2\"}", leaderless)
+                                .outcome(leaderless.view()))
+                .isEmpty();
+    }
+
+    @Test
     void saysTheRest() {
         SwitchoverChecks switchover =
                 checks("switchover", "{\"leader\": \"pg1\"}", situation("async"));
