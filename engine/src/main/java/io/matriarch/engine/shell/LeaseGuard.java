@@ -137,12 +137,13 @@ final class LeaseGuard implements FailsafeQuestions.Leader {
 
     /**
      * Sets the HA loop's timer, which fires first. The port sets the deadman timer and the
-     * guardian; for an inherited lease, the guardian keeps its deadline.
+     * guardian; for an inherited lease, the guardian keeps its deadline unless that is too late.
      */
     private void arm(long stopAt, long writesEndAt) {
         if (!isFencingAllowed()) {
             suspend();
-        } else if (status().state() == LeaseState.INHERITED) {
+        } else if (status().state() == LeaseState.INHERITED
+                && !memory.hasShortenedInheritedLease(scheduler.nanos(), inputs.settings().ttl())) {
             postgres.guard(stopAt + HEAD_START.toNanos(), writesEndAt);
         } else {
             suspended = false;

@@ -98,4 +98,9 @@ public record LeaseMemory(
     public boolean isLeftToExpire(LeaseContext context) {
         return status.held() && (renewals.stopped() || context.obstacle().isPresent());
     }
+
+    /** The previous daemon's guardian would act too late, because the ttl was lowered since. */
+    public boolean hasShortenedInheritedLease(long now, Duration ttl) {
+        return status.writesEndAt() - inheritedUntil < 0 && inheritedUntil - now > ttl.toNanos();
+    }
 }
