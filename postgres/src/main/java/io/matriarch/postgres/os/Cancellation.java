@@ -39,6 +39,7 @@ public final class Cancellation {
      * then continues, so it must be harmless.
      */
     public <T> T await(Callable<T> call) throws IOException {
+        check();
         FutureTask<T> task = new FutureTask<>(call);
         Thread thread = new Thread(task, "postgres-blocking-call");
         thread.setDaemon(true);
@@ -50,6 +51,9 @@ public final class Cancellation {
         try {
             return task.get();
         } catch (ExecutionException e) {
+            if (e.getCause() instanceof RuntimeException bug) {
+                throw bug;
+            }
             throw new IOException(ErrorText.of(e.getCause()), e.getCause());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

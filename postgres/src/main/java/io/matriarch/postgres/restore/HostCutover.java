@@ -55,7 +55,14 @@ record HostCutover(PointInTimeRecovery recovery, SideServer incoming, RestoreClu
             startIncoming();
             recovery.warnings().addAll(check());
             if (incoming.acceptsLogins()) {
-                incoming.checkpoint(); // Leaves little to write while the cluster has no primary.
+                // Leaves little to write while the cluster has no primary.
+                incoming.programs()
+                        .cancellation()
+                        .await(
+                                () -> {
+                                    incoming.checkpoint();
+                                    return null;
+                                });
             }
             incoming.programs().sync(incoming.data());
         }

@@ -203,15 +203,11 @@ record SideServer(RestoreDirectory directory, ProgramRunner programs, DataSet se
     }
 
     /** In recovery, this is a restartpoint. */
-    void checkpoint() throws IOException {
-        programs.cancellation()
-                .await(
-                        () -> {
-                            try (Connection connection = connect();
-                                    Statement statement = connection.createStatement()) {
-                                return statement.execute("CHECKPOINT");
-                            }
-                        });
+    void checkpoint() throws SQLException {
+        try (Connection connection = connect();
+                Statement statement = connection.createStatement()) {
+            statement.execute("CHECKPOINT");
+        }
     }
 
     /** The options with which psql and pg_dump reach this server. */
