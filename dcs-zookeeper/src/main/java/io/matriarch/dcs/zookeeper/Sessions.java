@@ -48,26 +48,19 @@ final class Sessions implements AutoCloseable {
     }
 
     /** The time of the session that is in use, or else the one that will be asked for. */
-    private synchronized Duration granted() {
+    synchronized Duration effectiveTtl() {
         return current.live()
                 .map(live -> Duration.ofNanos(live.sessionNanos()))
                 .orElse(current.terms().session());
     }
 
     /**
-     * A lower ttl counts before its session exists: the next renewal can move the lease there, and
-     * its response can be lost.
+     * How long a lease on this session is valid. The next renewal can move it to a shorter session,
+     * and its response can be lost.
      */
-    synchronized Duration effectiveTtl() {
-        Duration granted = granted();
-        return next.map(it -> it.terms().session())
-                .filter(asked -> asked.compareTo(granted) < 0)
-                .orElse(granted);
-    }
-
-    /** How long a lease on this session is valid. */
-    long leaseNanos(Live live) {
-        return Math.min(live.sessionNanos(), effectiveTtl().toNanos());
+    synchronized long leaseNanos(Live live) {
+        long usable = Math.min(live.sessionNanos(), effectiveTtl().toNanos());
+        return next.map(it -> Math.min(usable, it.terms().session().toNanos())).orElse(usable);
     }
 
     private synchronized Connection.Terms wanted() {
@@ -76,7 +69,7 @@ final class Sessions implements AutoCloseable {
 
     /** What to tell an operator when the time in use is another than the one asked for. */
     synchronized String difference() {
-        Duration granted = granted();
+        Duration granted = effectiveTtl();
         int sign = granted.compareTo(current.terms().session());
         if (sign > 0) {
             return "ZooKeeper's minimum session timeout is "

@@ -272,7 +272,6 @@ class ZooKeeperWireTest {
             assertThat(dcs.traits().note()).contains("has not yet granted");
             assertThat(lease.validUntil() - Opening.TICKER.nanos())
                     .isLessThanOrEqualTo(lowered.toNanos());
-            assertThat(dcs.traits().effectiveTtl()).isEqualTo(lowered);
         }
     }
 
