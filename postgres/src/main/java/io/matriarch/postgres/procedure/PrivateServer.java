@@ -69,7 +69,7 @@ public record PrivateServer(ProgramRunner programs, Path data, Path work, String
     /** Returns when the server runs, or has exited. */
     public void start(String postgres, List<String> options, Map<String, String> environment)
             throws IOException {
-        programs.requireNotCancelled();
+        programs.cancellation().check();
         if (isRunning()) {
             throw new IOException("PostgreSQL is already running in \"" + data + "\"");
         }

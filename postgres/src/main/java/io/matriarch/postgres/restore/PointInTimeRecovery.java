@@ -235,7 +235,7 @@ record PointInTimeRecovery(
                                     .cancellation()
                                     .await(() -> cluster.archiveWal(leader.get().name())));
         } catch (IOException e) {
-            server.programs().requireNotCancelled();
+            server.programs().cancellation().check();
             String text = "could not archive the primary's current WAL: " + ErrorText.of(e);
             if (target.kind() == RestoreTarget.Kind.END) {
                 throw new IOException(text, e);

@@ -144,7 +144,7 @@ record StandbyRejoin(
             programs.pause(POLL);
             result = server.attempt(action, programs.cancellation());
         }
-        programs.requireNotCancelled();
+        programs.cancellation().check();
         return result;
     }
 

@@ -69,7 +69,7 @@ record StartupEffects(SideServer server) {
         List<String> jobs = new ArrayList<>();
         List<String> unchecked = new ArrayList<>();
         for (String database : databases) {
-            server.programs().requireNotCancelled();
+            server.programs().cancellation().check();
             try (Connection connection = server.connectOnce(database)) {
                 unlogged.addAll(Sql.column(connection, UNLOGGED));
                 if (Sql.column(connection, "SELECT extname FROM pg_extension")

@@ -164,7 +164,7 @@ public record ProgramRunner(
                             () -> check(watch),
                             line -> log.info("restore: {}", line));
             if (!result.ok()) {
-                requireNotCancelled();
+                cancellation.check();
                 throw failure(words.get(0), result.code(), result.output());
             }
         } catch (UncheckedIOException e) {
@@ -215,10 +215,6 @@ public record ProgramRunner(
 
     public void pause(Duration time) throws IOException {
         cancellation.pause(time);
-        requireNotCancelled();
-    }
-
-    public void requireNotCancelled() throws IOException {
         cancellation.check();
     }
 
