@@ -132,10 +132,6 @@ public final class MemberProcess {
         LOG.info("starting Matriarch {} as member {}", Product.version(), config.name());
         openClients();
         RestAddress.check(local.restapi());
-        Settings first =
-                DynamicConfig.settings(
-                                config.bootstrap().map(BootstrapConfig::dcs).orElse(Map.of()))
-                        .settings();
         DecisionLane decision = new DecisionLane();
         // Closed last: it waits for the next primary, and by then this member must be out of the
         // way.
@@ -146,6 +142,10 @@ public final class MemberProcess {
         LocalPostgres postgres = closing(LocalServer.of(local, guardian, decision, relay)).port();
         // Before anything that takes time: a server may run whose lease is about to end.
         postgres.guardInherited();
+        Settings first =
+                DynamicConfig.atStartup(
+                        config.bootstrap().map(BootstrapConfig::dcs).orElse(Map.of()),
+                        postgres.ports().files().rememberedConfiguration());
         Dcs backend = providers.open(store(config, first, decision), relay);
         Predicate<String> isOtherDaemon = url -> isDuplicate(config, url);
         NameCheckedDcs dcs =

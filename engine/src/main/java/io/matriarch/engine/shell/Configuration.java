@@ -58,7 +58,7 @@ final class Configuration {
         this.store = store;
         this.ttlChanges = ttlChanges;
         this.options = source.options(Map.of());
-        this.settings = DynamicConfig.settings(options.bootstrap().orElse(Map.of())).settings();
+        this.settings = DynamicConfig.atStartup(options.bootstrap().orElse(Map.of()), remembered);
         this.told = timing(settings);
         if (!remembered.isEmpty()) {
             recall(remembered);

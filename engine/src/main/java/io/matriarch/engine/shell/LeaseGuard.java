@@ -143,7 +143,7 @@ final class LeaseGuard implements FailsafeQuestions.Leader {
         if (!isFencingAllowed()) {
             suspend();
         } else if (status().state() == LeaseState.INHERITED
-                && !memory.hasShortenedInheritedLease(scheduler.nanos(), inputs.settings().ttl())) {
+                && !memory.hasShortenedInheritedLease()) {
             postgres.guard(stopAt + HEAD_START.toNanos(), writesEndAt);
         } else {
             suspended = false;

@@ -51,4 +51,29 @@ class ConfigurationTest {
                                 .ttl())
                 .hasSeconds(40);
     }
+
+    @Test
+    void theDcsClientStartsWithTheSavedTtl() {
+        Map<String, Object> saved = Map.of("ttl", 60);
+        HeldStore dcs = new HeldStore();
+        Configuration configuration =
+                new Configuration(ConfigurationTest::options, dcs, ttl -> {}, saved);
+
+        configuration.see(saved);
+        assertThat(dcs.pending()).isZero();
+        configuration.see(FOUNDED_WITH);
+        assertThat(dcs.pending()).isOne();
+    }
+
+    @Test
+    void anInvalidSavedConfigurationIsIgnored() {
+        Configuration configuration =
+                new Configuration(
+                        ConfigurationTest::options,
+                        new HeldStore(),
+                        ttl -> {},
+                        Map.of("ttl", "soon"));
+
+        assertThat(configuration.settings().ttl()).hasSeconds(40);
+    }
 }

@@ -48,17 +48,18 @@ final class StoreClient implements StorePort {
         this.node = node;
         this.lane = lane;
         // As a daemon opens it: the engine tells the backend of changes only.
-        Settings founded =
-                DynamicConfig.settings(node.options().bootstrap().orElseThrow()).settings();
-        connect(founded.ttl(), founded);
-        service.onReplacement(() -> connect(dcs.traits().effectiveTtl(), founded));
+        Settings initial =
+                DynamicConfig.atStartup(
+                        node.options().bootstrap().orElseThrow(), node.server().remembered());
+        connect(initial.ttl(), initial);
+        service.onReplacement(() -> connect(dcs.traits().effectiveTtl(), initial));
         for (Lane each : Lane.values()) {
             waiting.put(each, new ArrayDeque<>());
         }
     }
 
-    private void connect(Duration ttl, Settings founded) {
-        DcsSettings timing = new DcsSettings(ttl, founded.loopWait(), founded.retryTimeout());
+    private void connect(Duration ttl, Settings initial) {
+        DcsSettings timing = new DcsSettings(ttl, initial.loopWait(), initial.retryTimeout());
         Ticker sending = () -> sendingAt;
         missedHints = dcs != null;
         dcs =

@@ -100,7 +100,7 @@ public record LeaseMemory(
     }
 
     /** The previous daemon's guardian would act too late, because the ttl was lowered since. */
-    public boolean hasShortenedInheritedLease(long now, Duration ttl) {
-        return status.writesEndAt() - inheritedUntil < 0 && inheritedUntil - now > ttl.toNanos();
+    public boolean hasShortenedInheritedLease() {
+        return status.writesEndAt() - inheritedUntil < 0;
     }
 }

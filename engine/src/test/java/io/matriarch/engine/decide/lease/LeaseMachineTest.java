@@ -171,9 +171,9 @@ class LeaseMachineTest {
     @Test
     void aRenewalWithoutResponseMayHaveShortenedTheInheritedLease() {
         send(new LeaseEvent.Inherited("a", millis(200_000)));
-        assertThat(memory.hasShortenedInheritedLease(now, TTL)).isFalse();
+        assertThat(memory.hasShortenedInheritedLease()).isFalse();
         renew(NO_RESPONSE);
-        assertThat(memory.hasShortenedInheritedLease(now, TTL)).isTrue();
+        assertThat(memory.hasShortenedInheritedLease()).isTrue();
         assertThat(validUntil()).isEqualTo(TTL.toNanos());
 
         now = millis(61_000);
