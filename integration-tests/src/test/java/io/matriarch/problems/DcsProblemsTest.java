@@ -55,8 +55,11 @@ class DcsProblemsTest {
 
         setNoSpaceAlarm("ACTIVATE");
         Operator.switchWal(primary, 1);
-        assertThat(operator.awaitFirst(primary, "dcs_refusing_writes"))
-                .contains("space exceeded", "no member would take over");
+        assertThat(operator.awaitFirst(primary, "dcs_refusing_writes")).contains("space exceeded");
+        // Each member reports its own failed writes, and the primary may be the first.
+        cluster.await(
+                "the standby's failed write",
+                () -> operator.explain().contains("no member would take over"));
         setNoSpaceAlarm("DEACTIVATE");
         operator.awaitNoProblems();
     }
