@@ -35,5 +35,15 @@
         <excludes><exclude>io/matriarch/engine/codec/product.properties</exclude></excludes>
       </resource>
     </resources>
+    <testResources>
+      <testResource>
+        <directory>src/test/resources</directory>
+      </testResource>
+      <!-- The simulator checks the state tables of this page. -->
+      <testResource>
+        <directory>..</directory>
+        <includes><include>ARCHITECTURE.md</include></includes>
+      </testResource>
+    </testResources>
   </build>
 </project>

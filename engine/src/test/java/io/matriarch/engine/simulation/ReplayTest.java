@@ -43,6 +43,7 @@ class ReplayTest {
                         "-cp",
                         System.getProperty("java.class.path"),
                         ReplayTest.class.getName())
+                .directory(Path.of("..").toFile()) // as in "./test simulation"
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
     }

@@ -2,9 +2,9 @@ package io.matriarch.engine.simulation;
 
 import io.matriarch.engine.decide.loop.HaState;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
@@ -51,8 +51,9 @@ final class TransitionCheck implements BiConsumer<Enum<?>, Enum<?>> {
     private static Map<String, Set<String>> readTables() {
         Map<String, Set<String>> next = new HashMap<>();
         boolean inTable = false;
-        try {
-            for (String line : Files.readAllLines(Path.of("..", "ARCHITECTURE.md"))) {
+        try (InputStream page = TransitionCheck.class.getResourceAsStream("/ARCHITECTURE.md")) {
+            for (String line :
+                    new String(page.readAllBytes(), StandardCharsets.UTF_8).lines().toList()) {
                 inTable = line.endsWith("| Next states |") || inTable && line.startsWith("|");
                 if (inTable) {
                     String[] cells = line.replace("`", "").split("\\|");
