@@ -86,11 +86,17 @@ final class ClusterPromotion {
 
     /** A member that was down may have left the primary cluster's timeline. */
     private static Optional<Move> releaseIfDiverged(Situation s) {
+        Candidates others = new Candidates(s);
+        if (others.divergedFrom(s.memory().followed().orElseThrow().history()) instanceof Check.Yes
+                && others.onLaterTimeline() instanceof Check.No) {
+            // That member would win the election, and could fetch nothing.
+            return Optional.empty();
+        }
         // The lag of the next leader is measured against this position.
         Lsn share = Ballots.ownStanding(s).share();
         return ifFound(
                 s,
-                new Candidates(s).further(),
+                others.further(),
                 say(
                                 s,
                                 "releasing the leader key because another member has followed the primary cluster further")

@@ -9,6 +9,7 @@ import io.matriarch.engine.decide.state.PeerAnswer;
 import io.matriarch.engine.decide.state.Situation;
 import io.matriarch.engine.model.ElectionReport;
 import io.matriarch.engine.model.FailoverRequest;
+import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.model.Lsn;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.PeerStatus;
@@ -176,6 +177,19 @@ public final class Candidates {
     /** Is there anybody on a later timeline than mine, whatever it has? */
     public Check onLaterTimeline() {
         return anyAble(other -> other.timeline() > s.myTimeline());
+    }
+
+    /** Whether a member on the local timeline has WAL past that timeline's end in this history. */
+    public Check divergedFrom(List<HistoryLine> history) {
+        Optional<Lsn> switchpoint =
+                history.stream()
+                        .filter(line -> line.timeline() == s.myTimeline())
+                        .map(HistoryLine::switchedAt)
+                        .findFirst();
+        return anyAble(
+                other ->
+                        other.timeline() == s.myTimeline()
+                                && switchpoint.filter(other.lsn()::after).isPresent());
     }
 
     private Check anyAble(Predicate<PeerStatus> further) {
