@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -149,7 +150,7 @@ class DeadDaemonTest {
         try (Lab lab = Product.lab(plan(store))) {
             lab.start();
             lab.awaitWhole(PATIENCE);
-            Writers writers = Writers.on(lab);
+            Writers writers = retrying(() -> Writers.on(lab));
             try {
                 for (int i = 0; i < rounds; i++) {
                     for (Loss loss : Loss.values()) {
@@ -165,21 +166,21 @@ class DeadDaemonTest {
         }
     }
 
-    /** Retries, because a busy machine can cost the primary its lease of 3 s between rounds. */
-    private static String awaitPrimaryWithTable(Lab lab) {
+    /** A busy machine can cost the primary its lease of 3 s before any round. */
+    private static <T> T retrying(Callable<T> setup) {
         return await().atMost(PATIENCE)
                 .ignoreExceptionsInstanceOf(SQLException.class)
-                .until(
-                        () -> {
-                            String leader = lab.awaitWhole(PATIENCE).leader().orElseThrow();
-                            run(lab, leader, "create table if not exists endless (at timestamptz)");
-                            return leader;
-                        },
-                        Objects::nonNull);
+                .until(setup, Objects::nonNull);
+    }
+
+    private static String awaitPrimaryWithTable(Lab lab) throws Exception {
+        String leader = lab.awaitWhole(PATIENCE).leader().orElseThrow();
+        run(lab, leader, "create table if not exists endless (at timestamptz)");
+        return leader;
     }
 
     private void round(Lab lab, Writers writers, Loss loss, Duration frozen) throws Exception {
-        String leader = awaitPrimaryWithTable(lab);
+        String leader = retrying(() -> awaitPrimaryWithTable(lab));
         LabMember victim = lab.member(leader);
         Thread endless = new Thread(() -> writeWithoutEnd(lab, victim), "endless");
         endless.setDaemon(true);
