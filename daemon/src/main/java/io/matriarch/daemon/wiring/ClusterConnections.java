@@ -162,6 +162,9 @@ class ClusterConnections implements ProcedureCluster {
             return Json.object(answer.body());
         } catch (Unreachable e) {
             throw new IOException(e.getMessage(), e);
+        } catch (IllegalArgumentException e) {
+            throw new IOException(
+                    "could not read the response of " + name + ": " + e.getMessage(), e);
         }
     }
 }
