@@ -67,7 +67,7 @@ final class Configuration {
 
     private void recall(Map<String, Object> remembered) {
         try {
-            settings = DynamicConfig.settings(remembered).settings();
+            DynamicConfig.settings(remembered); // Throws if the timing is invalid.
             options = source.options(remembered);
         } catch (ConfigException e) {
             LOG.warn(
