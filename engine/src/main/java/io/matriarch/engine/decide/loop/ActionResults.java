@@ -8,11 +8,9 @@ import io.matriarch.engine.decide.state.Memory.Followed;
 import io.matriarch.engine.decide.state.RewindMemory;
 import io.matriarch.engine.decide.state.RewindMemory.Divergence;
 import io.matriarch.engine.decide.state.Situation;
-import io.matriarch.engine.model.HistoryLine;
 import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.PostgresAction;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -83,9 +81,11 @@ public final class ActionResults {
         if (result.succeeded()) {
             return s.memory().withFollowed(source.map(it -> it.withFetched(true)));
         }
-        List<HistoryLine> history =
-                result instanceof ActionResult.Behind behind ? behind.history() : List.of();
-        return retryAfter(s, RETRY).withFollowed(source.map(it -> it.withHistory(history)));
+        Memory retrying = retryAfter(s, RETRY);
+        // An attempt that could not read the history leaves the known one in place.
+        return result instanceof ActionResult.Behind behind && !behind.history().isEmpty()
+                ? retrying.withFollowed(source.map(it -> it.withHistory(behind.history())))
+                : retrying;
     }
 
     private static Memory started(Memory memory) {

@@ -189,7 +189,12 @@ public final class Candidates {
         return anyAble(
                 other ->
                         other.timeline() == s.myTimeline()
-                                && switchpoint.filter(other.lsn()::after).isPresent());
+                                && switchpoint.filter(endOnItsTimeline(other)::after).isPresent());
+    }
+
+    /** Patroni reports the timeline that it has replayed, and may have received a later one. */
+    private static Lsn endOnItsTimeline(PeerStatus status) {
+        return status.election().isPresent() ? status.lsn() : status.replayed();
     }
 
     private Check anyAble(Predicate<PeerStatus> further) {

@@ -239,6 +239,26 @@ class SiteRulesTest {
         assertThat(leaving.standby(1000).decide().effects()).as("while rows arrive").isEmpty();
     }
 
+    @Test
+    void aStalledStandbyLeaderDoesNotHandOverToADivergedMember() {
+        List<HistoryLine> history =
+                List.of(new HistoryLine(1, new Lsn(1100), "", Optional.empty(), Optional.empty()));
+        Situations leaving = leaving().disconnected().peerOn(1, "b", 1200).peerOn(1, "c", 900);
+        for (int i = 0; i < 5; i++) {
+            // Only the first attempt can read the history.
+            leaving.remembering(
+                    ActionResults.remember(
+                            leaving.now(),
+                            new PostgresAction.CatchUp(SITE),
+                            new ActionResult.Behind("it has more", i == 0 ? history : List.of())));
+        }
+        assertThat(leaving.decide().effects()).isEmpty();
+        assertThat(leaving.peerReplaying(1, "b", 1200, 1100).decide().effects())
+                .as("a Patroni member may have received the next timeline")
+                .singleElement()
+                .isInstanceOf(Effect.Release.class);
+    }
+
     /** With check_timeline it would keep all members from leading. */
     @Test
     void theOtherSitesHistoryIsWrittenOnlyForAMemberThatHasFollowedIt() {
