@@ -163,8 +163,8 @@ class ClusterConnections implements ProcedureCluster {
         } catch (Unreachable e) {
             throw new IOException(e.getMessage(), e);
         } catch (IllegalArgumentException e) {
-            throw new IOException(
-                    "could not read the response of " + name + ": " + e.getMessage(), e);
+            // An unusable TLS file, or a response that is not JSON.
+            throw new IOException("the request to " + name + " failed: " + e.getMessage(), e);
         }
     }
 }
