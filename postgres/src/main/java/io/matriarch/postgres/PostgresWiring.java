@@ -1,7 +1,6 @@
 package io.matriarch.postgres;
 
 import io.matriarch.engine.config.dynamic.DynamicConfig;
-import io.matriarch.engine.config.value.ConfigException;
 import io.matriarch.engine.model.Settings;
 import io.matriarch.engine.model.StandbyNames;
 import io.matriarch.engine.port.LocalState;
@@ -400,12 +399,7 @@ final class PostgresWiring {
     }
 
     Settings rememberedSettings() {
-        try {
-            return DynamicConfig.settings(remembered).settings();
-        } catch (ConfigException e) {
-            log.debug("ignoring the invalid dynamic configuration cached in the data directory", e);
-            return Settings.defaults();
-        }
+        return DynamicConfig.atStartup(Map.of(), remembered);
     }
 
     /** Commits and logical consumers keep waiting for the standbys that the last daemon set. */

@@ -47,6 +47,14 @@ class SiteRulesTest {
                 .remembering(Memory.START.following(Optional.of(SITE)));
     }
 
+    private static void failCatchUp(Situations leaving, List<HistoryLine> history) {
+        leaving.remembering(
+                ActionResults.remember(
+                        leaving.now(),
+                        new PostgresAction.CatchUp(SITE),
+                        new ActionResult.Behind("it has more", history)));
+    }
+
     private static Situations demoted() {
         return member().following()
                 .local(stopped(Role.DEMOTED, false, "shut down"))
@@ -222,11 +230,7 @@ class SiteRulesTest {
         for (int i = 0; i < 5; i++) {
             assertThat(leaving.decide().effects())
                     .doesNotHaveAnyElementsOfTypes(Effect.Probe.class);
-            leaving.remembering(
-                    ActionResults.remember(
-                            leaving.now(),
-                            new PostgresAction.CatchUp(SITE),
-                            new ActionResult.Behind("it has more", List.of())));
+            failCatchUp(leaving, List.of());
         }
         assertThat(leaving.decide().effects()).containsExactly(new Effect.Probe(Set.of("b", "c")));
 
@@ -246,11 +250,7 @@ class SiteRulesTest {
         Situations leaving = leaving().disconnected().peerOn(1, "b", 1200).peerOn(1, "c", 900);
         for (int i = 0; i < 5; i++) {
             // Only the first attempt can read the history.
-            leaving.remembering(
-                    ActionResults.remember(
-                            leaving.now(),
-                            new PostgresAction.CatchUp(SITE),
-                            new ActionResult.Behind("it has more", i == 0 ? history : List.of())));
+            failCatchUp(leaving, i == 0 ? history : List.of());
         }
         assertThat(leaving.decide().effects()).isEmpty();
         assertThat(leaving.peerReplaying(1, "b", 1200, 1100).decide().effects())
@@ -266,11 +266,7 @@ class SiteRulesTest {
                 List.of(new HistoryLine(1, new Lsn(800), "", Optional.empty(), Optional.empty()));
         Situations leaving = leaving().disconnected().peerOn(1, "b", 1000).peerOn(1, "c", 900);
         for (int i = 0; i < 5; i++) {
-            leaving.remembering(
-                    ActionResults.remember(
-                            leaving.now(),
-                            new PostgresAction.CatchUp(SITE),
-                            new ActionResult.Behind("it has more", history)));
+            failCatchUp(leaving, history);
         }
         assertThat(leaving.decide().effects()).isEmpty();
         assertThat(leaving.peerOn(2, "c", 900).decide().effects())
