@@ -39,7 +39,10 @@ public final class Restarts {
 
     /** The server is not the one that the restart was planned for. */
     public static boolean hasHappened(ScheduledRestart planned, LocalState local) {
-        return startTime(local).filter(at -> !at.equals(planned.postmasterStartTime())).isPresent();
+        return !planned.postmasterStartTime().isEmpty()
+                && startTime(local)
+                        .filter(at -> !at.equals(planned.postmasterStartTime()))
+                        .isPresent();
     }
 
     public static boolean hasHappened(Order.Restart order, LocalState local) {

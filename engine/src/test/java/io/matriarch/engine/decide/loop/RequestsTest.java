@@ -100,6 +100,17 @@ class RequestsTest {
     }
 
     @Test
+    void aRestartThatIsScheduledWhileTheStartTimeIsUnknownIsKept() {
+        ScheduledRestart restart =
+                new ScheduledRestart(
+                        Situations.WALL.plusSeconds(3).atOffset(ZoneOffset.UTC), Map.of(), "");
+        send(new Event.RestartScheduled(1, restart));
+        cycle(standby());
+
+        assertThat(memory.requests().scheduled()).contains(restart);
+    }
+
+    @Test
     void aScheduledRestartKeepsItsConditions() {
         schedule(-1, "primary");
 
