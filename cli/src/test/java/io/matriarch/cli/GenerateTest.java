@@ -270,6 +270,34 @@ class GenerateTest {
         }
     }
 
+    /** A run as root leaves files that the daemon's user can delete, but not write. */
+    @ParameterizedTest
+    @ValueSource(strings = {"write", "on_role_change"})
+    void aCallbackReplacesReadOnlyFiles(String action) throws IOException {
+        try (CtlRun ctl = new CtlRun().threeMembers()) {
+            ctl.answers("GET /primary", 200, "{\"state\": \"running\", \"role\": \"primary\"}");
+            Path file = folder.resolve("upstreams.conf");
+            for (String suffix : List.of("", ".lock", ".open", ".new")) {
+                Files.setPosixFilePermissions(
+                        Files.createFile(Path.of(file + suffix)),
+                        PosixFilePermissions.fromString("r--r--r--"));
+            }
+            List<String> command = new ArrayList<>();
+            if (Files.isWritable(file)) {
+                command.addAll(
+                        List.of(
+                                "setpriv",
+                                "--bounding-set=-dac_override",
+                                "--inh-caps=-dac_override"));
+            }
+            command.add(script(generated(ctl, "nginx", "--part", "callback"), file).toString());
+            command.add(action);
+            Programs.run(command);
+
+            assertThat(file).content().contains("127.0.0.1:15431");
+        }
+    }
+
     @Test
     void keepalivedTakesTheFileOfEachHost() throws IOException {
         // It refuses the loopback interface. Nothing is done to this one.

@@ -31,7 +31,7 @@ public enum PrimaryFollower {
             # daemon or an operator has paused PgBouncer, because this script must not end their pause.
             pause() {
                 resume || return
-                : >"$file.paused"
+                create "$file.paused"
                 refusal=$(console "$1" PAUSE 2>&1) && return
                 case $refusal in
                     *'already suspended/paused'*) rm -f "$file.paused" ;;
@@ -76,7 +76,7 @@ public enum PrimaryFollower {
                     esac
                 fi
                 flock 9
-                : >"$file.open"
+                create "$file.open"
                 trap resume EXIT
                 trap 'exit 1' HUP INT TERM
                 pause 30 || {
@@ -98,6 +98,7 @@ public enum PrimaryFollower {
             # If this script does not run as root, add this line to /etc/sudoers.d/matriarch:
             #   postgres ALL=(root) NOPASSWD: /usr/sbin/nginx -s reload
             reload='sudo --non-interactive /usr/sbin/nginx -s reload'
+            [ "$(id -u)" != 0 ] || reload=${reload#sudo --non-interactive }
 
             # Read-only clients go to the standbys, or to the primary if no standby is reachable.
             content() {
@@ -147,6 +148,16 @@ public enum PrimaryFollower {
                 exit 1
             }
 
+            # An earlier run as root may have left files that this user can replace, but not write.
+            create() { [ -e "$1" ] || (umask 022 && : >"$1"); }
+
+            replace() {
+                rm -f "$file.new"
+                create "$file.new"
+                printf '%s\\n' "$1" >"$file.new"
+                mv -f "$file.new" "$file"
+            }
+
             <pieces>
             # Prints the address of the member that holds the leader lease and accepts writes.
             find_primary() {
@@ -176,22 +187,22 @@ public enum PrimaryFollower {
                 if [ ! -e "$file.open" ] && [ -e "$file" ] && [ "$new" = "$(cat "$file")" ]; then
                     return
                 fi
-                : >"$file.open"
+                create "$file.open"
                 before
-                printf '%s\\n' "$new" >"$file.new"
-                mv -f "$file.new" "$file"
+                replace "$new"
                 after
                 rm -f "$file.open"
                 say "now routing to $1"
             }
 
-            # The lock prevents concurrent updates.
-            exec 9>"$file.lock"
+            # The lock prevents concurrent updates. On NFS, it needs a file that is open for writing.
+            create "$file.lock"
+            if [ -w "$file.lock" ]; then exec 9>"$file.lock"; else exec 9<"$file.lock"; fi
             case ${1-} in
             write)
                 flock 9
                 primary=$(await_primary)
-                content "$primary" >"$file"
+                replace "$(content "$primary")"
                 ;;
             watch)
                 while :; do
