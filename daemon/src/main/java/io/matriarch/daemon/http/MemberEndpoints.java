@@ -1,10 +1,8 @@
 package io.matriarch.daemon.http;
 
 import io.matriarch.engine.model.LoginRejection;
-import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.MemberControl;
 import io.matriarch.engine.port.MemberReport;
-import io.matriarch.engine.port.PostgresStatus;
 import io.matriarch.engine.rest.RestartRequest;
 import java.time.Clock;
 import java.time.OffsetDateTime;
@@ -59,8 +57,7 @@ final class MemberEndpoints {
                                     + error.get()));
         }
         if (order.at().isPresent()) {
-            return control.scheduleRestart(order.plan(order.at().get(), startTime(report)))
-                    .thenApply(Response::of);
+            return control.scheduleRestart(order.plan(order.at().get())).thenApply(Response::of);
         }
         return control.restart(order.order(), order.timeout())
                 .thenApply(Response::of)
@@ -85,13 +82,6 @@ final class MemberEndpoints {
                         ? names::contains
                         : name -> true;
         return now(Response.json(200, LoginRejection.document(checks.rejectedLogins(servers))));
-    }
-
-    private static String startTime(MemberReport report) {
-        return report.local()
-                .flatMap(LocalState::status)
-                .map(PostgresStatus::postmasterStartTime)
-                .orElse("");
     }
 
     CompletionStage<Response> cancelRestart(Request request) {

@@ -9,8 +9,8 @@ import java.util.Map;
  * @param at when
  * @param filters the request's other fields, in the order sent (role, postgres_version, timeout,
  *     restart_pending)
- * @param postmasterStartTime the server that it was asked for; a newer one cancels it. Empty if
- *     PostgreSQL did not respond then
+ * @param postmasterStartTime the server that it was asked for; a newer one cancels it. Empty until
+ *     the HA loop has seen PostgreSQL respond
  */
 public record ScheduledRestart(
         OffsetDateTime at, Map<String, Object> filters, String postmasterStartTime) {

@@ -44,8 +44,8 @@ public record RestartRequest(
     }
 
     /** The plan that a member keeps. */
-    public ScheduledRestart plan(OffsetDateTime time, String postmasterStartTime) {
-        return new ScheduledRestart(time, filters, postmasterStartTime);
+    public ScheduledRestart plan(OffsetDateTime time) {
+        return new ScheduledRestart(time, filters, "");
     }
 
     private static RestartRequest refused(Reply reply) {

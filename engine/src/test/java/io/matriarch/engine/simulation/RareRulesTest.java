@@ -3,7 +3,6 @@ package io.matriarch.engine.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.matriarch.engine.model.ScheduledRestart;
-import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.MemberControl;
 import io.matriarch.engine.port.MemberControl.Reply;
 import io.matriarch.spi.EntryKind;
@@ -238,14 +237,8 @@ class RareRulesTest {
     private long planRestart(int seconds) {
         MemberControl control = old.control().orElseThrow();
         Instant at = old.lane().orElseThrow().wall().plusSeconds(seconds);
-        String started =
-                control.report()
-                        .local()
-                        .flatMap(LocalState::status)
-                        .orElseThrow()
-                        .postmasterStartTime();
-        control.scheduleRestart(
-                new ScheduledRestart(at.atOffset(ZoneOffset.UTC), Map.of(), started));
+
+        control.scheduleRestart(new ScheduledRestart(at.atOffset(ZoneOffset.UTC), Map.of(), ""));
         stage.pass(1);
         return old.server().startedAt();
     }

@@ -44,7 +44,7 @@ public final class HaLoop {
     }
 
     private static Step cycle(Situation s, Set<String> slotsAwaitingRestart) {
-        return Step.of(Requests.admitScheduledRestart(s))
+        return Step.of(Requests.admitScheduledRestart(s.withMemory(Requests.recordStartTime(s))))
                 .then(
                         memory ->
                                 Requests.admitSlotRestart(

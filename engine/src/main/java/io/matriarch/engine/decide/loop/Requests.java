@@ -135,6 +135,21 @@ final class Requests {
                 .map(restart -> Duration.between(s.wall(), restart.at().toInstant()));
     }
 
+    /**
+     * At the time of the request, the start time may be unknown, or that of the previous server.
+     */
+    static Memory recordStartTime(Situation s) {
+        return s.memory()
+                .withRequests(
+                        it ->
+                                it.withScheduled(
+                                        it.scheduled()
+                                                .map(
+                                                        planned ->
+                                                                Restarts.withStartTime(
+                                                                        planned, s.local()))));
+    }
+
     /** Passes the scheduled restart to the rules when it is due, or has become unnecessary. */
     static Memory admitScheduledRestart(Situation s) {
         Optional<Duration> left = untilScheduledRestart(s);

@@ -37,6 +37,13 @@ public final class Restarts {
                 : major * 10000 + minor * 100 + (parts.length > 2 ? Integer.parseInt(parts[2]) : 0);
     }
 
+    /** Sets the start time of the server, unless it is already set. */
+    public static ScheduledRestart withStartTime(ScheduledRestart planned, LocalState local) {
+        return planned.postmasterStartTime().isEmpty()
+                ? new ScheduledRestart(planned.at(), planned.filters(), startTime(local).orElse(""))
+                : planned;
+    }
+
     /** The server is not the one that the restart was planned for. */
     public static boolean hasHappened(ScheduledRestart planned, LocalState local) {
         return !planned.postmasterStartTime().isEmpty()

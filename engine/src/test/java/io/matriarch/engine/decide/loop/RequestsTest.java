@@ -59,7 +59,7 @@ class RequestsTest {
                 new ScheduledRestart(
                         Situations.WALL.plusSeconds(seconds).atOffset(ZoneOffset.UTC),
                         Map.of("role", role),
-                        Restarts.startTime(standby().now().local()).orElseThrow());
+                        "");
         send(new Event.RestartScheduled(1, restart));
         send(new Event.RestartScheduled(2, restart));
         assertThat(responses).containsExactly("1: 202", "2: 409");
@@ -100,14 +100,14 @@ class RequestsTest {
     }
 
     @Test
-    void aRestartThatIsScheduledWhileTheStartTimeIsUnknownIsKept() {
-        ScheduledRestart restart =
-                new ScheduledRestart(
-                        Situations.WALL.plusSeconds(3).atOffset(ZoneOffset.UTC), Map.of(), "");
-        send(new Event.RestartScheduled(1, restart));
+    void aScheduledRestartIsForTheFirstServerThatResponds() {
+        schedule(3, "replica");
+        cycle(standby().local(Situations.mute()));
         cycle(standby());
 
-        assertThat(memory.requests().scheduled()).contains(restart);
+        assertThat(memory.requests().scheduled())
+                .map(ScheduledRestart::postmasterStartTime)
+                .contains(Restarts.startTime(standby().now().local()).orElseThrow());
     }
 
     @Test
