@@ -106,9 +106,10 @@ class FailsafeTest {
                 lost.reconnect();
                 long plugged = System.nanoTime();
                 awaitWrites("writes with the member", writers);
-                // It was asked within the two seconds before the cut, and then leaves the lease
-                // alone for a ttl. The stop may take a fifth of that.
-                assertEnded(writers, cut, plugged, lab.plan().ttl() * 4 / 5 - 3, lab.plan().ttl());
+                // It acknowledged within the two seconds before the cut, which permits writes for
+                // one lease. The stop may take a fifth of that.
+                int lease = grantedLease(lab);
+                assertEnded(writers, cut, plugged, lease * 4 / 5 - 3, lease);
 
                 long whole = System.nanoTime();
                 lab.startStore();
@@ -141,7 +142,7 @@ class FailsafeTest {
                 long back = System.nanoTime();
                 awaitWrites("writes with the store", writers);
                 // The last renewal is as old as a loop, and the stop may take a fifth of the lease.
-                int lease = store == LabPlan.Store.ZOOKEEPER ? ZOOKEEPER_LEASE : lab.plan().ttl();
+                int lease = grantedLease(lab);
                 int loop = lab.plan().loopWait();
                 assertEnded(writers, silent, back, lease * 4 / 5 - loop - 1, lease);
                 assertThat(seconds(back, writers.ledger().firstSince(back).orElseThrow()))
@@ -151,6 +152,10 @@ class FailsafeTest {
                 writers.stop();
             }
         }
+    }
+
+    private static int grantedLease(Lab lab) {
+        return lab.plan().store() == LabPlan.Store.ZOOKEEPER ? ZOOKEEPER_LEASE : lab.plan().ttl();
     }
 
     private static void awaitWrites(String what, Writers writers) {
