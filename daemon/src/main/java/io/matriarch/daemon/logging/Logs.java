@@ -44,6 +44,7 @@ public final class Logs {
     private static final List<String> CLIENTS =
             List.of(
                     "io.etcd",
+                    "io.grpc.internal.ClientCallImpl",
                     "io.netty.channel.DefaultChannelPipeline",
                     "org.apache.ratis",
                     "org.apache.zookeeper",

@@ -184,6 +184,7 @@ class LogsTest {
         for (String client :
                 new String[] {
                     "io.etcd.jetcd.impl.WatchImpl",
+                    "io.grpc.internal.ClientCallImpl",
                     "org.apache.ratis.server.impl.LeaderElection",
                     "org.apache.zookeeper.ClientCnxn",
                     "org.apache.curator.ConnectionState"
@@ -197,7 +198,7 @@ class LogsTest {
         Logs.early();
         awaitLogFiles();
         assertThat(Files.readAllLines(dir.resolve("patroni.log")))
-                .hasSize(5)
+                .hasSize(6)
                 .filteredOn(line -> line.contains(retry))
                 .singleElement()
                 .asString()
