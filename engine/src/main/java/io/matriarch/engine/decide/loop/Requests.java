@@ -139,15 +139,12 @@ final class Requests {
      * At the time of the request, the start time may be unknown, or that of the previous server.
      */
     static Memory recordStartTime(Situation s) {
-        return s.memory()
-                .withRequests(
-                        it ->
-                                it.withScheduled(
-                                        it.scheduled()
-                                                .map(
-                                                        planned ->
-                                                                Restarts.withStartTime(
-                                                                        planned, s.local()))));
+        Optional<ScheduledRestart> scheduled =
+                s.memory()
+                        .requests()
+                        .scheduled()
+                        .map(restart -> Restarts.withStartTime(restart, s.local()));
+        return s.memory().withRequests(requests -> requests.withScheduled(scheduled));
     }
 
     /** Passes the scheduled restart to the rules when it is due, or has become unnecessary. */

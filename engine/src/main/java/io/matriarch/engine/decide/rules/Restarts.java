@@ -62,9 +62,13 @@ public final class Restarts {
 
     public static boolean isWanted(Order.Restart order, LocalState local) {
         RestartOrder when = order.conditions();
-        int version = local.status().map(status -> status.serverVersion()).orElse(0);
         return when.role().map(local.role().callbackText()::equals).orElse(true)
-                && when.belowVersion().map(limit -> version < limit).orElse(true)
+                && when.belowVersion().map(limit -> runsVersionBelow(limit, local)).orElse(true)
                 && (!when.onlyIfPending() || !local.pendingRestart().isEmpty());
+    }
+
+    /** False while PostgreSQL does not respond: it may be busy, and already up to date. */
+    private static boolean runsVersionBelow(int limit, LocalState local) {
+        return local.status().filter(status -> status.serverVersion() < limit).isPresent();
     }
 }

@@ -10,8 +10,11 @@ import io.matriarch.engine.decide.state.Memory;
 import io.matriarch.engine.decide.state.Order;
 import io.matriarch.engine.decide.state.RequestMemory;
 import io.matriarch.engine.decide.state.Situation;
+import io.matriarch.engine.model.MemberState;
+import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.ScheduledRestart;
 import io.matriarch.engine.port.ActionResult;
+import io.matriarch.engine.port.MemberControl.RestartOrder;
 import io.matriarch.engine.port.PostgresAction;
 import java.time.Duration;
 import java.time.ZoneOffset;
@@ -115,6 +118,20 @@ class RequestsTest {
         schedule(-1, "primary");
 
         assertThat(cycle(standby()).rule()).isEqualTo(335);
+    }
+
+    @Test
+    void aVersionConditionIsNotMetWhileTheVersionIsUnknown() {
+        RestartOrder below99 = new RestartOrder(Optional.empty(), Optional.of(990000), false);
+        Order restart = new Order.Restart(Optional.empty(), below99, Optional.empty());
+        Situations unresponsive =
+                standby().local(Situations.mute(MemberState.RUNNING, Role.REPLICA));
+
+        send(new Event.OrderPlaced(1, restart, Optional.empty()));
+        assertThat(cycle(unresponsive).rule()).isEqualTo(335);
+
+        send(new Event.OrderPlaced(2, restart, Optional.empty()));
+        assertThat(cycle(standby()).rule()).isEqualTo(501);
     }
 
     @Test
