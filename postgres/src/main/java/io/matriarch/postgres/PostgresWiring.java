@@ -285,12 +285,7 @@ final class PostgresWiring {
                         callbacks);
         walFetcher =
                 new WalFetcher(
-                        installation,
-                        memberFiles,
-                        files,
-                        follower,
-                        installer,
-                        this::statusForAction);
+                        installation, memberFiles, follower, installer, this::statusForAction);
         divergence = new Divergence(installation, tracker);
         rewinder =
                 new Rewinder(

@@ -155,7 +155,7 @@ public final class ConfigFiles {
         Map<String, String> values = parameters(role);
         Map<String, String> recoveryValues =
                 recovery.standby()
-                        ? recoveryParameters.build(recovery.upstream())
+                        ? recoveryParameters.build(role, recovery.upstream())
                         : recovery.parameters();
         boolean changed = installation.get().files().update(main(), render(values, recoveryValues));
         changed |= writeLists(role, values);

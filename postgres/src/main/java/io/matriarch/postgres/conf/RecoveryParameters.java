@@ -5,6 +5,7 @@ import io.matriarch.engine.model.ApplicationName;
 import io.matriarch.engine.model.Member;
 import io.matriarch.engine.model.OtherSite;
 import io.matriarch.engine.model.PostgresFeature;
+import io.matriarch.engine.model.Role;
 import io.matriarch.engine.model.SlotName;
 import io.matriarch.engine.port.Upstream;
 import io.matriarch.postgres.server.DcsCache;
@@ -61,7 +62,7 @@ public final class RecoveryParameters {
     }
 
     /** Also writes the password file that primary_conninfo names. */
-    Map<String, String> build(Optional<Upstream> upstream) throws IOException {
+    Map<String, String> build(Role role, Optional<Upstream> upstream) throws IOException {
         PostgresConfig config = installation.get().config();
         int major = installation.get().directory().major();
         Map<String, String> values = new LinkedHashMap<>();
@@ -77,7 +78,8 @@ public final class RecoveryParameters {
                 upstream.filter(each -> !each.member().equals(installation.get().memberName()));
         if (other.filter(each -> !each.connUrl().isEmpty()).isPresent()) {
             values.put("primary_conninfo", connInfo(config, other.get(), major));
-            slot(config, other.get()).ifPresent(name -> values.put("primary_slot_name", name));
+            slot(config, role, other.get())
+                    .ifPresent(name -> values.put("primary_slot_name", name));
         }
         if (other.filter(Upstream::isOtherSite).isPresent()) {
             config.site()
@@ -91,9 +93,12 @@ public final class RecoveryParameters {
         return values;
     }
 
-    /** Another site makes no slots for this one: it has one that an operator named, or none. */
-    private Optional<String> slot(PostgresConfig config, Upstream upstream) {
-        if (upstream.isOtherSite()) {
+    /**
+     * A standby leader uses the slot that {@code standby_cluster} names, or none. The role counts
+     * too, because during a promotion that section is gone and no longer identifies the upstream.
+     */
+    private Optional<String> slot(PostgresConfig config, Role role, Upstream upstream) {
+        if (role == Role.STANDBY_LEADER || upstream.isOtherSite()) {
             return config.site()
                     .filter(site -> site.url().equals(upstream.connUrl()))
                     .flatMap(OtherSite::slot);

@@ -21,9 +21,11 @@ import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.MemberFiles;
 import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.postgres.server.ServerLifecycle;
+import io.matriarch.postgres.sql.ConnInfo;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -81,6 +83,15 @@ public final class Follower {
     /** By postgresql.conf. */
     public Optional<Upstream> configuredUpstream() {
         return reloader.upstream();
+    }
+
+    /** Whether postgresql.conf names the server at this URL, and no replication slot. */
+    boolean followsWithoutSlot(String url) {
+        Map<String, String> wanted = ConnInfo.ofUrl(url, "");
+        Map<String, String> configured = ConnInfo.read(files.configuredConnInfo().orElse(""));
+        return wanted.get("host").equals(configured.get("host"))
+                && wanted.get("port").equals(configured.get("port"))
+                && files.written("primary_slot_name").isEmpty();
     }
 
     /** Whoever follows another site leads a standby cluster. */

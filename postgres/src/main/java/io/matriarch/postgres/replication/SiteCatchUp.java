@@ -106,7 +106,8 @@ public final class SiteCatchUp {
     }
 
     private ActionResult fetch(Answer from, Answer mine, Cancellation cancellation) {
-        if (!follower.configuredUpstream().map(Upstream::connUrl).equals(Optional.of(from.url()))) {
+        // On PostgreSQL 12, follow() restarts the server, so a retry must not call it again.
+        if (!follower.followsWithoutSlot(from.url())) {
             ActionResult turned =
                     follower.follow(Optional.of(Upstream.otherSite(from.url())), cancellation);
             if (!turned.succeeded()) {

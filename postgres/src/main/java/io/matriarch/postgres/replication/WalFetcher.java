@@ -7,19 +7,16 @@ import io.matriarch.engine.model.WalPosition;
 import io.matriarch.engine.port.ActionResult;
 import io.matriarch.engine.port.PostgresStatus;
 import io.matriarch.engine.port.Upstream;
-import io.matriarch.postgres.conf.ConfigFiles;
 import io.matriarch.postgres.os.Cancellation;
 import io.matriarch.postgres.server.Installation;
 import io.matriarch.postgres.server.MemberFiles;
 import io.matriarch.postgres.sql.Addresses;
-import io.matriarch.postgres.sql.ConnInfo;
 import io.matriarch.postgres.sql.Sql;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -40,7 +37,6 @@ public final class WalFetcher {
 
     private final Supplier<Installation> installation;
     private final MemberFiles memberFiles;
-    private final ConfigFiles files;
     private final Follower follower;
     private final WalInstaller installer;
     private final Supplier<Optional<PostgresStatus>> observer;
@@ -52,13 +48,11 @@ public final class WalFetcher {
     public WalFetcher(
             Supplier<Installation> installation,
             MemberFiles memberFiles,
-            ConfigFiles files,
             Follower follower,
             WalInstaller installer,
             Supplier<Optional<PostgresStatus>> observer) {
         this.installation = installation;
         this.memberFiles = memberFiles;
-        this.files = files;
         this.follower = follower;
         this.installer = installer;
         this.observer = observer;
@@ -127,12 +121,8 @@ public final class WalFetcher {
 
     private ActionResult streamFrom(Member source, Cancellation cancellation) {
         String url = source.connUrl().orElseThrow();
-        Map<String, String> wanted = ConnInfo.ofUrl(url, "");
-        Map<String, String> configured = ConnInfo.read(files.configuredConnInfo().orElse(""));
         memberFiles.walFetch().beginStreaming();
-        if (wanted.get("host").equals(configured.get("host"))
-                && wanted.get("port").equals(configured.get("port"))
-                && files.written("primary_slot_name").isEmpty()) {
+        if (follower.followsWithoutSlot(url)) {
             return new ActionResult.Succeeded();
         }
         return follower.follow(Optional.of(new Upstream(source.name(), url)), cancellation);

@@ -12,6 +12,7 @@ import io.matriarch.engine.port.LocalState;
 import io.matriarch.engine.port.PostgresAction;
 import io.matriarch.engine.port.StopMode;
 import io.matriarch.engine.port.Upstream;
+import io.matriarch.postgres.Cluster;
 import io.matriarch.postgres.Node;
 import io.matriarch.postgres.clone.UnfinishedCopyTest;
 import java.nio.file.Files;
@@ -140,7 +141,8 @@ class OtherSiteTest {
             heir.mustRun(start(Optional.empty()));
 
             Lsn received = node.observe().status().orElseThrow().received();
-            assertThat(node.run(new PostgresAction.CatchUp(Upstream.otherSite(heir.url()))))
+            PostgresAction catchUp = new PostgresAction.CatchUp(Upstream.otherSite(heir.url()));
+            assertThat(node.run(catchUp))
                     .isInstanceOfSatisfying(
                             ActionResult.Behind.class,
                             behind ->
@@ -152,7 +154,23 @@ class OtherSiteTest {
                                                         assertThat(line.switchedAt())
                                                                 .isLessThan(received);
                                                     }));
+            assertRetryDoesNotRestart(node, catchUp);
         }
+    }
+
+    /** On PostgreSQL 12, each change of the source is a restart. */
+    private static void assertRetryDoesNotRestart(Node node, PostgresAction catchUp)
+            throws Exception {
+        String started = node.sql("SELECT pg_postmaster_start_time()");
+        // The daemon rewrites postgresql.conf between attempts, by now without standby_cluster.
+        node.site = Optional.empty();
+        node.parameters.put("work_mem", "7MB");
+        new Cluster(node).apply(node, Map.of("ttl", 40));
+        eventually().until(() -> node.sql("SHOW work_mem").equals("7MB"));
+
+        assertThat(node.sql("SHOW primary_slot_name")).isEmpty();
+        assertThat(node.run(catchUp)).isInstanceOf(ActionResult.Behind.class);
+        assertThat(node.sql("SELECT pg_postmaster_start_time()")).isEqualTo(started);
     }
 
     private static Class<ActionResult.Succeeded> succeeded() {
