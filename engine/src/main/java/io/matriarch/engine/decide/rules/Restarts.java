@@ -63,12 +63,17 @@ public final class Restarts {
     public static boolean isWanted(Order.Restart order, LocalState local) {
         RestartOrder when = order.conditions();
         return when.role().map(local.role().callbackText()::equals).orElse(true)
-                && when.belowVersion().map(limit -> runsVersionBelow(limit, local)).orElse(true)
+                && when.belowVersion().map(limit -> isOutdated(order, limit, local)).orElse(true)
                 && (!when.onlyIfPending() || !local.pendingRestart().isEmpty());
     }
 
-    /** False while PostgreSQL does not respond: it may be busy, and already up to date. */
-    private static boolean runsVersionBelow(int limit, LocalState local) {
-        return local.status().filter(status -> status.serverVersion() < limit).isPresent();
+    /**
+     * A server that does not respond may be busy, and up to date. A caller can try again, but a
+     * refused scheduled restart would skip the update unnoticed.
+     */
+    private static boolean isOutdated(Order.Restart order, int limit, LocalState local) {
+        return local.status()
+                .map(status -> status.serverVersion() < limit)
+                .orElse(order.planned().isPresent());
     }
 }

@@ -53,6 +53,10 @@ class RequestsTest {
         return member().ledBy("b");
     }
 
+    private static Situations unresponsiveStandby() {
+        return standby().local(Situations.mute(MemberState.RUNNING, Role.REPLICA));
+    }
+
     private void finishRestart() {
         send(new Event.ActionFinished(standby().now(), RESTARTING, new ActionResult.Succeeded()));
     }
@@ -124,14 +128,24 @@ class RequestsTest {
     void aVersionConditionIsNotMetWhileTheVersionIsUnknown() {
         RestartOrder below99 = new RestartOrder(Optional.empty(), Optional.of(990000), false);
         Order restart = new Order.Restart(Optional.empty(), below99, Optional.empty());
-        Situations unresponsive =
-                standby().local(Situations.mute(MemberState.RUNNING, Role.REPLICA));
 
         send(new Event.OrderPlaced(1, restart, Optional.empty()));
-        assertThat(cycle(unresponsive).rule()).isEqualTo(335);
+        assertThat(cycle(unresponsiveStandby()).rule()).isEqualTo(335);
 
         send(new Event.OrderPlaced(2, restart, Optional.empty()));
         assertThat(cycle(standby()).rule()).isEqualTo(501);
+    }
+
+    @Test
+    void aScheduledUpdateIsNotDroppedWhileTheVersionIsUnknown() {
+        ScheduledRestart update =
+                new ScheduledRestart(
+                        Situations.WALL.atOffset(ZoneOffset.UTC),
+                        Map.of("postgres_version", "99.0"),
+                        "");
+        send(new Event.RestartScheduled(1, update));
+
+        assertThat(cycle(unresponsiveStandby()).rule()).isEqualTo(501);
     }
 
     @Test
