@@ -195,7 +195,7 @@ class SettingsTest {
             reopen(b);
             a.bootstrap();
             b.mustRun(new PostgresAction.Clone(a.member(Role.PRIMARY), true, a.upstream()));
-            eventually().until(() -> Files.exists(calls));
+            eventually().until(() -> calls.toFile().length() > 0);
             assertThat(b.run(new PostgresAction.Promote(0)))
                     .isInstanceOf(ActionResult.PrePromoteFailed.class);
             assertThat(b.progress).isEmpty();
@@ -291,7 +291,7 @@ class SettingsTest {
             fenced.get(60, TimeUnit.SECONDS);
             assertThat(promotion.get(60, TimeUnit.SECONDS))
                     .isNotInstanceOf(ActionResult.Succeeded.class);
-            eventually().until(() -> Files.exists(calls));
+            eventually().until(() -> calls.toFile().length() > 0);
             assertThat(Files.readAllLines(calls)).hasSize(1);
             assertThat(Files.readString(calls)).startsWith("on_stop ");
         }
