@@ -7,6 +7,8 @@ import io.matriarch.engine.model.PostgresFeature;
 import io.matriarch.engine.model.SlotSettings.Decoding;
 import io.matriarch.postgres.sql.Addresses;
 import io.matriarch.postgres.sql.Sql;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -20,7 +22,7 @@ import java.util.stream.Collectors;
 /** Asks the leader's server for its slots. */
 final class LeaderSlots {
     private static final String STATES =
-            "SELECT s.slot_name, d.datname, s.plugin, s.restart_lsn::text,"
+            "SELECT s.slot_name, d.datname, s.plugin,"
                     + " pg_catalog.pg_read_binary_file('pg_replslot/' || s.slot_name || '/state')"
                     + " FROM pg_catalog.pg_get_replication_slots() s"
                     + " JOIN pg_catalog.pg_database d ON d.oid = s.datoid"
@@ -38,12 +40,22 @@ final class LeaderSlots {
         this.leader = leader;
     }
 
-    /**
-     * A logical slot as it lies on the leader's disk.
-     *
-     * @param restart the oldest WAL that it needs
-     */
-    record Saved(Decoding decoding, Lsn restart, byte[] state) {}
+    /** A logical slot with the content of its state file on the leader. */
+    record Saved(Decoding decoding, byte[] state) {
+        /**
+         * After the header (16 bytes), the name (64) and four fields of 4 bytes; see PostgreSQL's
+         * slot.h.
+         */
+        private static final int RESTART_LSN_OFFSET = 96;
+
+        /** The oldest WAL that a copy needs. pg_replication_slots can be ahead of the file. */
+        Lsn restart() {
+            return new Lsn(
+                    ByteBuffer.wrap(state)
+                            .order(ByteOrder.nativeOrder())
+                            .getLong(RESTART_LSN_OFFSET));
+        }
+    }
 
     /**
      * Those that PostgreSQL itself brings to the standbys are left out.
@@ -70,8 +82,7 @@ final class LeaderSlots {
                             row.getString(1),
                             new Saved(
                                     new Decoding(row.getString(2), row.getString(3)),
-                                    Lsn.parse(row.getString(4)),
-                                    row.getBytes(5)));
+                                    row.getBytes(4)));
                 }
             }
         }

@@ -135,6 +135,32 @@ class LogicalSlotsTest {
         }
     }
 
+    /** PostgreSQL advances a slot in memory first, and saves it afterwards. */
+    @Test
+    void aCopyNeedsTheWalOfTheSavedState() throws Exception {
+        try (Node a = node("a")) {
+            a.bootstrap();
+            a.sql("SELECT pg_create_logical_replication_slot('changes', 'pgoutput')");
+            String restartLsn = "SELECT restart_lsn FROM pg_replication_slots";
+            String before = a.sql(restartLsn);
+            Path file = a.data().resolve("pg_replslot/changes/state");
+            byte[] saved = Files.readAllBytes(file);
+            eventually()
+                    .until(
+                            () -> {
+                                a.sql("CHECKPOINT");
+                                a.sql(
+                                        "SELECT pg_replication_slot_advance('changes', pg_current_wal_lsn())");
+                                return !a.sql(restartLsn).equals(before);
+                            });
+            Files.write(file, saved);
+
+            LeaderSlots leader = new LeaderSlots(a.config(), a.member(Role.PRIMARY));
+            assertThat(leader.saved(List.of("changes"), a.major()).get("changes").restart())
+                    .isEqualTo(Lsn.parse(before));
+        }
+    }
+
     /** A former primary has slots of its own time. */
     @Test
     void aSubscriberFollowsThereAndBack() throws Exception {
