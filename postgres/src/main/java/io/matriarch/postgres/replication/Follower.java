@@ -22,8 +22,11 @@ import io.matriarch.postgres.server.MemberFiles;
 import io.matriarch.postgres.server.PostmasterTracker;
 import io.matriarch.postgres.server.ServerLifecycle;
 import io.matriarch.postgres.sql.ConnInfo;
+import io.matriarch.postgres.sql.Sql;
 import io.matriarch.spi.ErrorText;
 import java.io.IOException;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -85,13 +88,30 @@ public final class Follower {
         return reloader.upstream();
     }
 
-    /** Whether postgresql.conf names the server at this URL, and no replication slot. */
+    /**
+     * Whether postgresql.conf and the running server name the server at this URL, and no
+     * replication slot. The two differ until a reload, and on PostgreSQL 12 until a restart. If the
+     * server does not respond, the file decides.
+     */
     boolean followsWithoutSlot(String url) {
+        if (!connectsTo(url, files.configuredConnInfo().orElse(""))
+                || files.written("primary_slot_name").isPresent()) {
+            return false;
+        }
+        try (Connection server = Sql.monitor(installation.get().login())) {
+            return connectsTo(url, Sql.column(server, "SHOW primary_conninfo").get(0))
+                    && Sql.column(server, "SHOW primary_slot_name").get(0).isEmpty();
+        } catch (SQLException e) {
+            log.debug("could not query the upstream of the local server: {}", e.getMessage());
+            return true;
+        }
+    }
+
+    private static boolean connectsTo(String url, String connInfo) {
         Map<String, String> wanted = ConnInfo.ofUrl(url, "");
-        Map<String, String> configured = ConnInfo.read(files.configuredConnInfo().orElse(""));
-        return wanted.get("host").equals(configured.get("host"))
-                && wanted.get("port").equals(configured.get("port"))
-                && files.written("primary_slot_name").isEmpty();
+        Map<String, String> actual = ConnInfo.read(connInfo);
+        return wanted.get("host").equals(actual.get("host"))
+                && wanted.get("port").equals(actual.get("port"));
     }
 
     /** Whoever follows another site leads a standby cluster. */

@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,16 +36,17 @@ class OtherSiteTest {
     @TempDir Path base;
 
     private static void follow(Node node, Node site) throws Exception {
-        List<String> ports =
-                List.of(
-                        Integer.toString(LoopbackPorts.free(1).get(0)),
-                        Integer.toString(site.port));
+        follow(node, List.of(LoopbackPorts.free(1).get(0), site.port), Optional.empty());
+    }
+
+    private static void follow(Node node, List<Integer> ports, Optional<String> slot)
+            throws Exception {
         node.site =
                 Optional.of(
                         new OtherSite(
-                                List.of("127.0.0.1", "127.0.0.1"),
-                                ports,
-                                Optional.empty(),
+                                Collections.nCopies(ports.size(), "127.0.0.1"),
+                                ports.stream().map(String::valueOf).toList(),
+                                slot,
                                 Optional.of("0"),
                                 Map.of(),
                                 List.of()));
@@ -158,15 +160,42 @@ class OtherSiteTest {
         }
     }
 
-    /** On PostgreSQL 12, each change of the source is a restart. */
-    private static void assertRetryDoesNotRestart(Node node, PostgresAction catchUp)
-            throws Exception {
-        String started = node.sql("SELECT pg_postmaster_start_time()");
-        // The daemon rewrites postgresql.conf between attempts, by now without standby_cluster.
+    @Test
+    void catchUpNeedsNoSlotOnTheOnlySourceHost() throws Exception {
+        try (Node site = new Node(base, "site");
+                Node node = new Node(base, "node")) {
+            site.bootstrap();
+            site.sql("SELECT pg_create_physical_replication_slot('dr', true)");
+            follow(node, List.of(site.port), Optional.of("dr"));
+            Upstream source = Upstream.of(node.site.orElseThrow());
+            node.mustRun(new PostgresAction.CloneOtherSite(source));
+            stop(node);
+            site.sql("CREATE TABLE t AS SELECT 1 AS a");
+            stop(site);
+            site.mustRun(start(Optional.empty()));
+            site.sql("SELECT pg_drop_replication_slot('dr')");
+            node.mustRun(start(Optional.of(source)));
+
+            removeStandbyClusterSection(node);
+
+            eventually().until(() -> node.run(new PostgresAction.CatchUp(source)).succeeded());
+            eventually().until(() -> "t".equals(node.sql("SELECT to_regclass('t')")));
+        }
+    }
+
+    /** Returns when PostgreSQL has reloaded the rewritten postgresql.conf. */
+    private static void removeStandbyClusterSection(Node node) throws Exception {
         node.site = Optional.empty();
         node.parameters.put("work_mem", "7MB");
         new Cluster(node).apply(node, Map.of("ttl", 40));
         eventually().until(() -> node.sql("SHOW work_mem").equals("7MB"));
+    }
+
+    /** On PostgreSQL 12, each change of the source is a restart. */
+    private static void assertRetryDoesNotRestart(Node node, PostgresAction catchUp)
+            throws Exception {
+        String started = node.sql("SELECT pg_postmaster_start_time()");
+        removeStandbyClusterSection(node);
 
         assertThat(node.sql("SHOW primary_slot_name")).isEmpty();
         assertThat(node.run(catchUp)).isInstanceOf(ActionResult.Behind.class);
