@@ -72,8 +72,8 @@ public final class SlotTroubles {
                     "a logical slot needs wal_level: logical in the dynamic configuration, and a"
                             + " restart of the members";
             case "58P01", "42704" ->
-                    "install the output plugin on every member, or correct the slot in the dynamic"
-                            + " configuration";
+                    "if the output plugin is missing, install it on every member or correct the slot"
+                            + " in the dynamic configuration; if WAL is missing, a standby copies the slot again";
             case "53300" -> "raise max_connections or superuser_reserved_connections";
             case "57P01", "57P02", "57P03", "08001", "08003", "08004", "08006" ->
                     "the server is starting or stopping; will retry in the next HA loop cycle";
