@@ -2,7 +2,6 @@ package io.matriarch.election;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.matriarch.lab.LabPlan;
@@ -14,12 +13,13 @@ import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** {@link BusyCheckpointerTest} with a checkpointer that really writes, and is not frozen. */
+/** {@link BusyCheckpointerTest} with a checkpointer that is busy writing pages. */
 @Tag("real")
 @Tag("long")
 class LongCheckpointTest {
@@ -46,10 +46,7 @@ class LongCheckpointTest {
         Future<?> switchover = inBackground(() -> switchOver(former, promoted));
         quickly("the promotion").until(promoted::isPrimary);
         long promotedAt = System.nanoTime();
-        Future<Duration> checkpoint = inBackground(() -> checkpointWhenAStandbyConnects(promoted));
-        quickly("the setting")
-                .until(() -> promoted.value("show synchronous_standby_names").contains("node1"));
-        boolean overlapped = !checkpoint.isDone();
+        Future<Duration> checkpoint = checkpointWhileTheSettingChanges(promoted);
 
         quickly("the /sync key").until(() -> isListed(former));
         Duration unlisted = Duration.ofNanos(System.nanoTime() - promotedAt);
@@ -63,7 +60,6 @@ class LongCheckpointTest {
                 promoted.value("show server_version"),
                 checkpoint.get().toMillis(),
                 unlisted.toMillis());
-        assumeTrue(overlapped, "the checkpoint had ended before the setting changed");
     }
 
     /** Only node2 has room for all pages. */
@@ -88,14 +84,35 @@ class LongCheckpointTest {
 
     /**
      * The daemon delays its own checkpoint. This one, as of a backup, hurries the first checkpoint
-     * at the worst moment.
+     * at the worst moment. The checkpointer is frozen until the setting has changed, because it
+     * could otherwise finish first on a fast disk.
      */
-    private static Duration checkpointWhenAStandbyConnects(Node primary) throws SQLException {
-        try (Connection connection = primary.connect();
+    private static Future<Duration> checkpointWhileTheSettingChanges(Node primary)
+            throws Exception {
+        long checkpointer =
+                Long.parseLong(
+                        primary.value(
+                                "select pid from pg_stat_activity where backend_type = 'checkpointer'"));
+        inBackground(() -> timed(primary, AWAIT_STANDBY)).get(1, TimeUnit.MINUTES);
+        Signals.freeze(checkpointer);
+        try {
+            Future<Duration> checkpoint = inBackground(() -> timed(primary, "checkpoint"));
+            String waiting =
+                    "select pid from pg_stat_activity where query = 'checkpoint' and wait_event = 'CheckpointStart'";
+            quickly("the checkpoint request").until(() -> !primary.column(waiting).isEmpty());
+            quickly("the setting")
+                    .until(() -> primary.value("show synchronous_standby_names").contains("node1"));
+            return checkpoint;
+        } finally {
+            Signals.thaw(checkpointer);
+        }
+    }
+
+    private static Duration timed(Node node, String sql) throws SQLException {
+        try (Connection connection = node.connect();
                 Statement statement = connection.createStatement()) {
-            statement.execute(AWAIT_STANDBY);
             long start = System.nanoTime();
-            statement.execute("checkpoint");
+            statement.execute(sql);
             return Duration.ofNanos(System.nanoTime() - start);
         }
     }
