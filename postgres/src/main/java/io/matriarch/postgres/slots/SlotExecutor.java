@@ -25,9 +25,6 @@ import org.slf4j.LoggerFactory;
 public final class SlotExecutor {
     private static final Logger LOG = LoggerFactory.getLogger(SlotExecutor.class);
 
-    /** A WAL file is missing, or the server has invalidated the slot. */
-    private static final Set<String> WAL_GONE = Set.of("58P01", "55000");
-
     private static final String DROP =
             "SELECT pg_catalog.pg_drop_replication_slot(slot_name) FROM pg_catalog.pg_replication_slots WHERE slot_name = %s AND NOT active";
     private static final String UNLESS_PRESENT =
@@ -174,7 +171,7 @@ public final class SlotExecutor {
         try {
             query(sql, ADVANCE_COPY, action.name(), action.position());
         } catch (SQLException e) {
-            if (WAL_GONE.contains(String.valueOf(e.getSQLState()))) {
+            if (SlotJobs.lostWal(action, e)) {
                 broken.add(action.name());
             }
             throw e;

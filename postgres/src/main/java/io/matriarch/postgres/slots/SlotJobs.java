@@ -73,7 +73,7 @@ final class SlotJobs {
             job.run(connection);
             troubles.over(subject);
         } catch (SQLException e) {
-            troubles.failed(subject, e);
+            troubles.failed(subject, e, advice(action, e));
             waits = true;
         } finally {
             if (waits) {
@@ -82,6 +82,21 @@ final class SlotJobs {
             connections.release();
             running.remove(subject);
         }
+    }
+
+    /**
+     * Whether a slot could not advance because a WAL file is missing or the slot is invalidated.
+     */
+    static boolean lostWal(SlotAction action, SQLException e) {
+        return action instanceof SlotAction.Advance
+                && Set.of("58P01", "55000").contains(String.valueOf(e.getSQLState()));
+    }
+
+    /** When a slot is created, the same error codes mean a missing plugin or a wrong wal_level. */
+    static String advice(SlotAction action, SQLException e) {
+        return lostWal(action, e)
+                ? "the slot will be copied from the primary again"
+                : SlotTroubles.advice(e);
     }
 
     /** The check of a replacement can run, and fail, beside another job. */

@@ -27,7 +27,11 @@ public final class SlotTroubles {
     record Subject(String failure, String recovery) {}
 
     void failed(Subject subject, SQLException e) {
-        tell(subject, e.getSQLState() + " " + advice(e), SqlErrors.text(e) + "; " + advice(e));
+        failed(subject, e, advice(e));
+    }
+
+    void failed(Subject subject, SQLException e, String advice) {
+        tell(subject, e.getSQLState() + " " + advice, SqlErrors.text(e) + "; " + advice);
     }
 
     void tell(Subject subject, String why) {
@@ -72,8 +76,8 @@ public final class SlotTroubles {
                     "a logical slot needs wal_level: logical in the dynamic configuration, and a"
                             + " restart of the members";
             case "58P01", "42704" ->
-                    "if the output plugin is missing, install it on every member or correct the slot"
-                            + " in the dynamic configuration; if WAL is missing, a standby copies the slot again";
+                    "install the output plugin on every member, or correct the slot in the dynamic"
+                            + " configuration";
             case "53300" -> "raise max_connections or superuser_reserved_connections";
             case "57P01", "57P02", "57P03", "08001", "08003", "08004", "08006" ->
                     "the server is starting or stopping; will retry in the next HA loop cycle";
