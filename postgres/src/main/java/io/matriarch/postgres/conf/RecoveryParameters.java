@@ -96,14 +96,21 @@ public final class RecoveryParameters {
     /**
      * A standby leader uses the slot that {@code standby_cluster} names, or none. The role counts
      * too, because during a promotion that section is gone and no longer identifies the upstream.
+     *
+     * <p>Missing WAL is fetched without a slot. The name is then an empty string, which overrides a
+     * slot in an included file.
      */
     private Optional<String> slot(PostgresConfig config, Role role, Upstream upstream) {
         if (role == Role.STANDBY_LEADER || upstream.isOtherSite()) {
             return config.site()
                     .filter(site -> site.url().equals(upstream.connUrl()))
-                    .flatMap(OtherSite::slot);
+                    .map(OtherSite::slot)
+                    .orElse(Optional.of(""));
         }
-        return config.useSlots() && !memberFiles.walFetch().streaming()
+        if (memberFiles.walFetch().streaming()) {
+            return Optional.of("");
+        }
+        return config.useSlots()
                 ? Optional.of(SlotName.of(installation.get().memberName()))
                 : Optional.empty();
     }

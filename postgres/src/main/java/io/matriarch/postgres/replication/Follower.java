@@ -89,13 +89,13 @@ public final class Follower {
     }
 
     /**
-     * Whether postgresql.conf and the running server name the server at this URL, and no
-     * replication slot. The two differ until a reload, and on PostgreSQL 12 until a restart. If the
-     * server does not respond, the file decides.
+     * Whether both postgresql.conf and the settings in effect name this upstream and no slot. They
+     * differ until a reload, and on PostgreSQL 12 until a restart. If the query fails, only
+     * postgresql.conf is checked.
      */
     boolean followsWithoutSlot(String url) {
         if (!connectsTo(url, files.configuredConnInfo().orElse(""))
-                || files.written("primary_slot_name").isPresent()) {
+                || !files.written("primary_slot_name").orElse("").isEmpty()) {
             return false;
         }
         try (Connection server = Sql.monitor(installation.get().login())) {

@@ -17,6 +17,7 @@ import io.matriarch.postgres.Node;
 import io.matriarch.postgres.clone.UnfinishedCopyTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -174,12 +175,19 @@ class OtherSiteTest {
             stop(site);
             site.mustRun(start(Optional.empty()));
             site.sql("SELECT pg_drop_replication_slot('dr')");
+            // A standby that was set up by hand also has the slot in its original configuration.
+            Files.writeString(
+                    node.data().resolve("postgresql.base.conf"),
+                    "primary_slot_name = 'dr'\n",
+                    StandardOpenOption.APPEND);
             node.mustRun(start(Optional.of(source)));
 
             removeStandbyClusterSection(node);
 
-            eventually().until(() -> node.run(new PostgresAction.CatchUp(source)).succeeded());
+            PostgresAction catchUp = new PostgresAction.CatchUp(source);
+            node.run(catchUp);
             eventually().until(() -> "t".equals(node.sql("SELECT to_regclass('t')")));
+            eventually().until(() -> node.run(catchUp).succeeded());
         }
     }
 
