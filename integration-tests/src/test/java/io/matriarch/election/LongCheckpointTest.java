@@ -13,7 +13,6 @@ import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,19 +25,10 @@ class LongCheckpointTest {
     /** Almost 1 GB. With one row in each, they need little WAL. */
     private static final int PAGES = 120_000;
 
-    private static final String AWAIT_STANDBY =
-            """
-            do $$ begin
-                while not exists (select from pg_stat_replication) loop
-                    perform pg_sleep(0.002), pg_stat_clear_snapshot();
-                end loop;
-            end $$
-            """;
-
     @RegisterExtension final TestCluster cluster = new TestCluster();
 
     @Test
-    void commitsWaitWheneverAStandbyIsListed() throws Exception {
+    void commitsWaitWheneverAStandbyIsListed() throws Throwable {
         Node former = cluster.start(plan());
         Node promoted = cluster.awaitSynchronous(former, cluster.others(former));
         dirtyBuffers(former, promoted);
@@ -46,7 +36,7 @@ class LongCheckpointTest {
         Future<?> switchover = inBackground(() -> switchOver(former, promoted));
         quickly("the promotion").until(promoted::isPrimary);
         long promotedAt = System.nanoTime();
-        Future<Duration> checkpoint = checkpointWhileTheSettingChanges(promoted);
+        Future<Duration> checkpoint = checkpointWhileTheSettingChanges(promoted, former);
 
         quickly("the /sync key").until(() -> isListed(former));
         Duration unlisted = Duration.ofNanos(System.nanoTime() - promotedAt);
@@ -83,36 +73,45 @@ class LongCheckpointTest {
     }
 
     /**
-     * The daemon delays its own checkpoint. This one, as of a backup, hurries the first checkpoint
-     * at the worst moment. The checkpointer is frozen until the setting has changed, because it
-     * could otherwise finish first on a fast disk.
+     * Requests a fast checkpoint, as a backup does, right after the promotion. A fast disk would
+     * finish it too early, so the checkpointer is frozen until {@code synchronous_standby_names}
+     * has changed and the daemon has had time to list the standby.
      */
-    private static Future<Duration> checkpointWhileTheSettingChanges(Node primary)
-            throws Exception {
+    private Future<Duration> checkpointWhileTheSettingChanges(Node primary, Node standby)
+            throws Throwable {
         long checkpointer =
                 Long.parseLong(
                         primary.value(
                                 "select pid from pg_stat_activity where backend_type = 'checkpointer'"));
-        inBackground(() -> timed(primary, AWAIT_STANDBY)).get(1, TimeUnit.MINUTES);
+
+        String writing =
+                "select pid from pg_stat_activity where wait_event = 'CheckpointWriteDelay'";
+        quickly("the first checkpoint").until(() -> !primary.column(writing).isEmpty());
         Signals.freeze(checkpointer);
         try {
-            Future<Duration> checkpoint = inBackground(() -> timed(primary, "checkpoint"));
+            Future<Duration> checkpoint = inBackground(() -> checkpoint(primary));
             String waiting =
                     "select pid from pg_stat_activity where query = 'checkpoint' and wait_event = 'CheckpointStart'";
             quickly("the checkpoint request").until(() -> !primary.column(waiting).isEmpty());
             quickly("the setting")
                     .until(() -> primary.value("show synchronous_standby_names").contains("node1"));
+            cluster.during(
+                    Duration.ofSeconds(3),
+                    () ->
+                            assertThat(!isListed(standby) || commitWaits(primary))
+                                    .as("a commit waits if the standby is listed")
+                                    .isTrue());
             return checkpoint;
         } finally {
             Signals.thaw(checkpointer);
         }
     }
 
-    private static Duration timed(Node node, String sql) throws SQLException {
+    private static Duration checkpoint(Node node) throws SQLException {
         try (Connection connection = node.connect();
                 Statement statement = connection.createStatement()) {
             long start = System.nanoTime();
-            statement.execute(sql);
+            statement.execute("checkpoint");
             return Duration.ofNanos(System.nanoTime() - start);
         }
     }
