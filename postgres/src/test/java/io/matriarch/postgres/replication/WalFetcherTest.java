@@ -23,6 +23,7 @@ import io.matriarch.postgres.os.ServerProcess;
 import io.matriarch.postgres.wal.WalDirectory;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -87,6 +88,22 @@ class WalFetcherTest {
         cluster.apply(local, Map.of());
         eventually().until(() -> local.sql("SHOW primary_slot_name").equals("local"));
         assertNoTemporaryFiles();
+    }
+
+    @Test
+    void overridesASlotInAnIncludedFile() throws Exception {
+        cloneBoth();
+        commitOnSourceOnly();
+        Files.writeString(
+                local.data().resolve("postgresql.base.conf"),
+                "primary_slot_name = 'only_on_the_primary'\n",
+                StandardOpenOption.APPEND);
+        restart(local);
+
+        fetch(wal(source));
+        assertThat(local.sql("SHOW primary_slot_name")).isEmpty();
+        assertThat(status(local).streaming()).isTrue();
+        assertPromotionKeepsAllRows();
     }
 
     @Test
