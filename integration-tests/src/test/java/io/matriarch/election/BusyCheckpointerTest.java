@@ -90,10 +90,7 @@ class BusyCheckpointerTest {
     }
 
     private static long freezeCheckpointer(Node node) throws Exception {
-        long pid =
-                Long.parseLong(
-                        node.value(
-                                "select pid from pg_stat_activity where backend_type = 'checkpointer'"));
+        long pid = node.checkpointerPid();
         Signals.freeze(pid);
         return pid;
     }

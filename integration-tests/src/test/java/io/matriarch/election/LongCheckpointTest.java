@@ -79,10 +79,7 @@ class LongCheckpointTest {
      */
     private Future<Duration> checkpointWhileTheSettingChanges(Node primary, Node standby)
             throws Throwable {
-        long checkpointer =
-                Long.parseLong(
-                        primary.value(
-                                "select pid from pg_stat_activity where backend_type = 'checkpointer'"));
+        long checkpointer = primary.checkpointerPid();
 
         String writing =
                 "select pid from pg_stat_activity where wait_event = 'CheckpointWriteDelay'";

@@ -222,6 +222,11 @@ public final class Node {
         return values.get(0);
     }
 
+    long checkpointerPid() throws SQLException {
+        return Long.parseLong(
+                value("select pid from pg_stat_activity where backend_type = 'checkpointer'"));
+    }
+
     public List<String> column(String query) throws SQLException {
         try (Connection connection = connect();
                 Statement statement = connection.createStatement();
