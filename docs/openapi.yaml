@@ -1361,7 +1361,7 @@ components:
           required: [successors, within_seconds, sentence]
           properties:
             successors: {type: array, items: {type: string}, description: The members that would take over.}
-            bytes_at_risk: {type: integer, description: WAL that would be lost.}
+            bytes_at_risk: {type: integer, description: Bytes of WAL that the successor has not received.}
             within_seconds: {type: number, description: The longest time until a successor takes over.}
             sentence: {type: string}
         hints: {type: array, items: {type: string}, description: Advice that raises no alert. Only the primary has any.}

@@ -17,6 +17,10 @@ import java.util.stream.Collectors;
 
 /** The words for what comes if the leader or the store is lost. */
 final class Outlook {
+    /** With these problems, neither synchronous mode nor the lag limits the data loss. */
+    private static final List<ProblemCode> UNBOUNDED_LOSS =
+            List.of(ProblemCode.MULTIPLE_PRIMARIES, ProblemCode.DUPLICATE_STANDBY);
+
     private final Situation here;
     private final ClusterView cluster;
     private final List<Problem> problems;
@@ -112,7 +116,11 @@ final class Outlook {
     }
 
     boolean hasNoPrimary() {
-        return problems.stream().anyMatch(problem -> problem.is(ProblemCode.NO_PRIMARY));
+        return has(ProblemCode.NO_PRIMARY);
+    }
+
+    private boolean has(ProblemCode code) {
+        return problems.stream().anyMatch(problem -> problem.is(code));
     }
 
     static String either(List<String> names) {
@@ -120,6 +128,11 @@ final class Outlook {
     }
 
     private String loss(OptionalLong risk, String amount) {
+        for (ProblemCode code : UNBOUNDED_LOSS) {
+            if (has(code)) {
+                return "Acknowledged commits could be lost; see the problem " + code.key();
+            }
+        }
         if (here.followsOtherSite()) {
             return "No data would be lost, because the primary cluster has all WAL";
         }
