@@ -7,11 +7,13 @@ import io.matriarch.conformance.StoreControl.Ability;
 import io.matriarch.conformance.report.NotKept;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.DcsSettings;
+import io.matriarch.spi.Deadline;
 import io.matriarch.spi.Entry;
 import io.matriarch.spi.EntryKind;
 import io.matriarch.spi.Guard;
 import io.matriarch.spi.Lease;
 import io.matriarch.spi.Snapshot;
+import io.matriarch.spi.Ticker;
 import io.matriarch.spi.Version;
 import java.time.Duration;
 import java.util.List;
@@ -19,6 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
+import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -71,17 +74,27 @@ interface ReadingRules extends Rules {
                         // A reconnect can cost a read. The evidence counts it as unanswered.
                     }
                 },
-                () ->
-                        bench().evidence()
-                                .gather(
-                                        "snapshots during writes",
-                                        WRITES / 4,
-                                        WRITES,
-                                        n -> {
-                                            round.accept(n);
-                                            RealTime.pass(BETWEEN);
-                                            return snapshots.getAndSet(0);
-                                        }));
+                () -> writeRounds(round, snapshots));
+    }
+
+    /**
+     * A snapshot from two queries is noticed only if two writes fall between them, which is rare.
+     * So extra rounds follow the required ones, with a time limit for a slow DCS.
+     */
+    private void writeRounds(IntConsumer round, AtomicInteger snapshots) {
+        AtomicInteger rounds = new AtomicInteger();
+        IntSupplier next =
+                () -> {
+                    round.accept(rounds.incrementAndGet());
+                    RealTime.pass(BETWEEN);
+                    return snapshots.getAndSet(0);
+                };
+        bench().evidence()
+                .gather("snapshots during writes", WRITES / 4, WRITES, any -> next.getAsInt());
+        Deadline end = Deadline.after(Ticker.system(), Duration.ofSeconds(5));
+        while (rounds.get() < 10 * WRITES && !end.passed()) {
+            next.getAsInt();
+        }
     }
 
     private static void assertOneMoment(Snapshot snapshot) {
