@@ -18,6 +18,7 @@ import io.matriarch.spi.Version;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
@@ -65,6 +66,7 @@ interface ReadingRules extends Rules {
     /** Checks each snapshot that the reader gets while rounds of writes go on, numbered from 1. */
     private void readWhileWriting(Client reader, Consumer<Snapshot> check, IntConsumer round) {
         AtomicInteger snapshots = new AtomicInteger();
+        AtomicBoolean violated = new AtomicBoolean();
         RealTime.meanwhile(
                 () -> {
                     try {
@@ -72,9 +74,12 @@ interface ReadingRules extends Rules {
                         snapshots.incrementAndGet();
                     } catch (DcsException.NotApplied | DcsException.OutcomeUnknown e) {
                         // A reconnect can cost a read. The evidence counts it as unanswered.
+                    } catch (AssertionError e) {
+                        violated.set(true);
+                        throw e;
                     }
                 },
-                () -> writeRounds(round, snapshots));
+                () -> writeRounds(round, snapshots, violated));
     }
 
     /**
@@ -82,7 +87,7 @@ interface ReadingRules extends Rules {
      * sample, that happens in about one round of 80. Extra rounds therefore follow the required
      * ones, with a time limit for a slow DCS.
      */
-    private void writeRounds(IntConsumer round, AtomicInteger snapshots) {
+    private void writeRounds(IntConsumer round, AtomicInteger snapshots, AtomicBoolean violated) {
         AtomicInteger rounds = new AtomicInteger();
         IntSupplier next =
                 () -> {
@@ -93,7 +98,7 @@ interface ReadingRules extends Rules {
         bench().evidence()
                 .gather("snapshots during writes", WRITES / 4, WRITES, any -> next.getAsInt());
         Deadline end = Deadline.after(Ticker.system(), Duration.ofSeconds(10));
-        while (rounds.get() < 1200 && !end.passed()) {
+        while (rounds.get() < 1200 && !end.passed() && !violated.get()) {
             next.getAsInt();
         }
     }
