@@ -90,6 +90,14 @@ public interface Dcs extends AutoCloseable {
     }
 
     /**
+     * Announces that this process is about to stop, before it releases its lease. A backend that
+     * runs a DCS server in this process can hand that server's duties to another one, so that
+     * {@link #close} causes no outage. All other calls keep working, during this call and after it.
+     * Returns by the deadline (D1), and does not throw if it cannot finish.
+     */
+    default void prepareToClose(Deadline deadline) {}
+
+    /**
      * Ends all threads and connections within 5 s. Does not release: the lease is left to expire
      * (S5).
      */
