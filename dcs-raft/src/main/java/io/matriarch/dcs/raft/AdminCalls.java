@@ -23,7 +23,6 @@ import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.protocol.exceptions.GroupMismatchException;
 import org.apache.ratis.protocol.exceptions.ReconfigurationInProgressException;
-import org.apache.ratis.thirdparty.io.grpc.ConnectivityState;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
@@ -101,23 +100,9 @@ final class AdminCalls {
         try {
             AdminProtocolServiceBlockingStub admin = admin(member, patience);
             return ControlService.call(
-                            admin.getChannel().newCall(method, admin.getCallOptions()), request)
-                    .whenComplete((response, failure) -> abandonIfBroken(member, admin, failure));
+                    admin.getChannel().newCall(method, admin.getCallOptions()), request);
         } catch (IOException | RejectedExecutionException | IllegalStateException e) {
             return CompletableFuture.failedFuture(e);
-        }
-    }
-
-    /** On a dead connection, a member that has come back would still seem to be down. */
-    private void abandonIfBroken(
-            Address member, AdminProtocolServiceBlockingStub admin, Throwable failure) {
-        Status.Code code =
-                failure == null ? Status.Code.OK : Status.fromThrowable(failure).getCode();
-        ManagedChannel channel = (ManagedChannel) admin.getChannel();
-        // A slow handshake is left to finish. A forwarded call can time out at the leader.
-        if ((code == Status.Code.UNAVAILABLE || code == Status.Code.DEADLINE_EXCEEDED && !forwarded)
-                && channel.getState(false) != ConnectivityState.CONNECTING) {
-            wire.abandon(member, channel);
         }
     }
 
@@ -141,7 +126,6 @@ final class AdminCalls {
             if (told instanceof GroupMismatchException) {
                 return Optional.empty();
             }
-            abandonIfBroken(member, admin, e);
             throw new IOException(member + ": " + CallFailures.reason(told), e);
         }
     }

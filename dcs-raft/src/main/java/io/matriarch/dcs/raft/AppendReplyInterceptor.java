@@ -59,9 +59,9 @@ final class AppendReplyInterceptor implements ServerInterceptor {
     /**
      * Asks the leader for all entries after this member's commit index if their logs conflict.
      *
-     * <p>An isolated leader appends several entries a second that are never committed. Ratis would
-     * go back over them at one entry a second. The index is only a hint: Ratis still checks the
-     * entries that the leader then sends.
+     * <p>An isolated leader appends entries that are never committed. Ratis would go back over them
+     * at one entry a second. The index is only a hint: Ratis still checks the entries that the
+     * leader then sends.
      */
     private static AppendEntriesReplyProto withConflictHint(
             AppendEntriesReplyProto reply, RaftLog log) {

@@ -39,6 +39,7 @@ final class FlushTimes {
     private long index;
     private long startedAt;
     private boolean polling;
+    private boolean hasStarted;
 
     /** The flush index at the end of the last period, if appended entries were waiting then. */
     private OptionalLong waitingAfter = OptionalLong.empty();
@@ -58,6 +59,7 @@ final class FlushTimes {
     synchronized void started(long lastIndex) {
         index = lastIndex;
         startedAt = nanos.getAsLong();
+        hasStarted = true;
         if (!polling) {
             polling = true;
             timer.execute(this::poll);
@@ -101,9 +103,13 @@ final class FlushTimes {
             waitingSince = nanos.getAsLong();
         }
         measure();
-        System.arraycopy(periods, 0, periods, 1, PERIODS - 1);
-        periods[0] = longest;
+        // A period without a write says nothing about the disk.
+        if (hasStarted || longest != Write.NONE) {
+            System.arraycopy(periods, 0, periods, 1, PERIODS - 1);
+            periods[0] = longest;
+        }
         longest = Write.NONE;
+        hasStarted = false;
     }
 
     /**

@@ -59,6 +59,11 @@ record HandoverPolicy(
                                         .map(successor -> new Handover(successor, Cause.DISK)));
     }
 
+    /** For a leader that is about to stop. Empty if the others would have no quorum without it. */
+    Optional<Address> successorAtStop() {
+        return successor((voter, candidate) -> voter.linkWith(candidate) != LinkState.DOWN);
+    }
+
     boolean isStalled() {
         return flushTime.compareTo(stallLimit) >= 0;
     }

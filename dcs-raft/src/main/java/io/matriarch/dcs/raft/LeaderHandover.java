@@ -3,12 +3,16 @@ package io.matriarch.dcs.raft;
 import io.matriarch.dcs.raft.HandoverAttempts.Action;
 import io.matriarch.dcs.raft.HandoverPolicy.Follower;
 import io.matriarch.dcs.raft.HandoverPolicy.Handover;
+import io.matriarch.spi.Deadline;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
@@ -56,6 +60,26 @@ final class LeaderHandover {
             apply(policy, member);
         }
         return flushes.nextPeriod(usualInterval, limits.stall(), policy.stallLimit());
+    }
+
+    /** Returns when another member leads, or the transfer has failed. */
+    void beforeStop(RaftServer.Division member, Deadline deadline) {
+        if (!member.getInfo().isLeader()) {
+            return;
+        }
+        Optional<Address> successor = policy(member, Duration.ZERO).successorAtStop();
+        if (successor.isEmpty()) {
+            return;
+        }
+        LOG.info("handing the Raft leadership to {} before this member stops", successor.get());
+        try {
+            request(member, successor);
+            lastRequest.get(deadline.remainingNanos(), TimeUnit.NANOSECONDS);
+        } catch (IOException | ExecutionException | TimeoutException e) {
+            LOG.debug("could not hand the Raft leadership over in time", e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     private void apply(HandoverPolicy policy, RaftServer.Division member) throws IOException {

@@ -1,17 +1,14 @@
 package io.matriarch.dcs.raft;
 
+import io.matriarch.dcs.raft.machine.ClockBacklog;
 import io.matriarch.dcs.raft.machine.Command;
 import io.matriarch.dcs.raft.machine.Reply;
 import io.matriarch.dcs.raft.machine.ReplyCodec;
 import io.matriarch.dcs.raft.machine.Request;
 import io.matriarch.dcs.raft.machine.RequestCodec;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.apache.ratis.protocol.ClientId;
@@ -23,8 +20,6 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
 /** Submits the entries of the replicated clock to the local member, without the network. */
 final class LocalProposal {
-    private static final Duration PROPOSAL = Duration.ofSeconds(5);
-
     private final Address self;
     private final Supplier<Optional<RaftServer>> running;
     private final Supplier<GroupIdentity> group;
@@ -38,30 +33,15 @@ final class LocalProposal {
         this.group = group;
     }
 
-    /**
-     * Waits until the command is applied.
-     *
-     * @throws IllegalStateException if it was not seen applied; it may still be
-     */
-    Reply apply(Command command) {
-        try {
-            return submit("clock " + self, command).get(PROPOSAL.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (ExecutionException | TimeoutException e) {
-            throw new IllegalStateException(e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IllegalStateException(e);
-        }
-    }
-
     /** Returns when the command is appended or rejected, so consecutive calls keep their order. */
-    CompletableFuture<Reply> submit(String process, Command command) {
+    CompletableFuture<Reply> submit(Command command) {
         Optional<RaftServer> server = running.get();
         if (server.isEmpty()) {
             return CompletableFuture.failedFuture(
                     new IllegalStateException("the Raft member is not running"));
         }
-        byte[] entry = RequestCodec.encode(new Request(process, calls.get(), 0, command));
+        byte[] entry =
+                RequestCodec.encode(new Request(ClockBacklog.PROCESS, calls.get(), 0, command));
         RaftClientRequest request =
                 RaftClientRequest.newBuilder()
                         .setClientId(client)

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -20,15 +21,34 @@ final class LogDirectory {
 
     private final Path path;
     private Optional<Listing> synced = Optional.empty();
+    private volatile byte[] syncedVote = new byte[0];
 
     LogDirectory(Path path) {
         this.path = path;
     }
 
-    synchronized void sync() throws IOException {
+    private synchronized void sync() throws IOException {
         Listing listing = list();
+        byte[] vote = vote();
         SnapshotFiles.force(path);
         synced = Optional.of(listing);
+        syncedVote = vote;
+    }
+
+    /** Waits for the disk only if the term or the vote has changed. */
+    void syncVote() throws IOException {
+        if (Arrays.equals(syncedVote, vote())) {
+            return;
+        }
+        synchronized (this) {
+            if (!Arrays.equals(syncedVote, vote())) {
+                sync();
+            }
+        }
+    }
+
+    private byte[] vote() throws IOException {
+        return Files.readAllBytes(path.resolve("raft-meta"));
     }
 
     /**

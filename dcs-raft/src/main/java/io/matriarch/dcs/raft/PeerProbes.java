@@ -1,14 +1,18 @@
 package io.matriarch.dcs.raft;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,14 +23,17 @@ import org.slf4j.LoggerFactory;
  */
 final class PeerProbes {
     private static final Logger LOG = LoggerFactory.getLogger(PeerProbes.class);
-    private static final Duration TIMEOUT = Duration.ofSeconds(3);
     private static final Duration REPORT_WAIT = Duration.ofMillis(200);
+
+    /** A probe that was sent on this channel. */
+    private record Probe(ManagedChannel channel, CompletableFuture<?> response) {}
 
     private final Wire wire;
     private final RatisChannels channels;
     private final Duration heartbeatTimeout;
     private final Map<Address, ProbeHistory> histories = new ConcurrentHashMap<>();
     private final Map<Address, VoterReport> reports = new ConcurrentHashMap<>();
+    private final Map<Address, Probe> lastProbes = new HashMap<>();
 
     PeerProbes(Wire wire, Duration heartbeatTimeout) {
         this.wire = wire;
@@ -38,7 +45,8 @@ final class PeerProbes {
     void run(RaftServer.Division member, List<Address> peers) throws InterruptedException {
         boolean leads = member.getId().equals(member.getInfo().getLeaderId());
         histories.keySet().retainAll(peers);
-        CountDownLatch responses = new CountDownLatch(peers.size());
+        lastProbes.keySet().retainAll(peers);
+        List<CompletableFuture<?>> responses = new ArrayList<>();
         for (Address peer : peers) {
             ProbeHistory history =
                     histories.computeIfAbsent(
@@ -48,28 +56,61 @@ final class PeerProbes {
             } else if (history.state(System.nanoTime()) != LinkState.DOWN) {
                 channels.keepOpen(member, peer);
             }
-            probe(peer, history, leads, responses);
+            if (!isWaitingFor(peer, history)) {
+                responses.add(probe(peer, history, leads));
+            }
         }
-        if (leads && !responses.await(REPORT_WAIT.toMillis(), TimeUnit.MILLISECONDS)) {
-            LOG.debug("{} Raft members have not responded promptly", responses.getCount());
+        if (leads) {
+            awaitBriefly(responses);
         }
     }
 
-    private void probe(Address peer, ProbeHistory history, boolean leads, CountDownLatch done) {
+    /** A slow member has one probe in flight. Only a lost connection counts as a failure. */
+    private boolean isWaitingFor(Address peer, ProbeHistory history) {
+        Probe last = lastProbes.get(peer);
+        if (last == null || last.response().isDone()) {
+            return false;
+        }
+        MemberConnection connection = wire.connection(peer);
+        if (connection.uses(last.channel())) {
+            connection.check();
+            return true;
+        }
+        last.response().cancel(false);
+        history.failed();
+        reports.remove(peer);
+        return false;
+    }
+
+    private CompletableFuture<?> probe(Address peer, ProbeHistory history, boolean leads) {
         long sentAt = System.nanoTime();
         history.sent(sentAt);
-        wire.admin()
-                .probe(peer, leads, TIMEOUT)
-                .thenAccept(
-                        response -> {
-                            if (response.release() == AdminCalls.Release.UNKNOWN) {
-                                history.failed();
-                            } else {
-                                history.responded(sentAt, System.nanoTime());
-                            }
-                            reports.compute(peer, (key, old) -> response.report().orElse(null));
-                            done.countDown();
-                        });
+        Optional<ManagedChannel> channel = wire.channel(peer);
+        CompletableFuture<?> handled =
+                wire.admin()
+                        .probe(peer, leads, MemberConnection.LINGER)
+                        .thenAccept(
+                                response -> {
+                                    if (response.release() == AdminCalls.Release.UNKNOWN) {
+                                        history.failed();
+                                    } else {
+                                        history.responded(sentAt, System.nanoTime());
+                                    }
+                                    reports.compute(
+                                            peer, (key, old) -> response.report().orElse(null));
+                                });
+        channel.ifPresent(used -> lastProbes.put(peer, new Probe(used, handled)));
+        return handled;
+    }
+
+    private static void awaitBriefly(List<CompletableFuture<?>> responses)
+            throws InterruptedException {
+        try {
+            CompletableFuture.allOf(responses.toArray(CompletableFuture<?>[]::new))
+                    .get(REPORT_WAIT.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            LOG.debug("not all Raft members have responded promptly", e);
+        }
     }
 
     Map<Address, LinkState> links() {

@@ -38,16 +38,16 @@ import org.slf4j.LoggerFactory;
 /**
  * One scope in the embedded store.
  *
- * <p>A lease is counted from before its request was sent first, on the caller's clock; the store
- * keeps it for longer than that by the margin of its replicated clock, so nobody else can have it
- * before. It ends within about two seconds after its ttl while the store has a leader; while it has
- * none, no lease ends. The next leader counts the time of an election, but not of an outage.
+ * <p>A lease is counted from before its request was sent first, on the caller's clock; the Raft
+ * leader counts it from the request's arrival, so no other member can have it before. It ends one
+ * commit after its ttl while the store has a leader; while it has none, no lease ends. The next
+ * leader counts the time of an election, but only a part of an outage.
  */
 final class RaftDcs implements Dcs {
     private static final Logger LOG = LoggerFactory.getLogger(RaftDcs.class);
 
-    /** Below this the margin of the replicated clock is longer than the lease. */
-    private static final Duration SMALLEST_TTL = Duration.ofSeconds(1);
+    /** Below this the margin of an older Raft leader is longer than the lease. */
+    static final Duration SMALLEST_TTL = Duration.ofSeconds(1);
 
     /** A claim carries two of them, and an entry of the log must stay below 1.5 MB. */
     private static final int LARGEST_TEXT = 512 << 10;
@@ -87,6 +87,7 @@ final class RaftDcs implements Dcs {
                         scope.path(),
                         wire,
                         section.members(),
+                        () -> store.flatMap(StoreMember::watchers),
                         log.process(),
                         log.clock(),
                         listener);
@@ -98,10 +99,9 @@ final class RaftDcs implements Dcs {
         boolean votes =
                 section.self().isPresent() && (config.member().isPresent() || section.witness());
         var security = Security.of(section);
-        NewestGroup newest = new NewestGroup();
+        Wire wire = new Wire(security, section.routes());
         Optional<StoreMember> store =
-                votes ? Optional.of(StoreMember.open(section, security, newest)) : Optional.empty();
-        Wire wire = new Wire(security, section.routes(), newest);
+                votes ? Optional.of(StoreMember.open(section, security, wire)) : Optional.empty();
         RaftDcs dcs = new RaftDcs(config, section, wire, store, listener);
         dcs.watch.start();
         return dcs;
@@ -336,6 +336,11 @@ final class RaftDcs implements Dcs {
     public void reconfigure(DcsSettings changed) {
         settings = changed;
         watch.timing(changed.loopWait());
+    }
+
+    @Override
+    public void prepareToClose(Deadline deadline) {
+        store.ifPresent(voter -> voter.handOver(deadline));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.matriarch.dcs.raft;
 
+import io.matriarch.dcs.raft.machine.ClockBacklog;
 import io.matriarch.dcs.raft.machine.Machine;
 import io.matriarch.dcs.raft.machine.Poll;
 import io.matriarch.dcs.raft.machine.ReplyCodec;
@@ -8,7 +9,7 @@ import io.matriarch.dcs.raft.machine.RequestCodec;
 import io.matriarch.dcs.raft.machine.SnapshotCodec;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.time.Duration;
+import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
@@ -35,12 +36,8 @@ import org.apache.ratis.util.LifeCycle;
 final class RatisMachine extends BaseStateMachine {
     /** Told by the library's threads; never blocks. */
     interface Events {
-        /**
-         * This member leads and has applied all entries of the leaders before.
-         *
-         * @param electionGap see {@link ElectionGap}
-         */
-        void leads(Duration electionGap);
+        /** This member leads and has applied all entries of the leaders before. */
+        void leads(RatisMachine machine);
 
         /** Another member leads, or nobody. */
         void follows();
@@ -55,7 +52,7 @@ final class RatisMachine extends BaseStateMachine {
     private final SnapshotFiles snapshots = new SnapshotFiles();
     private final Watchers watchers = new Watchers();
     private final FlushTimes flushes = new FlushTimes();
-    private final ElectionGap gap = new ElectionGap(System::nanoTime);
+    private final ClockBacklog backlog = new ClockBacklog(System::nanoTime);
     private final Events events;
     private Machine machine = new Machine();
     private volatile LogDirectory logDirectory;
@@ -91,7 +88,7 @@ final class RatisMachine extends BaseStateMachine {
     /** Makes the last write of {@code raft-meta} durable, or throws and stops the member. */
     void syncVote() {
         try {
-            logDirectory.sync();
+            logDirectory.syncVote();
         } catch (IOException e) {
             throw reported(e);
         }
@@ -99,6 +96,19 @@ final class RatisMachine extends BaseStateMachine {
 
     FlushTimes flushes() {
         return flushes;
+    }
+
+    ClockBacklog backlog() {
+        return backlog;
+    }
+
+    /** See {@link Machine#untilExpiry}. */
+    synchronized long untilExpiry() {
+        return machine.untilExpiry();
+    }
+
+    Watchers watchers() {
+        return watchers;
     }
 
     LogDirectory logDirectory() {
@@ -146,7 +156,7 @@ final class RatisMachine extends BaseStateMachine {
 
     private synchronized void restore(SnapshotFiles.Saved saved) {
         machine = saved.machine();
-        gap.received();
+        backlog.receivedSnapshot();
         setLastAppliedTermIndex(saved.last());
         watchers.restart(saved.last().getIndex(), machine.now());
     }
@@ -154,33 +164,35 @@ final class RatisMachine extends BaseStateMachine {
     /** What no member could apply must not come into the log, or it would end them all. */
     @Override
     public TransactionContext startTransaction(RaftClientRequest request) throws IOException {
-        TransactionContext context = super.startTransaction(request);
+        Request decoded;
         try {
-            Request decoded = RequestCodec.decode(request.getMessage().getContent().toByteArray());
-            context.setStateMachineContext(decoded);
-            gap.awaitCounted(decoded);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            context.setException(e);
+            decoded = RequestCodec.decode(request.getMessage().getContent().toByteArray());
         } catch (IllegalArgumentException e) {
-            context.setException(new IOException("invalid embedded Raft request", e));
+            return super.startTransaction(request)
+                    .setException(new IOException("invalid embedded Raft request", e));
         }
-        return context;
+        Request entry = backlog.withBacklog(decoded);
+        return TransactionContext.newBuilder()
+                .setStateMachine(this)
+                .setClientRequest(request)
+                .setLogData(UnsafeByteOperations.unsafeWrap(RequestCodec.encode(entry)))
+                .setStateMachineContext(entry)
+                .build();
     }
 
     /** Ratis calls this when a follower appends the entry, or else before it applies the entry. */
     @Override
     public TransactionContext startTransaction(LogEntryProto entry, RaftPeerRole role) {
-        gap.received();
+        backlog.received(entry.getTerm(), request(entry));
         return super.startTransaction(entry, role);
     }
 
     /** Ratis calls this on the leader, in the order of the log. */
     @Override
     public TransactionContext preAppendTransaction(TransactionContext context) throws IOException {
-        if (!gap.admit((Request) context.getStateMachineContext())) {
+        if (!backlog.admit((Request) context.getStateMachineContext())) {
             boolean stepDown = false;
-            throw new StateMachineException("too late to count the Raft election", stepDown);
+            throw new StateMachineException("the Raft leader is not ready", stepDown);
         }
         return context;
     }
@@ -189,6 +201,7 @@ final class RatisMachine extends BaseStateMachine {
     public synchronized CompletableFuture<Message> applyTransaction(TransactionContext context) {
         LogEntryProto entry = context.getLogEntry();
         long index = entry.getIndex();
+        backlog.committed();
         Machine.Applied applied = machine.apply(index, request(entry));
         updateLastAppliedTermIndex(entry.getTerm(), index);
         if (watchers.applied(index, machine.now(), applied.changes())) {
@@ -253,13 +266,18 @@ final class RatisMachine extends BaseStateMachine {
 
     @Override
     public void notifyLeaderReady() {
-        events.leads(gap.length());
+        events.leads(this);
+    }
+
+    @Override
+    public void notifyNotLeader(Collection<TransactionContext> pending) {
+        events.follows();
     }
 
     @Override
     public void notifyLeaderChanged(RaftGroupMemberId self, RaftPeerId leader) {
         boolean elected = self.getPeerId().equals(leader);
-        gap.leaderChanged(elected);
+        backlog.endReign();
         // A new leader has not sent an entry yet, and a follower has not acknowledged one.
         syncVote();
         if (!elected) {

@@ -1,6 +1,5 @@
 package io.matriarch.dcs.raft;
 
-import io.matriarch.dcs.raft.machine.Clock;
 import io.matriarch.dcs.raft.machine.Command;
 import io.matriarch.dcs.raft.machine.Machine;
 import io.matriarch.spi.Deadline;
@@ -21,6 +20,7 @@ import org.apache.ratis.server.RaftServer;
  */
 record Recovery(GroupIdentity group, Map<String, Map<String, String>> keys) {
     private static final Duration STARTUP = Duration.ofSeconds(30);
+    private static final Duration RETRY = Duration.ofMillis(250);
 
     /**
      * The survivor may have missed the last writes. An outdated /sync, /failsafe or /history key
@@ -44,7 +44,7 @@ record Recovery(GroupIdentity group, Map<String, Map<String, String>> keys) {
 
     /**
      * Whether a majority of the voters responds to the local member, or its commit index advances.
-     * A group with a quorum commits a clock tick four times per second.
+     * A group with a quorum commits a batch of clock ticks every two seconds.
      *
      * <p>A known leader proves nothing in Ratis. A leader without a quorum remains the leader while
      * clients send requests, and a follower treats a granted pre-vote as a message from its leader.
@@ -64,7 +64,7 @@ record Recovery(GroupIdentity group, Map<String, Map<String, String>> keys) {
             if (MemberSurvey.take(wire, members, deadline).majorityResponds()) {
                 return true;
             }
-            TimeUnit.MILLISECONDS.sleep(Clock.PERIOD.toMillis());
+            TimeUnit.MILLISECONDS.sleep(RETRY.toMillis());
         }
         return commitIndex(survivor) > before;
     }

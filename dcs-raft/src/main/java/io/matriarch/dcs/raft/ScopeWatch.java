@@ -2,16 +2,21 @@ package io.matriarch.dcs.raft;
 
 import io.matriarch.backend.Daemons;
 import io.matriarch.dcs.raft.Wire.Answer;
+import io.matriarch.dcs.raft.machine.ClockBacklog;
 import io.matriarch.dcs.raft.machine.Poll;
 import io.matriarch.spi.DcsListener;
+import io.matriarch.spi.Deadline;
 import io.matriarch.spi.EntryKind;
+import io.matriarch.spi.Ticker;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,6 +24,7 @@ import org.slf4j.LoggerFactory;
  * Asks one member of the store what changed, again and again; each question is held there until
  * there is an answer. A member that is silent, or whose clock stands, is left for the next one.
  * Questions carry how far the listener knows, so that none of the members lets it miss anything.
+ * The member in this process is asked without the network, unless it lags behind another one.
  */
 final class ScopeWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ScopeWatch.class);
@@ -26,10 +32,12 @@ final class ScopeWatch implements AutoCloseable {
     private static final Duration LONGEST_HOLD = Duration.ofSeconds(3);
     private static final Duration GRACE = Duration.ofSeconds(1);
     private static final Duration PAUSE = Duration.ofMillis(100);
+    private static final Duration LONGEST_STANDSTILL = ClockBacklog.PERIOD.plus(GRACE);
 
     private final String path;
     private final Wire wire;
     private final List<Address> members;
+    private final Supplier<Optional<Watchers>> local;
     private final String process;
     private final SeenClock clock;
     private final DcsListener listener;
@@ -45,7 +53,11 @@ final class ScopeWatch implements AutoCloseable {
 
     private int stores;
     private boolean missed;
-    private long lastClock = -1;
+
+    /** The latest replicated clock in any answer, and when the next one is overdue. */
+    private long latestClock = -1;
+
+    private Deadline nextClock = Deadline.after(Ticker.system(), LONGEST_STANDSTILL);
 
     /**
      * @param clock told the replicated clock of each answer
@@ -54,12 +66,14 @@ final class ScopeWatch implements AutoCloseable {
             String path,
             Wire wire,
             List<Address> members,
+            Supplier<Optional<Watchers>> local,
             String process,
             SeenClock clock,
             DcsListener listener) {
         this.path = path;
         this.wire = wire;
         this.members = members;
+        this.local = local;
         this.process = process;
         this.clock = clock;
         this.listener = listener;
@@ -81,7 +95,6 @@ final class ScopeWatch implements AutoCloseable {
             while (!closed) {
                 if (!isAnswered()) {
                     missed = true;
-                    lastClock = -1;
                     at = (at + 1) % members.size();
                     TimeUnit.NANOSECONDS.sleep(PAUSE.toNanos());
                 }
@@ -112,7 +125,12 @@ final class ScopeWatch implements AutoCloseable {
         Duration held = hold;
         Poll poll = new Poll(path, since, process, held.toMillis());
         Duration patience = held.plus(GRACE);
+        Optional<Watchers> current =
+                local.get().filter(own -> own.now() >= latestClock && !nextClock.passed());
         try {
+            if (current.isPresent()) {
+                return heard(current.get().poll(poll).get());
+            }
             Answer answer =
                     wire.send(members.get(at), Wire.Way.MEMBER, poll.encode(), patience)
                             .get(patience.toNanos(), TimeUnit.NANOSECONDS);
@@ -138,6 +156,7 @@ final class ScopeWatch implements AutoCloseable {
     private void forget() {
         since = -1;
         clockThen = -1;
+        latestClock = -1;
     }
 
     /** In one store nobody who has applied less has seen a later clock. */
@@ -156,9 +175,12 @@ final class ScopeWatch implements AutoCloseable {
 
     private boolean heard(Poll.News news) {
         boolean quiet = !news.everything() && news.keys().isEmpty();
+        if (news.now() > latestClock) {
+            latestClock = news.now();
+            nextClock = Deadline.after(Ticker.system(), LONGEST_STANDSTILL);
+        }
         // A member that hears no leader applies nothing, and its clock stands.
-        boolean stands = quiet && news.now() == lastClock;
-        lastClock = news.now();
+        boolean stands = quiet && nextClock.passed();
         note(news);
         clock.heard(news.now());
         if (news.everything()) {

@@ -2,7 +2,9 @@ package io.matriarch.dcs.raft;
 
 import io.matriarch.backend.Daemons;
 import io.matriarch.spi.DcsException;
+import io.matriarch.spi.Deadline;
 import io.matriarch.spi.ErrorText;
+import io.matriarch.spi.Ticker;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,6 +34,7 @@ final class StoreMember implements AutoCloseable, RatisMachine.Events {
             LifeCycle.States.CLOSING_OR_CLOSED_OR_EXCEPTION;
     private static final Duration LOOK = Duration.ofSeconds(1);
     private static final Duration CLOSE = Duration.ofSeconds(4);
+    private static final Duration CLOSE_POLL = Duration.ofMillis(10);
 
     /** Leaves time for the response to a recovery request to reach the CLI. */
     private static final Duration QUORUM_WAIT = RaftAdmin.REQUEST.dividedBy(2);
@@ -41,7 +44,7 @@ final class StoreMember implements AutoCloseable, RatisMachine.Events {
     private final Path folder;
     private final Optional<GrpcTlsConfig> security;
     private final Thread thread;
-    private final Pacemaker pacemaker;
+    private final TickProposer ticks;
     private final NewestGroup newest;
     private final Wire wire;
     private final GroupMonitor monitor;
@@ -55,17 +58,16 @@ final class StoreMember implements AutoCloseable, RatisMachine.Events {
     private boolean broken;
     private boolean closed;
 
-    private StoreMember(
-            RaftSettings settings, Optional<GrpcTlsConfig> security, NewestGroup newest) {
+    private StoreMember(RaftSettings settings, Optional<GrpcTlsConfig> security, Wire wire) {
         this.settings = settings;
         this.self = settings.self().orElseThrow();
         this.folder = settings.dataDir().resolve(Group.id(self).toString());
         this.security = security;
-        this.newest = newest;
-        this.wire = new Wire(security, settings.routes(), newest);
+        this.newest = wire.newest();
+        this.wire = wire;
         this.monitor = new GroupMonitor(settings, wire);
         this.probes = new PeerProbes(wire, settings.electionMin());
-        this.pacemaker = new Pacemaker(new LocalProposal(self, this::server, () -> group));
+        this.ticks = new TickProposer(new LocalProposal(self, this::server, () -> group));
         // The library's threads are daemons if the one that starts them is.
         this.thread = Daemons.thread("raft-member", this::run);
     }
@@ -73,13 +75,13 @@ final class StoreMember implements AutoCloseable, RatisMachine.Events {
     /**
      * Starts it. Does not wait for the others.
      *
+     * @param wire shared with the client in this process, and closed with this member
      * @throws DcsException.Misconfigured if it can neither listen nor write
      */
-    static StoreMember open(
-            RaftSettings settings, Optional<GrpcTlsConfig> security, NewestGroup newest) {
+    static StoreMember open(RaftSettings settings, Optional<GrpcTlsConfig> security, Wire wire) {
         // A library must not end the process because a port is taken.
         ExitUtils.disableSystemExit();
-        StoreMember member = new StoreMember(settings, security, newest);
+        StoreMember member = new StoreMember(settings, security, wire);
         MemberPreflight.check(settings, member.folder);
         if (security.isEmpty()) {
             LOG.warn(
@@ -88,7 +90,7 @@ final class StoreMember implements AutoCloseable, RatisMachine.Events {
                     settings.bind());
         }
         member.thread.start();
-        member.pacemaker.start();
+        member.ticks.start();
         return member;
     }
 
@@ -175,7 +177,8 @@ final class StoreMember implements AutoCloseable, RatisMachine.Events {
                                                 () -> division().map(RaftServer.Division::getInfo),
                                                 settings.electionMax()))
                                 .intercept(new AppendReplyInterceptor(this::division))
-                                .intercept(new VoteInterceptor(this::syncVote)));
+                                .intercept(
+                                        new VoteInterceptor(this::voter, settings.electionMin())));
         RaftServer.Builder builder = RaftServer.newBuilder();
         if (known) {
             builder.setGroup(group.with(settings.members()));
@@ -200,10 +203,21 @@ final class StoreMember implements AutoCloseable, RatisMachine.Events {
         return Optional.of(server);
     }
 
-    private void syncVote() {
-        RaftServer.Division member =
-                division().orElseThrow(() -> new IllegalStateException(self + " has stopped"));
-        RatisMachine.of(member).syncVote();
+    private RaftServer.Division voter() {
+        return division().orElseThrow(() -> new IllegalStateException(self + " has stopped"));
+    }
+
+    /** Empty unless this member has a Raft log. */
+    Optional<Watchers> watchers() {
+        return division().map(RatisMachine::of).map(RatisMachine::watchers);
+    }
+
+    /** Passes the Raft leadership on, so that the end of this member causes no election. */
+    void handOver(Deadline deadline) {
+        division()
+                .ifPresent(
+                        member ->
+                                new LeaderHandover(settings, probes).beforeStop(member, deadline));
     }
 
     private Optional<VoterReport> report() {
@@ -364,7 +378,7 @@ final class StoreMember implements AutoCloseable, RatisMachine.Events {
     }
 
     private void end() {
-        pacemaker.follows();
+        ticks.follows();
         Optional<RaftServer> server;
         synchronized (this) {
             server = running;
@@ -384,19 +398,19 @@ final class StoreMember implements AutoCloseable, RatisMachine.Events {
     }
 
     @Override
-    public void leads(Duration electionGap) {
+    public void leads(RatisMachine machine) {
         LOG.info("Raft member {} is now the Raft leader", self);
-        pacemaker.leads(electionGap);
+        ticks.leads(machine);
     }
 
     @Override
     public void follows() {
-        pacemaker.follows();
+        ticks.follows();
     }
 
     @Override
     public void watchedKeyChanged() {
-        pacemaker.tickNow();
+        ticks.tickNow();
     }
 
     @Override
@@ -418,14 +432,24 @@ final class StoreMember implements AutoCloseable, RatisMachine.Events {
             closed = true;
             notifyAll();
         }
-        pacemaker.close();
+        ticks.close();
         wire.close();
+        Optional<RaftServer.Division> member = division();
         Thread ending = Daemons.thread("raft-end", this::end);
         ending.start();
+        Deadline deadline = Deadline.after(Ticker.system(), CLOSE);
         try {
-            ending.join(CLOSE.toMillis());
+            // Once the log is closed, Netty idles for two more seconds before its threads end.
+            while (ending.isAlive() && !deadline.passed() && !isClosed(member)) {
+                ending.join(CLOSE_POLL.toMillis());
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    private static boolean isClosed(Optional<RaftServer.Division> member) {
+        return member.filter(it -> it.getInfo().getLifeCycleState() == LifeCycle.State.CLOSED)
+                .isPresent();
     }
 }

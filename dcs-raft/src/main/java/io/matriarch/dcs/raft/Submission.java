@@ -33,19 +33,23 @@ import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
  * Gets commands into the Raft log and their replies back, within a deadline. A request keeps its
  * number when it is sent again, to the same member or another, so it is applied at most once.
  *
- * <p>A slow leader, a dead one and one behind a firewall look the same at first. So if the last
- * route does not respond promptly, the client asks all members, and asks the followers of that
- * leader to forward the request. The first reply to any copy counts. Thread-safe.
+ * <p>A slow leader, a dead one and one behind a firewall look the same at first. So if a reply is
+ * late, the client pings that member, and asks the others for their leader. A leader that responds
+ * to the ping has the request, and gets no second copy. Otherwise its followers are asked to
+ * forward the request. The first reply to any copy counts. Thread-safe.
  */
 final class Submission {
-    /** The longest wait for one member before the others are asked too. */
+    /** The wait for one member before the others are asked too, while replies are fast. */
     static final Duration PROMPT = Duration.ofMillis(250);
+
+    /** Slow replies and long calls stretch that wait up to this. */
+    private static final Duration LONGEST_ROUND = Duration.ofSeconds(1);
 
     /** Even a call with a short deadline asks the members no more often than this. */
     private static final Duration SHORTEST_ROUND = Duration.ofMillis(100);
 
-    /** The longest wait on one connection before the request is sent on a new one. */
-    private static final Duration LONGEST_SILENCE = Duration.ofMillis(1500);
+    /** The first wait before a follower gets another copy to forward. It doubles each time. */
+    private static final Duration FORWARD_AGAIN = Duration.ofMillis(1500);
 
     /** How long requests go through a follower before the leader is tried directly again. */
     private static final Duration FORWARDING_PERIOD = Duration.ofSeconds(10);
@@ -60,7 +64,7 @@ final class Submission {
     record Result(Reply reply, long sentAt) {}
 
     /** A copy of a request that has no response yet. */
-    private record Copy(Optional<ManagedChannel> channel, Deadline late, Deadline resend) {}
+    private record Copy(Optional<ManagedChannel> channel, long sentAt, Duration forwardAgain) {}
 
     private record Response(Route route, Copy copy, Answer answer) {}
 
@@ -72,6 +76,7 @@ final class Submission {
     private final Ticker ticker;
     private final SeenClock clock;
     private volatile Route lastRoute;
+    private volatile long lastReplyNanos;
     private volatile Deadline retryDirectly = after(Duration.ZERO);
 
     Submission(Wire wire, List<Address> members, Ticker ticker) {
@@ -141,20 +146,15 @@ final class Submission {
         return Deadline.after(Ticker.system(), time);
     }
 
-    /** A third of the remaining time, within these limits. */
-    private static Duration third(Deadline deadline, Duration least, Duration most) {
-        long third = deadline.remainingNanos() / 3;
-        return Duration.ofNanos(Math.max(least.toNanos(), Math.min(third, most.toNanos())));
-    }
-
     /** One command, from its first copy to its reply. */
     private final class Call extends Attempts<Result> {
         private final byte[] message;
         private final String what;
         private final boolean writes;
         private final long sentAt = ticker.nanos();
-        private final Duration lateAfter = third(deadline, SHORTEST_ROUND, PROMPT);
-        private final Duration resendAfter = third(deadline, PROMPT, LONGEST_SILENCE);
+        private final long startedAt = System.nanoTime();
+        private final long longestRound =
+                Math.min(deadline.remainingNanos() / 3, LONGEST_ROUND.toNanos());
         private final Route first =
                 retryDirectly.passed() ? Route.direct(lastRoute.member()) : lastRoute;
         private final Map<Route, Copy> pending = new HashMap<>();
@@ -180,8 +180,9 @@ final class Submission {
         protected Optional<Result> attempt() {
             if (nextRound.isEmpty()) {
                 send(first);
-                nextRound = Optional.of(after(lateAfter));
+                nextRound = Optional.of(after(round()));
             } else if (nextRound.get().passed() && responses.isEmpty()) {
+                pending.keySet().forEach(route -> wire.connection(route.member()).check());
                 askAll();
             }
             long wait = Math.min(nextRound.get().remainingNanos(), deadline.remainingNanos());
@@ -207,10 +208,17 @@ final class Submission {
                     .map(Route::direct)
                     .forEach(this::send);
             // Nothing notifies a client of the end of an election.
-            nextRound = Optional.of(after(lateAfter));
+            nextRound = Optional.of(after(round()));
         }
 
-        /** Sends a copy, unless the route has a recent one. */
+        /** Replies that are as slow as the last one cause no further requests. */
+        private Duration round() {
+            long backoff = Math.max(2 * lastReplyNanos, (System.nanoTime() - startedAt) / 8);
+            long round = Math.min(Math.max(PROMPT.toNanos(), backoff), longestRound);
+            return Duration.ofNanos(Math.max(round, SHORTEST_ROUND.toNanos()));
+        }
+
+        /** Sends a copy, unless the route has one that can still get a reply. */
         private void send(Route route) {
             boolean draining = isRejectedByAll() && !doubt.isRaised();
             if (timeIsUp() || draining || !usedInRound.add(route)) {
@@ -218,7 +226,7 @@ final class Submission {
             }
             Copy earlier = pending.get(route);
             if (earlier != null) {
-                if (!earlier.resend().passed() || !abandon(route, earlier)) {
+                if (!mayBeLost(route, earlier)) {
                     return;
                 }
                 doubt.raiseIf(writes);
@@ -226,17 +234,18 @@ final class Submission {
             Optional<ManagedChannel> channel = wire.channel(route.member());
             Wire.Way way = route.forwarded() ? Wire.Way.FORWARDED : Wire.Way.LOG;
             var answer = wire.send(route.member(), way, message, deadline.remaining());
-            Copy copy = new Copy(channel, after(lateAfter), after(resendAfter));
+            Duration again =
+                    earlier == null ? FORWARD_AGAIN : earlier.forwardAgain().multipliedBy(2);
+            Copy copy = new Copy(channel, System.nanoTime(), again);
             pending.put(route, copy);
             answer.thenAccept(received -> responses.add(new Response(route, copy, received)));
         }
 
-        /** A follower's connection is not at fault if its leader does not respond. */
-        private boolean abandon(Route route, Copy overdue) {
-            return route.forwarded()
-                    || overdue.channel()
-                            .filter(used -> wire.abandon(route.member(), used))
-                            .isPresent();
+        /** The client cannot check the connection from a follower to its leader. */
+        private boolean mayBeLost(Route route, Copy copy) {
+            return copy.channel().filter(wire.connection(route.member())::uses).isEmpty()
+                    || route.forwarded()
+                            && System.nanoTime() - copy.sentAt() >= copy.forwardAgain().toNanos();
         }
 
         private Optional<Result> handle(Response response) {
@@ -245,6 +254,7 @@ final class Submission {
             pending.remove(route, response.copy());
             if (answer instanceof Answer.Content content) {
                 remember(route);
+                lastReplyNanos = System.nanoTime() - response.copy().sentAt();
                 return Optional.of(new Result(ReplyCodec.decode(content.bytes()), sentAt));
             }
             if (!route.forwarded()) {
@@ -273,9 +283,7 @@ final class Submission {
         }
 
         private boolean isUnresponsive(Address member) {
-            Copy copy = pending.get(Route.direct(member));
-            return answers.get(member) instanceof Answer.Failed
-                    || copy != null && copy.late().passed();
+            return wire.connection(member).isUnresponsive(round().dividedBy(2));
         }
 
         /** A single member that rejects the client may be the one that is misconfigured. */
@@ -322,7 +330,7 @@ final class Submission {
             if (last instanceof Answer.Failed failed) {
                 return failed.detail();
             }
-            return last == null || isUnresponsive(member)
+            return last == null || pending.containsKey(Route.direct(member))
                     ? member + ": " + CallFailures.TIMED_OUT
                     : "embedded Raft has no leader";
         }

@@ -87,6 +87,11 @@ final class Watchers {
         return news.everything() || !news.keys().isEmpty();
     }
 
+    /** The replicated clock at the last entry that was applied. */
+    synchronized long now() {
+        return now;
+    }
+
     /** Answers when something changed, or after the time that the listener grants. */
     CompletableFuture<Poll.News> poll(Poll poll) {
         CompletableFuture<Poll.News> answer = new CompletableFuture<>();
@@ -98,7 +103,7 @@ final class Watchers {
             }
             Waiting one = new Waiting(poll, answer);
             waiting.add(one);
-            CompletableFuture.delayedExecutor(poll.hold(), TimeUnit.MILLISECONDS)
+            CompletableFuture.delayedExecutor(poll.hold(), TimeUnit.MILLISECONDS, Runnable::run)
                     .execute(() -> answer(one));
         }
         return answer;

@@ -5,7 +5,6 @@ import io.matriarch.backend.HostAddresses;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,7 +28,7 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.exceptions.GroupMismatchException;
 import org.apache.ratis.protocol.exceptions.NotLeaderException;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
-import org.apache.ratis.thirdparty.io.grpc.ConnectivityState;
+import org.apache.ratis.thirdparty.io.grpc.ClientInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.netty.NegotiationType;
@@ -47,14 +46,12 @@ import org.slf4j.LoggerFactory;
  * One client's connections to the members of the store.
  *
  * <p>The library's own client retries, waits and remembers in ways that fit no deadline, so only
- * its messages are used. A connection over which a request ran out of time is not used again: it
- * may lead into a black hole for as long as TCP keeps trying. Thread-safe.
+ * its messages are used. Thread-safe.
  */
 final class Wire implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Wire.class);
     private static final int LARGEST_MESSAGE = 32 << 20;
-    private static final long LINGER_SECONDS = 15;
-    private static final Duration HANDSHAKE = Duration.ofSeconds(2);
+    private static final Duration IDENTIFY = Duration.ofSeconds(2);
 
     /** Allows one lost SYN. Netty's default is 30 s, in which a name is not resolved again. */
     private static final Duration CONNECT = Duration.ofSeconds(2);
@@ -108,12 +105,10 @@ final class Wire implements AutoCloseable {
     private final AdminCalls forwardedAdmin;
     private final Optional<SslContext> tls;
     private final Map<Address, Address> routes;
-    private final Map<Address, ManagedChannel> channels = new HashMap<>();
-    private final Map<ManagedChannel, Long> dialled = new IdentityHashMap<>();
+    private final Map<Address, MemberConnection> connections = new HashMap<>();
     private volatile List<RaftPeerProto> leaderPeers = List.of();
     private boolean closed;
 
-    /** For a process without a local member. */
     Wire(Optional<GrpcTlsConfig> security, Map<Address, Address> routes) {
         this(security, routes, new NewestGroup());
     }
@@ -146,6 +141,10 @@ final class Wire implements AutoCloseable {
         return leaderPeers.stream().map(peer -> Group.address(peer.getAddress())).toList();
     }
 
+    NewestGroup newest() {
+        return newest;
+    }
+
     GroupIdentity group() {
         return newest.get();
     }
@@ -166,7 +165,7 @@ final class Wire implements AutoCloseable {
                     RaftClientProtocolServiceGrpc.newStub(channel.get())
                             .withDeadlineAfter(patience.toNanos(), TimeUnit.NANOSECONDS)
                             .withOption(Forwarding.REQUESTED, way == Way.FORWARDED)
-                            .unordered(new Replies(member, way, channel.get(), answer));
+                            .unordered(new Replies(member, way, answer));
             stream.onNext(request);
             stream.onCompleted();
         } catch (RejectedExecutionException | IllegalStateException e) {
@@ -196,12 +195,15 @@ final class Wire implements AutoCloseable {
 
     /** Empty after {@link #close}. */
     synchronized Optional<ManagedChannel> channel(Address member) {
-        return closed
-                ? Optional.empty()
-                : Optional.of(channels.computeIfAbsent(member, this::dial));
+        return closed ? Optional.empty() : Optional.of(connection(member).channel());
     }
 
-    private ManagedChannel dial(Address member) {
+    synchronized MemberConnection connection(Address member) {
+        return connections.computeIfAbsent(
+                member, key -> new MemberConnection(observer -> dial(member, observer), LOOP));
+    }
+
+    private ManagedChannel dial(Address member, ClientInterceptor observer) {
         String target = HostAddresses.grpcTarget(routes.getOrDefault(member, member).toString());
         NettyChannelBuilder builder =
                 NettyChannelBuilder.forTarget(target)
@@ -209,7 +211,7 @@ final class Wire implements AutoCloseable {
                         .eventLoopGroup(LOOP)
                         .channelType(NioSocketChannel.class)
                         .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) CONNECT.toMillis())
-                        .intercept(new Forwarding.ClientSide())
+                        .intercept(new Forwarding.ClientSide(), observer)
                         .directExecutor()
                         .disableRetry()
                         .maxInboundMessageSize(LARGEST_MESSAGE);
@@ -220,41 +222,17 @@ final class Wire implements AutoCloseable {
         tls.ifPresentOrElse(
                 context -> builder.useTransportSecurity().sslContext(context),
                 () -> builder.negotiationType(NegotiationType.PLAINTEXT));
-        ManagedChannel channel = builder.build();
-        dialled.put(channel, System.nanoTime());
-        return channel;
-    }
-
-    /**
-     * Other requests under way on it may still be answered. One that is still being made is given
-     * its time: a busy machine would else begin each handshake anew and end none.
-     *
-     * @return false if the connection is kept for that reason
-     */
-    synchronized boolean abandon(Address member, ManagedChannel channel) {
-        boolean young =
-                System.nanoTime() - dialled.getOrDefault(channel, 0L) < HANDSHAKE.toNanos()
-                        && channel.getState(false) == ConnectivityState.CONNECTING;
-        if (!young && channels.remove(member, channel)) {
-            dialled.remove(channel);
-            channel.shutdown();
-            if (!closed) {
-                LOOP.schedule(channel::shutdownNow, LINGER_SECONDS, TimeUnit.SECONDS);
-            }
-        }
-        return !young;
+        return builder.build();
     }
 
     private final class Replies implements StreamObserver<RaftClientReplyProto> {
         private final Address member;
         private final Way way;
-        private final ManagedChannel channel;
         private final CompletableFuture<Answer> answer;
 
-        Replies(Address member, Way way, ManagedChannel channel, CompletableFuture<Answer> answer) {
+        Replies(Address member, Way way, CompletableFuture<Answer> answer) {
             this.way = way;
             this.member = member;
-            this.channel = channel;
             this.answer = answer;
         }
 
@@ -269,12 +247,6 @@ final class Wire implements AutoCloseable {
             Status.Code code = Status.fromThrowable(failure).getCode();
             if (!(GrpcUtil.unwrapThrowable(failure) instanceof IOException told)
                     || code != Status.Code.INTERNAL) {
-                boolean leaderAtFault =
-                        code == Forwarding.FAILED
-                                || way == Way.FORWARDED && code == Status.Code.DEADLINE_EXCEEDED;
-                if (!leaderAtFault) {
-                    abandon(member, channel);
-                }
                 answer.complete(CallFailures.classify(member, failure));
             } else {
                 // The member itself says that it cannot: it starts, or it ends.
@@ -285,7 +257,7 @@ final class Wire implements AutoCloseable {
         private Answer rejected(Throwable error) {
             if (error instanceof GroupMismatchException) {
                 // After a recovery, the next attempt goes to the new group.
-                admin.identify(member, HANDSHAKE);
+                admin.identify(member, IDENTIFY);
                 return new Answer.Failed(Failure.UNKNOWN, member + " is not in the Raft group");
             }
             return new Answer.Failed(Failure.UNKNOWN, member + ": " + CallFailures.reason(error));
@@ -318,12 +290,11 @@ final class Wire implements AutoCloseable {
 
     @Override
     public void close() {
+        List<MemberConnection> open;
         synchronized (this) {
             closed = true;
-            // Ending one calls back into abandon, which changes the map.
-            List.copyOf(channels.values()).forEach(ManagedChannel::shutdownNow);
-            channels.clear();
-            dialled.clear();
+            open = List.copyOf(connections.values());
         }
+        open.forEach(MemberConnection::close);
     }
 }

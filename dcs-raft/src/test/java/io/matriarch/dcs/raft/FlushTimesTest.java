@@ -20,7 +20,8 @@ class FlushTimesTest {
 
     /**
      * Consecutive writes of these lengths, judged after the last one. A write with {@code ?} has
-     * not returned, and one with {@code !} blocks before its flush starts.
+     * not returned, and one with {@code !} blocks before its flush starts. A {@code -} marks idle
+     * time.
      */
     @ParameterizedTest(name = "{0}")
     @CsvSource({
@@ -28,6 +29,7 @@ class FlushTimesTest {
         "every flush is slow, 500 500 500 500 500 500, 400, 400",
         "every flush takes 1 s, 1000 1000 1000, 900, 900",
         "slow for only two seconds, 500 500 500 500, 0, 400",
+        "slow flushes with idle periods, 500 1500- 500 1500- 500 1500-, 400, 400",
         "a running stall, 200 1800?, 1800, 1800",
         "a pause of 1 s, 1000 1000?, 0, 1000",
         "a stall that has returned, 200 1700 100, 0, 1600",
@@ -62,14 +64,14 @@ class FlushTimesTest {
     }
 
     private void write(String write) {
-        long appended = flushed + 1;
-        if (!write.contains("!")) {
+        long appended = write.contains("-") ? flushed : flushed + 1;
+        if (!write.contains("!") && appended > flushed) {
             times.started(appended);
         }
-        int length = Integer.parseInt(write.replaceAll("[!?]", ""));
+        int length = Integer.parseInt(write.replaceAll("[!?-]", ""));
         for (int left = length - STEP_MILLIS; left >= 0; left -= STEP_MILLIS) {
             millis += STEP_MILLIS;
-            flushed += left == 0 && !write.contains("?") ? 1 : 0;
+            flushed = left == 0 && !write.contains("?") ? appended : flushed;
             Optional.ofNullable(timer.poll()).ifPresent(Runnable::run);
             if (millis % 1000 == 0) {
                 times.endPeriod(() -> flushed, appended);

@@ -124,7 +124,8 @@ final class InProcessCluster implements AutoCloseable {
         own.put("bind_addr", bindAddresses.getOrDefault(member, self).toString());
         own.put("data_dir", data(member).toString());
         RaftSettings settings = RaftSettings.of(RaftCluster.section(partners, own));
-        running.put(member, StoreMember.open(settings, Optional.empty(), new NewestGroup()));
+        Wire wire = new Wire(Optional.empty(), settings.routes());
+        running.put(member, StoreMember.open(settings, Optional.empty(), wire));
     }
 
     /** Starts one more member, and returns its number. */
@@ -138,6 +139,11 @@ final class InProcessCluster implements AutoCloseable {
     void replace(int member) {
         addresses.set(member, new Address("127.0.0.1", LoopbackPorts.free(1).get(0)));
         start(member);
+    }
+
+    /** What a daemon does before it stops. */
+    void handOver(int member) {
+        running.get(member).handOver(patience());
     }
 
     /** Returns when the member has released its port and its directory. */

@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -50,7 +49,7 @@ class RatisMachineTest {
 
     private static final class Deaf implements RatisMachine.Events {
         @Override
-        public void leads(Duration electionGap) {}
+        public void leads(RatisMachine machine) {}
 
         @Override
         public void follows() {}

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.matriarch.conformance.proxy.FaultProxy;
-import io.matriarch.dcs.raft.machine.Clock;
+import io.matriarch.dcs.raft.machine.ClockBacklog;
 import io.matriarch.dcs.raft.machine.Command;
 import io.matriarch.dcs.raft.machine.Poll;
 import io.matriarch.dcs.raft.machine.Reply;
@@ -24,6 +24,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
@@ -48,6 +49,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("real")
 class SickMemberTest {
     private static final List<Integer> ALL = List.of(0, 1, 2);
+    private static final byte[] READ =
+            RequestCodec.encode(new Request("", 0, 0, new Command.Read("")));
 
     /** How long the DCS may stall before a primary with a lease of 10 s is fenced. */
     private static final double LEASE_RESERVE_SECONDS = 5.8;
@@ -124,10 +127,15 @@ class SickMemberTest {
     void aLeaderWithASlowDiskHandsOverOnce(int millis) {
         resources.add(new SlowDisk(cluster.division(leader), Duration.ofMillis(millis)));
 
+        Wire wire = connect(Map.of());
         Deadline soon = within(LEASE_RESERVE_SECONDS);
         await(
                 "another member leads",
-                () -> cluster.leader().orElse(leader) != leader || soon.passed());
+                () -> {
+                    // A disk is measured only when it is used, as it is in a cluster.
+                    wire.send(addresses.get(leader), Wire.Way.LOG, READ, Duration.ofMinutes(1));
+                    return cluster.leader().orElse(leader) != leader || soon.passed();
+                });
         assertThat(soon.passed()).as("the leader has not handed over").isFalse();
         assertThat(keepsItsLeader(4)).isTrue();
     }
@@ -152,9 +160,8 @@ class SickMemberTest {
         RaftLog isolated = cluster.division(leader).getRaftLog();
         long end = isolated.getNextIndex() + entries;
         Wire wire = connect(Map.of());
-        byte[] read = RequestCodec.encode(new Request("", 0, 0, new Command.Read("")));
         for (int entry = 0; entry < entries; entry++) {
-            wire.send(addresses.get(leader), Wire.Way.LOG, read, Duration.ofMinutes(1));
+            wire.send(addresses.get(leader), Wire.Way.LOG, READ, Duration.ofMinutes(1));
         }
         await("the leader has appended the entries", () -> isolated.getNextIndex() >= end);
         cluster.stop(leader);
@@ -263,18 +270,86 @@ class SickMemberTest {
 
     @Test
     void theReplicatedClockCountsAnElection() {
-        long start = System.nanoTime();
         long before = replicatedClock();
+        long start = System.nanoTime();
         cluster.stop(leader);
-        long counted = replicatedClock() - before;
+        client.write(new Command.Touch("/test", "a", 1_000_000_000L, ""), "touch", within(30));
+        Duration elapsed = Duration.ofNanos(System.nanoTime() - start);
+        Duration counted = Duration.ofNanos(replicatedClock() - before);
 
-        Duration lag = Duration.ofNanos(System.nanoTime() - start - counted);
-        assertThat(lag).isBetween(Clock.MARGIN.negated(), Clock.MARGIN);
+        assertThat(counted).isBetween(elapsed.minusSeconds(1), elapsed.plus(ClockBacklog.PERIOD));
     }
 
-    /** Each write follows the entry that announced the last one, so a tick is a period away. */
     @Test
-    void aWatchOnAFollowerDoesNotWaitForTheNextRegularTick() {
+    void anIdleGroupWritesOneBatchInEachPeriod() throws Exception {
+        RaftLog log = cluster.division(leader).getRaftLog();
+        int batches = 0;
+        Deadline end = within(6);
+        for (long last = log.getNextIndex(); !end.passed(); last = log.getNextIndex()) {
+            TimeUnit.MILLISECONDS.sleep(200);
+            batches += log.getNextIndex() > last ? 1 : 0;
+        }
+
+        assertThat(batches).isBetween(3, 8);
+    }
+
+    /** The slow voter lags behind, so it cannot lead. Each of its votes outlasts an election. */
+    @Test
+    void aLeaderIsElectedAlthoughTheOnlyOtherVoterIsSlow() {
+        int slow = (leader + 1) % ALL.size();
+        int fast = (leader + 2) % ALL.size();
+        proxies[slow].cut();
+        write(within(30));
+        resources.add(new SlowDisk(cluster.division(slow), Duration.ofSeconds(3)));
+        cluster.stop(leader);
+        long term = cluster.division(fast).getInfo().getCurrentTerm();
+        proxies[slow].heal();
+
+        assertThat(write(within(45))).isInstanceOf(Reply.Done.class);
+        assertThat(cluster.division(fast).getInfo().getCurrentTerm()).isLessThan(term + 5);
+    }
+
+    @Test
+    void aLeaderThatStopsHandsOverFirst() {
+        cluster.handOver(leader);
+
+        assertThat(cluster.division(leader).getInfo().isLeader()).isFalse();
+        await("the successor is ready", () -> cluster.leader().isPresent());
+        int successor = cluster.leader().orElseThrow();
+        long term = latestTerm();
+        cluster.stop(leader);
+        assertThat(write(within(30))).isInstanceOf(Reply.Done.class);
+        assertThat(cluster.division(successor).getInfo().getCurrentTerm()).isEqualTo(term);
+    }
+
+    @Test
+    void slowCommitsCauseNoCopiesAndNoConnections() throws Exception {
+        for (int member : ALL) {
+            resources.add(new SlowDisk(cluster.division(member), Duration.ofSeconds(2)));
+        }
+        Wire wire = connect(Map.of());
+        client = new Submission(wire, addresses, Ticker.system());
+        replicatedClock();
+        ManagedChannel channel = wire.channel(addresses.get(leader)).orElseThrow();
+        RaftLog log = cluster.division(leader).getRaftLog();
+        long first = log.getNextIndex();
+
+        for (int write = 0; write < 3; write++) {
+            assertThat(write("slow", "x", within(30))).isInstanceOf(Reply.Done.class);
+        }
+
+        int copies = 0;
+        for (long index = first; index < log.getNextIndex(); index++) {
+            byte[] entry = log.get(index).getStateMachineLogEntry().getLogData().toByteArray();
+            copies += RequestCodec.decode(entry).command() instanceof Command.Put ? 1 : 0;
+        }
+        assertThat(copies).isEqualTo(3);
+        assertThat(wire.channel(addresses.get(leader))).containsSame(channel);
+    }
+
+    /** Each write follows the entry that announced the last one, so a heartbeat is 0.5 s away. */
+    @Test
+    void aWatchOnAFollowerDoesNotWaitForTheNextHeartbeat() {
         Wire wire = connect(Map.of());
         Address follower = addresses.get((leader + 1) % ALL.size());
         List<Duration> delays = new ArrayList<>();
@@ -289,7 +364,7 @@ class SickMemberTest {
         }
 
         Collections.sort(delays);
-        assertThat(delays.get(delays.size() / 2)).isLessThan(Clock.PERIOD.dividedBy(2));
+        assertThat(delays.get(delays.size() / 2)).isLessThan(Duration.ofMillis(125));
     }
 
     /** The first requests of a new process can be slow. */

@@ -48,7 +48,8 @@ class StoreMemberTest {
     void theControlServiceRequiresThePassword() {
         Section section = new Section("raft", Map.of("self_addr", address.toString()));
         var security = Security.of(RaftSettings.of(section.with("password", "secret")));
-        try (StoreMember member = StoreMember.open(settings(), security, new NewestGroup());
+        try (StoreMember member =
+                        StoreMember.open(settings(), security, new Wire(security, Map.of()));
                 Wire trusted = new Wire(security, Map.of());
                 Wire anonymous = new Wire(Optional.empty(), Map.of())) {
             counted(new Submission(trusted, List.of(address), Ticker.system()));
@@ -64,7 +65,10 @@ class StoreMemberTest {
     @Test
     void aMemberThatTheLibraryEndedComesBack() throws IOException {
         try (StoreMember member =
-                        StoreMember.open(settings(), Optional.empty(), new NewestGroup());
+                        StoreMember.open(
+                                settings(),
+                                Optional.empty(),
+                                new Wire(Optional.empty(), Map.of()));
                 Wire wire = new Wire(Optional.empty(), Map.of())) {
             Submission log = new Submission(wire, List.of(address), Ticker.system());
             assertThat(counted(log)).isEqualTo(new Reply.Count(0));

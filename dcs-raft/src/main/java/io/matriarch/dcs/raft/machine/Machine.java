@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 
 /**
  * The state that all members of the store agree on. Deterministic: what an entry does depends on
@@ -45,6 +46,18 @@ public final class Machine {
     /** The replicated clock. */
     public long now() {
         return clock.now();
+    }
+
+    /** How far the clock is from the next end of a lease or session; very far without any. */
+    public long untilExpiry() {
+        LongStream leases =
+                scopes.values().stream()
+                        .flatMap(scope -> scope.seat.stream())
+                        .mapToLong(Seat::expiresAt);
+        return LongStream.concat(leases, sessions.values().stream().mapToLong(Session::expiresAt))
+                        .min()
+                        .orElse(Long.MAX_VALUE)
+                - clock.now();
     }
 
     /** The values of these keys in all scopes, by path and key. */
