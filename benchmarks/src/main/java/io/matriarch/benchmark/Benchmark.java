@@ -42,6 +42,7 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         subcommands = {
             Costs.class,
+            GeneratedBenchmark.class,
             Managed.class,
             Moves.class,
             Rest.class,
@@ -94,7 +95,8 @@ public final class Benchmark implements Callable<Integer> {
             paramLabel = "FAULT",
             split = ",",
             description =
-                    "Comma-separated faults: switchover, postmaster_killed, node_lost,"
+                    "Comma-separated faults: switchover, postmaster_killed,"
+ + " daemon_stopped (SIGTERM), node_lost,"
                             + " store_back (DCS killed and restarted), store_thawed (DCS frozen"
                             + " and resumed), standby_killed, standby_frozen (default: all that"
                             + " the other options allow).")
@@ -289,7 +291,7 @@ public final class Benchmark implements Callable<Integer> {
                 // The same for both, and before the next renewal.
                 Duration leaseAge = Duration.ofMillis(phases.nextLong(LOOP_WAIT * 900L));
                 for (Contestant contestant : contestants) {
-                    note(i, count, contestant.round(fault, leaseAge));
+                    note(i, count, contestant.round(fault, Optional.of(leaseAge)));
                 }
                 // Who comes first in a pair has no meaning if each does in turn.
                 Collections.reverse(contestants);
@@ -323,7 +325,10 @@ public final class Benchmark implements Callable<Integer> {
         synchronized (labs) {
             for (Lab lab : labs) {
                 try {
-                    keepLogs(lab);
+                    if (logs.isPresent()) {
+                        String product = lab.plan().product().name().toLowerCase(Locale.ROOT);
+                        copyLogs(lab, logs.get().resolve(product));
+                    }
                     lab.close();
                 } catch (IOException e) {
                     say(
@@ -336,11 +341,7 @@ public final class Benchmark implements Callable<Integer> {
         }
     }
 
-    private void keepLogs(Lab lab) throws IOException {
-        if (logs.isEmpty()) {
-            return;
-        }
-        Path target = logs.get().resolve(lab.plan().product().name().toLowerCase(Locale.ROOT));
+    static void copyLogs(Lab lab, Path target) throws IOException {
         Files.createDirectories(target);
         try (var files = Files.newDirectoryStream(lab.directory(), "*.log")) {
             for (Path file : files) {

@@ -19,7 +19,9 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /** One product's cluster, which is hurt and measured. Used by one thread. */
@@ -85,9 +87,9 @@ final class Contestant {
     /**
      * Hurts the cluster once, and returns when it is healthy again.
      *
-     * @param leaseAge a node is lost so long after a renewal of its lease
+     * @param leaseAge a node is lost so long after a renewal of its lease, which needs an etcd without TLS; if empty, at a random point of the HA loop
      */
-    Round round(Fault fault, Duration leaseAge) throws LabException, InterruptedException {
+    Round round(Fault fault, Optional<Duration> leaseAge) throws LabException, InterruptedException {
         String before =
                 awaitHealthy(
                         "waiting for a healthy cluster before \"" + fault.title() + "\"", PATIENCE);
@@ -102,7 +104,7 @@ final class Contestant {
         }
     }
 
-    private Round underWrites(Fault fault, Duration leaseAge, Ledger ledger)
+    private Round underWrites(Fault fault, Optional<Duration> leaseAge, Ledger ledger)
             throws LabException, InterruptedException {
         pause(calmAndPartOfALoop());
         String leader =
@@ -111,15 +113,18 @@ final class Contestant {
         if (!ledger.movedSince(System.nanoTime() - CALM.toNanos())) {
             throw new LabException("no client can write to " + leader);
         }
-        if (fault == Fault.NODE_LOST) {
+        if (fault == Fault.NODE_LOST && leaseAge.isPresent()) {
             awaitRenewal();
-            pause(leaseAge);
+            pause(leaseAge.get());
         }
         // Without one nobody may take over.
         Optional<String> awaited = synchronous ? Optional.of(awaitedStandby()) : Optional.empty();
         String victim = fault.ofStandby() ? awaited.orElseThrow() : leader;
         if (fault.ofStore()) {
             return afterTheStore(fault, victim, ledger);
+        }
+        if (fault == Fault.DAEMON_STOPPED) {
+            return stopDaemon(victim, ledger);
         }
         long struck = System.nanoTime();
         strike(fault, victim);
@@ -128,7 +133,7 @@ final class Contestant {
                 "waiting for writes after \"" + fault.title() + "\"",
                 () -> ledger.movedSince(effective));
         if (fault == Fault.NODE_LOST) {
-            lab.startDaemon(lab.member(leader));
+            lab.restartNode(leader);
         }
         if (fault == Fault.STANDBY_FROZEN) {
             for (ProcessHandle process : server(victim)) {
@@ -138,7 +143,25 @@ final class Contestant {
         String successor = awaitHealthy("recovery after \"" + fault.title() + "\"", PATIENCE);
         long healed = System.nanoTime();
         long outage = ledger.outageNanos(struck, healed);
-        return round(fault, victim, successor, ledger, outage, struck, healed);
+        return round(fault, victim, successor, ledger, outage, struck, healed, OptionalLong.empty());
+    }
+
+    /** The old primary may accept writes for a while after the signal, so they do not count. */
+    private Round stopDaemon(String leader, Ledger ledger) throws LabException, InterruptedException {
+        Process daemon = lab.daemon(leader);
+        CompletableFuture<Long> exit = daemon.onExit().thenApply(exited -> System.nanoTime());
+        long struck = System.nanoTime();
+        daemon.destroy();
+        await(
+                "waiting for writes after SIGTERM",
+                () -> ledger.firstOfOthers(leader, struck).isPresent());
+        await("waiting for the daemon to exit", exit::isDone);
+        lab.startDaemon(lab.member(leader));
+        String successor = awaitHealthy("recovery after SIGTERM", PATIENCE);
+        long healed = System.nanoTime();
+        long outage = ledger.outageNanos(struck, healed);
+        OptionalLong exitNanos = OptionalLong.of(exit.join() - struck);
+        return round(Fault.DAEMON_STOPPED, leader, successor, ledger, outage, struck, healed, exitNanos);
     }
 
     /** Nobody leads any more when the store is back, so a leader has to be found first. */
@@ -150,7 +173,7 @@ final class Contestant {
         await("waiting for writes after the DCS outage", () -> ledger.movedSince(back));
         String successor = awaitHealthy("recovery after the DCS outage", PATIENCE);
         long outage = ledger.firstSince(back).orElseThrow() - back;
-        return round(fault, leader, successor, ledger, outage, back, System.nanoTime());
+        return round(fault, leader, successor, ledger, outage, back, System.nanoTime(), OptionalLong.empty());
     }
 
     /** Tells when the store was seen to serve again. */
@@ -190,7 +213,8 @@ final class Contestant {
             Ledger ledger,
             long outage,
             long struck,
-            long healed) {
+            long healed,
+ OptionalLong exitNanos) {
         return new Round(
                 product,
                 fault,
@@ -199,6 +223,7 @@ final class Contestant {
                 outage,
                 ledger.overlapNanos(struck, healed),
                 healed - struck,
+ exitNanos,
                 ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage());
     }
 

@@ -6,6 +6,7 @@ import java.util.OptionalLong;
 enum Fault {
     SWITCHOVER("switchover", "switchover to a candidate", OptionalLong.of(800)),
     POSTMASTER_KILLED("postmaster_killed", "postmaster killed", OptionalLong.of(1000)),
+    DAEMON_STOPPED("daemon_stopped", "SIGTERM to the daemon", OptionalLong.empty()),
     NODE_LOST("node_lost", "node lost", OptionalLong.empty()),
     STORE_BACK("store_back", "DCS killed and restarted", OptionalLong.of(500)),
     STORE_THAWED("store_thawed", "DCS frozen and resumed", OptionalLong.of(500)),

@@ -1,6 +1,7 @@
 package io.matriarch.benchmark;
 
 import io.matriarch.lab.LabPlan.Product;
+import java.util.OptionalLong;
 
 /**
  * One fault and what clients saw of it.
@@ -14,6 +15,7 @@ import io.matriarch.lab.LabPlan.Product;
  * @param overlapNanos for how long two members were seen to take writes; 0 = never
  * @param healedNanos from the fault until every standby streams again; for a lost node this
  *     includes the time until it was started again
+ * @param exitNanos from SIGTERM until the daemon has exited; empty for the other faults
  * @param load processes that ran or waited for a core on average over the last minute
  */
 record Round(
@@ -24,6 +26,7 @@ record Round(
         long outageNanos,
         long overlapNanos,
         long healedNanos,
+        OptionalLong exitNanos,
         double load) {
     private static final double NANOS_PER_MILLI = 1e6;
 

@@ -7,6 +7,7 @@ import io.matriarch.lab.LabPlan.Product;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 class ResultsTest {
@@ -23,6 +24,7 @@ class ResultsTest {
                             outage * 1_000_000,
                             0,
                             5_000_000_000L,
+OptionalLong.empty(),
                             0));
         }
     }
@@ -70,7 +72,7 @@ class ResultsTest {
 
     @Test
     void twoPrimariesAreNeverPassedOver() {
-        rounds.add(new Round(Product.MATRIARCH, Fault.SWITCHOVER, "node1", "node2", 1, 2, 3, 0));
+        rounds.add(new Round(Product.MATRIARCH, Fault.SWITCHOVER, "node1", "node2", 1, 2, 3, OptionalLong.empty(), 0));
 
         assertThat(notMet()).singleElement().asString().contains("with split-brain: 1");
     }

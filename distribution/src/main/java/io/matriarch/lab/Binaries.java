@@ -43,13 +43,8 @@ public record Binaries(Path postgres, Optional<Path> etcd) {
      * @param peer the URL for other servers, of which there are none
      */
     public List<String> etcdCommand(Path data, String client, String peer) throws LabException {
-        Path server =
-                etcd.orElseThrow(
-                        () ->
-                                new LabException(
-                                        "no etcd found; install a package such as etcd-server"));
         return List.of(
-                server.toString(),
+                etcdServer().toString(),
                 "--name",
                 "demo",
                 "--data-dir",
@@ -64,6 +59,11 @@ public record Binaries(Path postgres, Optional<Path> etcd) {
                 peer,
                 "--initial-cluster",
                 "demo=" + peer);
+    }
+
+    Path etcdServer() throws LabException {
+        return etcd.orElseThrow(
+                () -> new LabException("no etcd found; install a package such as etcd-server"));
     }
 
     private static Stream<Path> postgresFolders() {

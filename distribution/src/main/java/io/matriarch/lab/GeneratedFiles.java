@@ -9,46 +9,85 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashMap;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.yaml.snakeyaml.Yaml;
 
-/**
- * The demo's files: those of {@code matriarchctl generate cluster}, adapted to one host. The REST
- * API uses plain HTTP, because a browser would not trust the CA of the status page.
- */
+/** The files of {@code matriarchctl generate cluster}, adapted to one host. */
 record GeneratedFiles(Lab lab, LabStore store, Scratch scratch) {
     private static final String HOST = "127.0.0.1";
     private static final Duration VALIDITY = Duration.ofDays(365);
 
-    /** Added to the generated files, because a cluster with its own ttl gets no short lease. */
+    /** Added to the demo's files, because a cluster with its own ttl gets no short lease. */
     private static final Map<String, Object> TTL =
             Map.of("bootstrap", Map.of("dcs", Map.of("ttl", LabPlan.LEAST_TTL)));
 
-    void write() throws IOException {
-        ClusterSpec cluster = cluster();
-        Path directory = scratch.file("generated");
-        new ClusterDirectory(directory, Instant.now(), VALIDITY).create(cluster);
-        scratch.ownTree(directory);
-        ClusterConfigs configs = new ClusterConfigs(cluster);
+    /** Where the CA and the certificates are. */
+    static Path directory(Scratch scratch) {
+        return scratch.file("generated");
+    }
+
+    static Path caFile(Scratch scratch) {
+        return directory(scratch).resolve(ClusterConfigs.CA_CERTIFICATE);
+    }
+
+    /** The REST API uses plain HTTP, because a browser would not trust the CA of the status page. */
+    void writeForDemo() throws IOException {
+        LabPlan plan = lab.plan();
         List<String> urls =
                 lab.members().stream()
                         .map(member -> "http://" + address(member.publicRestPort()))
                         .toList();
-        Map<String, Object> plainHttp = Map.of("ctl", Map.of("members", urls));
+        Map<String, Object> ctl = Map.of("ctl", Map.of("members", urls));
+        // A null removes the setting.
+        Map<String, Object> plainHttp = Map.of("restapi", Collections.singletonMap("certfile", null));
+        write(
+                Map.of("loop_wait", plan.loopWait(), "retry_timeout", plan.retryTimeout()),
+                List.of(TTL, ctl, plainHttp),
+                ctl);
+    }
+
+    /** Keeps all TLS settings. Matriarch also keeps the generated lease, which Patroni lacks. */
+    void writeWithTls() throws IOException {
+        LabPlan plan = lab.plan();
+        Map<String, Object> times =
+                switch (plan.product()) {
+                    case MATRIARCH -> Map.of();
+                    case PEER ->
+                            Map.of(
+                                    "ttl", plan.ttl(),
+                                    "loop_wait", plan.loopWait(),
+                                    "retry_timeout", plan.retryTimeout(),
+                                    "failsafe_mode", false);
+                };
+        write(times, List.of(), Map.of());
+    }
+
+    private void write(
+            Map<String, Object> times,
+            List<Map<String, Object>> memberChanges,
+            Map<String, Object> ctlChanges)
+            throws IOException {
+        ClusterSpec cluster = cluster(times);
+        Path directory = directory(scratch);
+        new ClusterDirectory(directory, Instant.now(), VALIDITY).create(cluster);
+        scratch.ownTree(directory);
+        ClusterConfigs configs = new ClusterConfigs(cluster);
         for (LabMember member : lab.members()) {
             Map<String, Object> generated =
                     configs.ofNode(node(member), directory.resolve(member.name()));
-            write(
-                    member.name(),
-                    List.of(generated, TTL, plainHttp, onThisHost(member), dcs(member)));
+            List<Map<String, Object>> layers =
+                    new ArrayList<>(List.of(generated, onThisHost(member), dcs(member)));
+            layers.addAll(memberChanges);
+            write(member.name(), layers);
         }
         Map<String, Object> dcs =
                 cluster.usesRaft() ? Map.of() : new Yaml().load(store.sectionOfTool());
-        write("ctl", List.of(configs.ofCtl(directory), plainHttp, dcs));
+        write("ctl", List.of(configs.ofCtl(directory), ctlChanges, dcs));
     }
 
     private void write(String name, List<Map<String, Object>> layers) throws IOException {
@@ -56,18 +95,12 @@ record GeneratedFiles(Lab lab, LabStore store, Scratch scratch) {
         scratch.write(name + ".yml", ClusterConfigs.text(config), "rw-------");
     }
 
-    private ClusterSpec cluster() {
+    private ClusterSpec cluster(Map<String, Object> times) {
         LabPlan plan = lab.plan();
         Map<String, Object> password = Map.of("password", lab.password());
         Map<String, Object> small = Map.of("max_connections", 50, "shared_buffers", "32MB");
         Map<String, Object> dynamic =
-                Map.of(
-                        "loop_wait",
-                        plan.loopWait(),
-                        "retry_timeout",
-                        plan.retryTimeout(),
-                        "postgresql",
-                        Map.of("parameters", small));
+                DynamicConfig.patch(times, Map.of("postgresql", Map.of("parameters", small)));
         Map<String, Object> settings =
                 Map.of(
                         "namespace", MemberFile.NAMESPACE,
@@ -94,9 +127,8 @@ record GeneratedFiles(Lab lab, LabStore store, Scratch scratch) {
     }
 
     private Map<String, Object> onThisHost(LabMember member) {
-        Map<String, Object> restapi = new HashMap<>(Map.of("listen", address(member.restPort())));
-        restapi.put("certfile", null); // removes the setting
-        Path files = scratch.file("generated").resolve(member.name());
+        Map<String, Object> restapi = Map.of("listen", address(member.restPort()));
+        Path files = directory(scratch).resolve(member.name());
         String pem = files.resolve(ClusterConfigs.MEMBER_PEM).toString();
         Map<String, Object> postgresql =
                 Map.of(

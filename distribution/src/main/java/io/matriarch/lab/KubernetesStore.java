@@ -1,7 +1,6 @@
 package io.matriarch.lab;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -10,15 +9,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPairGenerator;
-import java.security.KeyStore;
-import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 
 /**
  * An API server on an etcd of its own beside the members. Nothing else of Kubernetes runs, so the
@@ -169,7 +164,7 @@ final class KubernetesStore implements LabStore {
                         .build();
         return HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
-                .sslContext(trusting(certificate()))
+                .sslContext(ClientTls.trusting(certificate()))
                 .build()
                 .send(request, HttpResponse.BodyHandlers.ofString());
     }
@@ -177,25 +172,6 @@ final class KubernetesStore implements LabStore {
     /** The API server signs its certificate itself. */
     private Path certificate() {
         return scratch.file("apiserver").resolve("apiserver.crt");
-    }
-
-    private static SSLContext trusting(Path certificate) throws IOException {
-        try (InputStream in = Files.newInputStream(certificate)) {
-            KeyStore store = KeyStore.getInstance("PKCS12");
-            store.load(null, null);
-            int number = 0;
-            for (var each : CertificateFactory.getInstance("X.509").generateCertificates(in)) {
-                store.setCertificateEntry("c" + number++, each);
-            }
-            TrustManagerFactory trust =
-                    TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            trust.init(store);
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, trust.getTrustManagers(), null);
-            return context;
-        } catch (GeneralSecurityException e) {
-            throw new IOException("could not read " + certificate + ": " + e.getMessage(), e);
-        }
     }
 
     private String kubeconfig(int serverPort) {

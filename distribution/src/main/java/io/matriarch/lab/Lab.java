@@ -38,19 +38,24 @@ public final class Lab implements AutoCloseable {
     private final Map<String, Process> daemons = new LinkedHashMap<>();
     private final Map<String, List<String>> entrances = new LinkedHashMap<>();
     private final LabPlan plan;
+    private final boolean tls;
     private final MemberRest rest = new MemberRest();
     private Optional<Peer> peer = Optional.empty();
     private boolean closed;
 
-    private Lab(LabPlan plan, Binaries binaries, Account account, Scratch scratch, Path home)
+    private Lab(LabPlan plan, boolean tls, Binaries binaries, Account account, Scratch scratch, Path home)
             throws IOException, LabException {
         this.plan = plan;
+        this.tls = tls;
         this.binaries = binaries;
         this.scratch = scratch;
         this.children = new Children(account, scratch.directory());
         this.password = new BigInteger(80, new SecureRandom()).toString(36);
         this.launcher = scratch.readable(home).resolve("bin").resolve("matriarch");
-        this.store = LabStore.of(plan, binaries, children, scratch, password);
+        this.store =
+                tls && plan.store() == LabPlan.Store.ETCD3
+                        ? new EtcdCluster(binaries, children, scratch, plan.names())
+                        : LabStore.of(plan, binaries, children, scratch, password);
     }
 
     /**
@@ -60,12 +65,25 @@ public final class Lab implements AutoCloseable {
      * @param home the distribution
      */
     public static Lab prepare(LabPlan plan, Path home) throws LabException {
+        return prepare(plan, false, home);
+    }
+
+    /**
+     * Prepares a cluster with the configuration of {@code matriarchctl generate cluster}: TLS on
+     * every connection, and synchronous mode. Matriarch runs on embedded Raft, and Patroni on an
+     * etcd member for each host. {@link #start} starts it.
+     */
+    public static Lab prepareWithTls(LabPlan.Product product, Path home) throws LabException {
+        return prepare(LabPlan.generated(product), true, home);
+    }
+
+    private static Lab prepare(LabPlan plan, boolean tls, Path home) throws LabException {
         Binaries binaries = Binaries.find();
         Account account = Account.choose();
         try {
             Scratch scratch = Scratch.create(account);
             try {
-                return new Lab(plan, binaries, account, scratch, home);
+                return new Lab(plan, tls, binaries, account, scratch, home);
             } catch (IOException | LabException e) {
                 scratch.remove();
                 throw e;
@@ -89,6 +107,10 @@ public final class Lab implements AutoCloseable {
      */
     public synchronized void startStoreOnly() throws LabException {
         try {
+            if (tls) {
+                writeFilesAndStartStoreWithTls();
+                return;
+            }
             startStoreAndChoosePorts();
             for (LabMember member : members()) {
                 configure(member);
@@ -104,15 +126,27 @@ public final class Lab implements AutoCloseable {
     /** Like {@link #start}, with the configuration of {@code matriarchctl generate cluster}. */
     public synchronized void startGenerated() throws LabException, IOException {
         startStoreAndChoosePorts();
-        new GeneratedFiles(this, store, scratch).write();
+        new GeneratedFiles(this, store, scratch).writeForDemo();
         rest.logIn("admin", password);
         for (LabMember member : members()) {
             startDaemon(member);
         }
     }
 
+    private void writeFilesAndStartStoreWithTls() throws LabException, IOException {
+        choosePorts();
+        new GeneratedFiles(this, store, scratch).writeWithTls();
+        rest.logIn("admin", password);
+        rest.useTls(GeneratedFiles.caFile(scratch));
+        store.start();
+    }
+
     private void startStoreAndChoosePorts() throws LabException, IOException {
         store.start();
+        choosePorts();
+    }
+
+    private void choosePorts() throws IOException {
         for (String name : plan.names()) {
             int storePort = store.portFor(name);
             members.put(
@@ -287,6 +321,37 @@ public final class Lab implements AutoCloseable {
         return store.servers();
     }
 
+    /** The DCS server that runs on a member's host, if the DCS has one there. */
+    public Optional<Process> storeServerOn(String member) {
+        return store.serverOn(member);
+    }
+
+    /**
+     * The member on whose host the leader of embedded Raft or of etcd runs. Empty during an
+     * election, and if the DCS does not run on the members' hosts.
+     */
+    public Optional<String> dcsLeader() throws LabException, InterruptedException {
+        if (store instanceof EtcdCluster etcd) {
+            try {
+                return etcd.leader();
+            } catch (IOException e) {
+                throw new LabException("could not read the metrics of etcd: " + e.getMessage(), e);
+            }
+        }
+        if (plan.store().isApart()) {
+            return Optional.empty();
+        }
+        ToolRun status = tool("", "raft", "status");
+        if (status.code() != 0) {
+            throw new LabException("could not read the status of embedded Raft: " + status.output());
+        }
+        List<String> rows = status.output().lines().filter(row -> row.contains("| leader ")).toList();
+        return members().stream()
+                .filter(it -> rows.stream().anyMatch(row -> row.contains(":" + it.storePort() + " ")))
+                .map(LabMember::name)
+                .findFirst();
+    }
+
     /** What the store is, for people. */
     public String storeTitle() {
         return store.title();
@@ -431,7 +496,14 @@ public final class Lab implements AutoCloseable {
                             all.add(root);
                             root.descendants().forEach(all::add);
                         });
+        store.serverOn(name).ifPresent(server -> all.add(server.toHandle()));
         all.forEach(ProcessHandle::destroyForcibly);
+    }
+
+    /** Starts again what {@link #loseNode} has killed. */
+    public void restartNode(String name) throws LabException {
+        store.startServerOn(name);
+        startDaemon(member(name));
     }
 
     /** Ends the members, then what is left of their servers, then etcd; removes the directory. */

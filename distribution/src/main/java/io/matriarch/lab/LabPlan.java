@@ -74,6 +74,18 @@ public record LabPlan(
                 : plan.timed(DEMO_TTL, plan.loopWait(), plan.retryTimeout());
     }
 
+    /**
+     * For Matriarch, the DCS and the times that result from {@code matriarchctl generate cluster}.
+     * Patroni gets etcd, its shortest lease, the same {@code loop_wait}, and the longest {@code
+     * retry_timeout} that it allows with them.
+     */
+    static LabPlan generated(Product product) {
+        return switch (product) {
+            case MATRIARCH -> three().on(Store.RAFT).timed(10, 2, 1);
+            case PEER -> three().of(product).timed(LEAST_TTL, 2, 9);
+        };
+    }
+
     List<String> names() {
         return IntStream.rangeClosed(1, members).mapToObj(i -> "node" + i).toList();
     }

@@ -3,6 +3,7 @@ package io.matriarch.lab;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** The consensus store of a lab's members. */
 interface LabStore {
@@ -34,6 +35,14 @@ interface LabStore {
 
     /** Its servers; none if the members are the store. */
     List<Process> servers();
+
+    /** The server that runs on this member's host, and is lost with that host. */
+    default Optional<Process> serverOn(String member) {
+        return Optional.empty();
+    }
+
+    /** Starts the server on this member's host, if there is one, on the data that it left. */
+    default void startServerOn(String member) throws LabException {}
 
     /**
      * What its server counts since it started, as it tells it: in Prometheus' text format, except

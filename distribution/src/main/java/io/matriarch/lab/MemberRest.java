@@ -10,11 +10,13 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import javax.net.ssl.SSLContext;
 
 /** Asks members through their REST API, as any operator's script would. */
 public final class MemberRest {
@@ -22,7 +24,8 @@ public final class MemberRest {
     private static final Duration SWITCHOVER = Duration.ofSeconds(60);
 
     private final ObjectMapper mapper = new ObjectMapper();
-    private final HttpClient http = client();
+    private Optional<SSLContext> tls = Optional.empty();
+    private HttpClient http = client();
     private final HttpRequest.Builder protectedRequest = HttpRequest.newBuilder();
 
     /** Sends these credentials with each later request that changes something. */
@@ -32,8 +35,16 @@ public final class MemberRest {
                 "Authorization", "Basic " + Base64.getEncoder().encodeToString(credentials));
     }
 
-    private static HttpClient client() {
-        return HttpClient.newBuilder().connectTimeout(LOOK).build();
+    /** Uses HTTPS for each later request, and trusts this CA. */
+    void useTls(Path caFile) throws IOException {
+        tls = Optional.of(ClientTls.trusting(caFile));
+        http = client();
+    }
+
+    private HttpClient client() {
+        HttpClient.Builder builder = HttpClient.newBuilder().connectTimeout(LOOK);
+        tls.ifPresent(builder::sslContext);
+        return builder.build();
     }
 
     /** The cluster as this member sees it; empty if it does not answer. */
@@ -79,8 +90,9 @@ public final class MemberRest {
         }
     }
 
-    private static URI uri(LabMember member, String path) {
-        return URI.create("http://127.0.0.1:" + member.publicRestPort() + "/" + path);
+    private URI uri(LabMember member, String path) {
+        String scheme = tls.isPresent() ? "https" : "http";
+        return URI.create(scheme + "://127.0.0.1:" + member.publicRestPort() + "/" + path);
     }
 
     /**

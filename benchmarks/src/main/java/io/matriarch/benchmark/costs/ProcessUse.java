@@ -32,13 +32,18 @@ record ProcessUse(long residentKb, long shareKb, long ownKb, Duration cpu) {
         String[] fields = stat.substring(stat.lastIndexOf(')') + 2).trim().split(" ");
         long ticks = Long.parseLong(fields[USER_TICKS]) + Long.parseLong(fields[USER_TICKS + 1]);
         return new ProcessUse(
-                kilobytes(status, "VmRSS:"),
-                kilobytes(status, "Pss:"),
-                kilobytes(status, "RssAnon:"),
+                number(status, "VmRSS:"),
+                number(status, "Pss:"),
+                number(status, "RssAnon:"),
                 Duration.ofMillis(ticks * 1000 / TICKS_PER_SECOND));
     }
 
-    private static long kilobytes(String status, String name) {
+    /** What the process has written to files on disk since its start, counted in whole pages. */
+    static long writtenBytes(long pid) throws IOException {
+        return number(Files.readString(Path.of("/proc", Long.toString(pid), "io")), "write_bytes:");
+    }
+
+    private static long number(String status, String name) {
         return status.lines()
                 .filter(line -> line.startsWith(name))
                 .map(line -> line.substring(name.length()).replace("kB", "").trim())

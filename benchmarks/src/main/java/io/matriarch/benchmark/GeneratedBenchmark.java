@@ -1,0 +1,282 @@
+package io.matriarch.benchmark;
+
+import io.matriarch.benchmark.GeneratedResults.IdleMember;
+import io.matriarch.benchmark.GeneratedResults.Outage;
+import io.matriarch.benchmark.GeneratedResults.Subject;
+import io.matriarch.benchmark.costs.HostUse;
+import io.matriarch.benchmark.measuring.Environment;
+import io.matriarch.benchmark.measuring.Health;
+import io.matriarch.lab.Ending;
+import io.matriarch.lab.Lab;
+import io.matriarch.lab.LabException;
+import io.matriarch.lab.LabMember;
+import io.matriarch.lab.LabPlan.Product;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/**
+ * {@code benchmarks/run generated}. All clusters run side by side, so that a change in the
+ * machine's speed affects them alike.
+ */
+@Command(
+        name = "generated",
+        mixinStandardHelpOptions = true,
+        description =
+                "Measure the idle cost and the write outages of a cluster from \"matriarchctl"
+                        + " generate cluster\", and of Patroni with TLS, synchronous mode, its"
+                        + " shortest lease and an etcd member on each host.",
+        exitCodeListHeading = "Exit codes:%n",
+        exitCodeList = {
+            "0:all targets were met",
+            "1:a target was not met",
+            "2:the benchmark failed or is incomplete"
+        })
+final class GeneratedBenchmark implements Callable<Integer> {
+    private static final int FAILED = 2;
+
+    private enum Measurement {
+        IDLE,
+        SWITCHOVER,
+        POSTMASTER_KILLED,
+        DAEMON_STOPPED,
+        NODE_LOST
+    }
+
+    @Option(
+            names = "--measure",
+            paramLabel = "NAME",
+            split = ",",
+            description =
+                    "Comma-separated measurements: idle, switchover, postmaster_killed,"
+                            + " daemon_stopped (SIGTERM), node_lost (default: all).")
+    private List<Measurement> measurements = List.of(Measurement.values());
+
+    @Option(
+            names = "--baseline",
+            paramLabel = "DIRECTORY",
+            description =
+                    "Also measure the distribution in DIRECTORY, with the same configuration and"
+                            + " Java runtime. DIRECTORY is not changed.")
+    private Optional<Path> baseline = Optional.empty();
+
+    @Option(names = "--no-peer", description = "Do not measure Patroni.")
+    private boolean withoutPatroni;
+
+    @Option(
+            names = "--settle",
+            paramLabel = "SECONDS",
+            description = "Wait this long before the idle measurement (default: ${DEFAULT-VALUE}).")
+    private int settle = 300;
+
+    @Option(
+            names = "--seconds",
+            paramLabel = "N",
+            description = "Duration of the idle measurement (default: ${DEFAULT-VALUE}).")
+    private int seconds = 120;
+
+    @Option(
+            names = "--rounds",
+            paramLabel = "N",
+            description = "Rounds of each fault (default: ${DEFAULT-VALUE}).")
+    private int rounds = 5;
+
+    @Option(
+            names = "--logs",
+            paramLabel = "DIRECTORY",
+            description = "Copy the members' logs to DIRECTORY.")
+    private Optional<Path> logs = Optional.empty();
+
+    private final Ending ending = new Ending();
+    private final Map<Subject, Contestant> clusters = new EnumMap<>(Subject.class);
+    private final List<IdleMember> idle = new ArrayList<>();
+    private final List<Outage> outages = new ArrayList<>();
+
+    @Override
+    public Integer call() throws InterruptedException {
+        Runtime.getRuntime().addShutdownHook(new Thread(this::end, "end"));
+        try {
+            if (settle < 0 || seconds < 1 || rounds < 1) {
+                throw new LabException(
+                        "--seconds and --rounds must be at least 1, and --settle at least 0");
+            }
+            Map<String, String> environment =
+                    Environment.describe(System.getProperty("matriarch.commit", "unknown"));
+            startClusters();
+            try {
+                measure();
+            } finally {
+                // A failed round does not discard the earlier figures.
+                System.out.println(results().text());
+                environment.forEach(
+                        (key, value) -> System.out.println("- " + Environment.label(key) + ": " + value));
+            }
+            return results().marks().stream().allMatch(Results.Mark::met) ? 0 : 1;
+        } catch (LabException e) {
+            if (!ending.isTold()) {
+                System.err.println("benchmarks/run: INCOMPLETE RESULTS: " + e.getMessage());
+            }
+            return FAILED;
+        }
+    }
+
+    /** The baseline starts first, so that its JVMs have had at least as long to compile. */
+    private void startClusters() throws LabException, InterruptedException {
+        if (!withoutPatroni && Environment.peerVersion().isEmpty()) {
+            throw new LabException("Patroni is not installed; run dev/patroni, or use --no-peer");
+        }
+        Path home = Path.of(System.getProperty("matriarch.home"));
+        if (baseline.isPresent()) {
+            start(Subject.BASELINE, Product.MATRIARCH, baseline.get());
+        }
+        start(Subject.MATRIARCH, Product.MATRIARCH, home);
+        if (!withoutPatroni) {
+            start(Subject.PATRONI, Product.PEER, home);
+        }
+    }
+
+    private void start(Subject subject, Product product, Path home)
+            throws LabException, InterruptedException {
+        // The shutdown hook waits for this lock, so it cannot miss a new cluster.
+        synchronized (clusters) {
+            if (ending.isTold()) {
+                throw new LabException("interrupted while preparing the clusters");
+            }
+            Lab lab = Lab.prepareWithTls(product, home);
+            Duration loopWait = Duration.ofSeconds(lab.plan().loopWait());
+            clusters.put(subject, new Contestant(product, lab, ending, new Random(), loopWait, true));
+        }
+        long since = System.nanoTime();
+        clusters.get(subject).start();
+        long took = Duration.ofNanos(System.nanoTime() - since).toSeconds();
+        System.err.println(subject.title() + ": started in " + took + " s");
+    }
+
+    private void measure() throws LabException, InterruptedException {
+        for (Measurement measurement : Measurement.values()) {
+            if (measurements.contains(measurement)) {
+                switch (measurement) {
+                    case IDLE -> measureIdle();
+                    case SWITCHOVER -> measureOutages(Fault.SWITCHOVER);
+                    case POSTMASTER_KILLED -> measureOutages(Fault.POSTMASTER_KILLED);
+                    case DAEMON_STOPPED -> measureOutages(Fault.DAEMON_STOPPED);
+                    case NODE_LOST -> measureOutages(Fault.NODE_LOST);
+                }
+            }
+        }
+    }
+
+    private void measureIdle() throws LabException, InterruptedException {
+        Map<Subject, String> primaries = primaries();
+        pause(settle);
+        Map<LabMember, HostUse> before = readUsage();
+        pause(seconds);
+        Map<LabMember, HostUse> after = readUsage();
+        if (!primaries().equals(primaries)) {
+            throw new LabException("a leader changed while the clusters were idle");
+        }
+        for (Subject subject : clusters.keySet()) {
+            Lab lab = clusters.get(subject).lab();
+            Optional<String> dcsLeader = lab.dcsLeader();
+            for (LabMember member : lab.members()) {
+                idle.add(
+                        new IdleMember(
+                                subject,
+                                member.name().equals(primaries.get(subject)),
+                                dcsLeader.equals(Optional.of(member.name())),
+                                after.get(member).since(before.get(member))));
+            }
+        }
+    }
+
+    private Map<Subject, String> primaries() throws LabException, InterruptedException {
+        Map<Subject, String> primaries = new EnumMap<>(Subject.class);
+        for (Subject subject : clusters.keySet()) {
+            Lab lab = clusters.get(subject).lab();
+            Optional<String> primary = new Health(lab).leaderOfWhole();
+            if (primary.isEmpty()) {
+                throw new LabException(subject.title() + " is not healthy:\n" + lab.logs());
+            }
+            primaries.put(subject, primary.get());
+        }
+        return primaries;
+    }
+
+    /** Members of different clusters have different ports, so they are different keys. */
+    private Map<LabMember, HostUse> readUsage() throws LabException {
+        Map<LabMember, HostUse> usage = new HashMap<>();
+        for (Contestant cluster : clusters.values()) {
+            cluster.lab().checkDaemons();
+            for (LabMember member : cluster.lab().members()) {
+                usage.put(member, HostUse.of(cluster.lab(), member.name()));
+            }
+        }
+        return usage;
+    }
+
+    private void measureOutages(Fault fault) throws LabException, InterruptedException {
+        List<Subject> order = new ArrayList<>(clusters.keySet());
+        for (int number = 1; number <= rounds; number++) {
+            for (Subject subject : order) {
+                Contestant cluster = clusters.get(subject);
+                Optional<String> dcsLeader = cluster.lab().dcsLeader();
+                Round round = cluster.round(fault, Optional.empty());
+                Outage outage = new Outage(subject, dcsLeader.equals(Optional.of(round.primary())), round);
+                outages.add(outage);
+                System.err.printf(
+                        Locale.ROOT,
+                        "%-25s %d/%d  %-14s  outage %6.0f ms, recovered in %6.0f ms%s%s%n",
+                        fault.title(),
+                        number,
+                        rounds,
+                        subject.title(),
+                        round.outageMillis(),
+                        round.healedMillis(),
+                        outage.dcsLeader() ? ", on the DCS leader's host" : "",
+                        round.overlapNanos() > 0 ? "  SPLIT-BRAIN" : "");
+            }
+            Collections.rotate(order, 1);
+        }
+    }
+
+    private GeneratedResults results() {
+        int lease = clusters.get(Subject.MATRIARCH).lab().plan().ttl();
+        return new GeneratedResults(Duration.ofSeconds(lease), idle, outages);
+    }
+
+    private void pause(int time) throws LabException, InterruptedException {
+        if (ending.pause(Duration.ofSeconds(time))) {
+            throw new LabException("interrupted before the benchmark had finished");
+        }
+    }
+
+    private void end() {
+        ending.tell();
+        synchronized (clusters) {
+            clusters.forEach((subject, cluster) -> close(subject, cluster.lab()));
+        }
+    }
+
+    private void close(Subject subject, Lab lab) {
+        try (lab) {
+            if (logs.isPresent()) {
+                Benchmark.copyLogs(lab, logs.get().resolve(subject.name().toLowerCase(Locale.ROOT)));
+            }
+        } catch (IOException e) {
+            System.err.println(
+                    "benchmarks/run: could not save the logs or remove " + lab.directory() + ": " + e);
+        }
+    }
+}

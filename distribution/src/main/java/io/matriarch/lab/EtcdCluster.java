@@ -1,0 +1,158 @@
+package io.matriarch.lab;
+
+import io.matriarch.cli.generate.ClusterConfigs;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * An etcd member for each cluster member. Clients and peers use mutual TLS with the certificates of
+ * {@link GeneratedFiles}, which must exist before the start.
+ */
+final class EtcdCluster implements LabStore {
+    private static final String HOST = "127.0.0.1:";
+
+    private record Listeners(int client, int peer, int metrics) {}
+
+    private final Binaries binaries;
+    private final Children children;
+    private final Scratch scratch;
+    private final Map<String, Listeners> ports = new LinkedHashMap<>();
+    private final Map<String, Process> servers = new LinkedHashMap<>();
+
+    EtcdCluster(Binaries binaries, Children children, Scratch scratch, List<String> members)
+            throws IOException {
+        this.binaries = binaries;
+        this.children = children;
+        this.scratch = scratch;
+        for (String member : members) {
+            List<Integer> free = Ports.free(3);
+            ports.put(member, new Listeners(free.get(0), free.get(1), free.get(2)));
+        }
+    }
+
+    @Override
+    public void start() throws LabException {
+        for (String member : ports.keySet()) {
+            startServerOn(member);
+        }
+    }
+
+    @Override
+    public void startServerOn(String member) throws LabException {
+        Listeners own = ports.get(member);
+        String peers =
+                ports.keySet().stream()
+                        .map(name -> name + "=" + https(ports.get(name).peer()))
+                        .collect(Collectors.joining(","));
+        List<String> command =
+                List.of(
+                        binaries.etcdServer().toString(),
+                        "--name=" + member,
+                        "--data-dir=" + scratch.file("etcd-" + member),
+                        "--listen-client-urls=" + https(own.client()),
+                        "--advertise-client-urls=" + https(own.client()),
+                        "--listen-peer-urls=" + https(own.peer()),
+                        "--initial-advertise-peer-urls=" + https(own.peer()),
+                        "--listen-metrics-urls=http://" + HOST + own.metrics(),
+                        "--initial-cluster=" + peers,
+                        "--client-cert-auth",
+                        "--trusted-ca-file=" + caFile(),
+                        "--cert-file=" + pemOf(member),
+                        "--key-file=" + pemOf(member),
+                        "--peer-client-cert-auth",
+                        "--peer-trusted-ca-file=" + caFile(),
+                        "--peer-cert-file=" + pemOf(member),
+                        "--peer-key-file=" + pemOf(member),
+                        // The default since etcd 3.5.
+                        "--pre-vote");
+        servers.put(member, children.start(command, scratch.file("etcd-" + member + ".log")));
+    }
+
+    @Override
+    public Optional<Process> serverOn(String member) {
+        return Optional.ofNullable(servers.get(member));
+    }
+
+    /** The cluster member on whose host etcd's leader runs. Every etcd member must be running. */
+    Optional<String> leader() throws IOException, InterruptedException {
+        for (String member : ports.keySet()) {
+            if (metricsOf(member).lines().anyMatch("etcd_server_is_leader 1"::equals)) {
+                return Optional.of(member);
+            }
+        }
+        return Optional.empty();
+    }
+
+    @Override
+    public String section(LabMember member) {
+        return section(pemOf(member.name()));
+    }
+
+    @Override
+    public String sectionOfTool() {
+        return section(GeneratedFiles.directory(scratch).resolve(ClusterConfigs.CTL_PEM));
+    }
+
+    private String section(Path pem) {
+        String hosts =
+                ports.values().stream()
+                        .map(listeners -> HOST + listeners.client())
+                        .collect(Collectors.joining(","));
+        return """
+               etcd3:
+                 hosts: %s
+                 protocol: https
+                 cacert: %s
+                 cert: %s
+                 key: %s
+               """
+                .formatted(hosts, caFile(), pem, pem);
+    }
+
+    @Override
+    public int portFor(String member) {
+        return ports.get(member).client();
+    }
+
+    @Override
+    public List<Process> servers() {
+        return List.copyOf(servers.values());
+    }
+
+    /** The metrics of all etcd members, one after another. */
+    @Override
+    public String counters() throws IOException, InterruptedException {
+        StringBuilder all = new StringBuilder();
+        for (String member : ports.keySet()) {
+            all.append(metricsOf(member));
+        }
+        return all.toString();
+    }
+
+    @Override
+    public String title() {
+        return "etcd";
+    }
+
+    private String metricsOf(String member) throws IOException, InterruptedException {
+        return PlainHttp.get(URI.create("http://" + HOST + ports.get(member).metrics() + "/metrics"));
+    }
+
+    private Path caFile() {
+        return GeneratedFiles.caFile(scratch);
+    }
+
+    private Path pemOf(String member) {
+        return GeneratedFiles.directory(scratch).resolve(member).resolve(ClusterConfigs.MEMBER_PEM);
+    }
+
+    private static String https(int port) {
+        return "https://" + HOST + port;
+    }
+}
