@@ -3,18 +3,34 @@ package io.matriarch.hostfaults;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * One cell of the matrix.
  *
  * @param target the host that has the fault
  * @param raftLeader the host that leads embedded Raft, or etcd, when the fault begins
+ * @param limits what must hold; empty if that follows from the target's role
  */
-record Cell(HostFault fault, Role target, Role raftLeader) {
+record Cell(HostFault fault, Role target, Role raftLeader, Optional<Limits> limits) {
     static final Duration NORMAL_PAUSE = Duration.ofSeconds(2);
 
-    /** The faults of the primary come last, because they change the roles. */
+    Cell(HostFault fault, Role target, Role raftLeader) {
+        this(fault, target, raftLeader, Optional.empty());
+    }
+
+    Cell with(Limits newLimits) {
+        return new Cell(fault, target, raftLeader, Optional.of(newLimits));
+    }
+
     static List<Cell> all() {
+        List<Cell> cells = singleFaults();
+        ChosenCells.SUITES.forEach(cells::addAll);
+        return cells;
+    }
+
+    /** The faults of the primary come last, because they change the roles. */
+    static List<Cell> singleFaults() {
         List<Cell> cells = new ArrayList<>();
         for (Role target : Role.values()) {
             for (HostFault fault : HostFault.ALL) {
@@ -43,6 +59,10 @@ record Cell(HostFault fault, Role target, Role raftLeader) {
 
     /** A longer time without a commit means that writes have stopped, and are not just slow. */
     Duration longestPause() {
-        return target == Role.REPLICA ? NORMAL_PAUSE : NORMAL_PAUSE.plus(fault.commitDelay());
+        return mayStopWrites() ? NORMAL_PAUSE.plus(fault.commitDelay()) : NORMAL_PAUSE;
+    }
+
+    boolean mayStopWrites() {
+        return target != Role.REPLICA || limits.isPresent();
     }
 }

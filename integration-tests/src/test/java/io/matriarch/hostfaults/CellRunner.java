@@ -9,7 +9,9 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Runs cells on one cluster, one after the other. */
@@ -29,24 +31,37 @@ final class CellRunner {
 
     private final GeneratedCluster cluster;
     private final Clients clients;
+    private final Duration bootstrapTime;
 
     /** Waits for the bootstrap of the cluster, and starts the clients. */
     CellRunner(GeneratedCluster cluster) throws Exception {
         this.cluster = cluster;
-        this.clients = new Clients(cluster, awaitHealthy().primary());
+        String primary = awaitHealthy().primary();
+        this.bootstrapTime = cluster.age();
+        this.clients = new Clients(cluster, primary);
     }
 
     Outcome run(Cell cell) throws Exception {
         Topology before = prepare(cell);
         String host = before.host(cell.target());
         int restarts = cluster.services().restarts();
+        Map<Role, Long> connections = countConnections(before);
+        if (cell.fault() instanceof MachineFault.FirstStart) {
+            cluster.report(Measurement.of("first start", bootstrapTime));
+        }
+        cluster.log("injecting " + cell.name() + " on " + host + "; " + before.describe());
         long start = System.nanoTime();
         EndOfFault endOfFault;
         try {
             cell.fault().inject(cluster, before, host);
+            cluster.log("injected");
             endOfFault = observe(cell, before, start);
+            if (cell.limits().isPresent()) {
+                reportConnections(cell.limits().get(), connections, countConnections(before));
+            }
         } finally {
-            cell.fault().heal(cluster, host);
+            cluster.log("healing");
+            cell.fault().heal(cluster, before, host);
         }
 
         long healed = System.nanoTime();
@@ -71,7 +86,30 @@ final class CellRunner {
                 endOfFault,
                 recovery,
                 safetyViolations,
-                cluster.services().restarts() - restarts);
+                cluster.services().restarts() - restarts,
+                cluster.takeMeasurements());
+    }
+
+    private Map<Role, Long> countConnections(Topology topology) throws Exception {
+        Map<Role, Long> counts = new EnumMap<>(Role.class);
+        for (Role role : Role.values()) {
+            counts.put(role, cluster.hosts().firewall().dcsConnections(topology.host(role)));
+        }
+        return counts;
+    }
+
+    private void reportConnections(Limits limits, Map<Role, Long> before, Map<Role, Long> after) {
+        List<String> counts = new ArrayList<>();
+        long most = 0;
+        for (Role role : Role.values()) {
+            long opened = after.get(role) - before.get(role);
+            counts.add(role + " " + opened);
+            most = Math.max(most, opened);
+        }
+        int limit = limits.connections().orElse(Integer.MAX_VALUE);
+        cluster.report(
+                new Measurement("DCS connections: " + String.join(", ", counts), Optional.empty())
+                        .violatedIf(most > limit, "more than " + limit + " DCS connections"));
     }
 
     /** Moves the Raft leader rather than PostgreSQL's roles, because that is much faster. */
@@ -113,11 +151,16 @@ final class CellRunner {
     private EndOfFault observe(Cell cell, Topology before, long start) throws Exception {
         long seconds = cluster.software().lease().toSeconds() * 3 / 2 + 5;
         Duration shortestFault = Duration.ofSeconds(Long.getLong("cells.seconds", seconds));
-        // If a fault of the replica stops writes, the cell has failed already.
-        Duration limit = cell.target() == Role.REPLICA ? Duration.ZERO : LONGEST_FAULT;
-        cluster.pollUntil(shortestFault, () -> since(start).compareTo(shortestFault) >= 0);
+        // If writes stop although they must not, the cell has failed already.
+        Duration limit = cell.mayStopWrites() ? LONGEST_FAULT : Duration.ZERO;
+        long injected = System.nanoTime();
+        cluster.runFor(shortestFault);
         boolean writing =
-                cluster.pollUntil(limit.minus(since(start)), () -> isSteady(cell.longestPause()));
+                cluster.pollUntil(limit.minus(since(injected)), () -> isSteady(cell.longestPause()));
+        if (writing && cell.limits().isPresent()) {
+            Duration resumed = clients.pausesSince(injected).untilSteady(cell.longestPause());
+            cluster.report(Measurement.of("steady writes after", resumed, Limits.RESUME));
+        }
 
         String primary =
                 clients.historySince(start).latest().map(Commit::member).orElse(before.primary());

@@ -15,12 +15,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Three hosts with names, each with a firewall and a disk, and a hub for the clients. */
+/** Three hosts with names, each with a firewall, a disk and a control group, and a hub for the clients. */
 final class FaultyHosts {
     static final List<String> NAMES = NetworkCluster.MEMBERS;
 
     private final Deque<AutoCloseable> resources = new ArrayDeque<>();
     private final Map<String, HostDisk> disks = new HashMap<>();
+    private final Map<String, HostCgroup> cgroups = new HashMap<>();
     private Account account;
     private Scratch scratch;
     private Network network;
@@ -43,6 +44,11 @@ final class FaultyHosts {
         }
         network = Network.of(NAMES);
         resources.push(network);
+        for (String host : NAMES) {
+            HostCgroup cgroup = new HostCgroup(scratch.directory().getFileName() + "-" + host);
+            resources.push(cgroup);
+            cgroups.put(host, cgroup);
+        }
         network.useHostNames(scratch.file("hosts"));
         firewall = new Firewall(network, NAMES);
     }
@@ -68,6 +74,10 @@ final class FaultyHosts {
         return disks.get(host);
     }
 
+    HostCgroup cgroup(String host) {
+        return cgroups.get(host);
+    }
+
     /** Starts a command as the user of the servers. */
     Process start(String host, List<String> command, String log) throws IOException {
         List<String> words = new ArrayList<>(disk(host).commandPrefix());
@@ -78,7 +88,11 @@ final class FaultyHosts {
 
     /** Starts to write and flush one block, in the way that a server would. */
     Process startTestWrite(String host) throws IOException {
-        String output = "of=" + disk(host).directory().resolve("test-write");
+        return startTestWrite(host, disk(host).directory().resolve("test-write"));
+    }
+
+    Process startTestWrite(String host, Path file) throws IOException {
+        String output = "of=" + file;
         return start(
                 host,
                 List.of("dd", "if=/dev/zero", output, "bs=4k", "count=1", "conv=fdatasync"),

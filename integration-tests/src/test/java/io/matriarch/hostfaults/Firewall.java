@@ -2,6 +2,7 @@ package io.matriarch.hostfaults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.matriarch.conformance.server.Programs;
 import io.matriarch.faults.Network;
 import java.io.IOException;
@@ -20,12 +21,20 @@ final class Firewall {
 
     static final String ONE_IN_FIVE = "numgen random mod 5 == 0";
 
-    /** Linux tracks connections only while a rule needs that, and must see each one begin. */
+    /**
+     * Linux tracks connections only while a rule needs that, and must see each one begin. The counter
+     * has the ports of embedded Raft and of etcd, and omits a repeated SYN.
+     */
     private static final String TABLE =
             """
             table ip faults {
                 chain tracking { type filter hook input priority -1; ct state new counter; }
                 chain input { type filter hook input priority 0; }
+                counter dcs {}
+                chain output {
+                    type filter hook output priority 0;
+                    tcp dport { 2222, 2379, 2380 } ct status & confirmed == 0 counter name dcs;
+                }
             }
             """;
 
@@ -53,6 +62,20 @@ final class Firewall {
     void drop(String from, String to, String packets) {
         String rule = "add rule ip faults input ip saddr %s %s drop";
         nft(to, rule.formatted(network.address(from), packets));
+    }
+
+    /** Drops all packets from and to the host. */
+    void isolate(String host) {
+        for (String peer : peersOf(host)) {
+            drop(host, peer, ALL);
+        }
+        nft(host, "add rule ip faults input iifname != lo drop");
+    }
+
+    /** How many TCP connections to the DCS the host has tried to open, also to its own voter. */
+    long dcsConnections(String host) throws IOException, InterruptedException {
+        String json = network.ask(host, List.of("nft --json list counter ip faults dcs".split(" ")));
+        return new ObjectMapper().readTree(json).requiredAt("/nftables/1/counter/packets").asLong();
     }
 
     void clear() {

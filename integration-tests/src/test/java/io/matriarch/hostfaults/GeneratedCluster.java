@@ -9,7 +9,9 @@ import io.matriarch.lab.MemberRest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -50,6 +52,8 @@ final class GeneratedCluster {
     private final HaSoftware software;
     private final Services services;
     private final Path postgres;
+    private final List<Measurement> measurements = new ArrayList<>();
+    private long started;
 
     GeneratedCluster(FaultyHosts hosts, HaSoftware software, Binaries binaries) {
         this.hosts = hosts;
@@ -66,6 +70,8 @@ final class GeneratedCluster {
     /** Generates the files and starts all services. */
     void start() throws IOException, InterruptedException {
         generate();
+        log("starting the services");
+        started = System.nanoTime();
         for (String host : FaultyHosts.NAMES) {
             Path directory = directory(hosts).resolve(host);
             Path file = directory.resolve("matriarch.yml");
@@ -103,6 +109,41 @@ final class GeneratedCluster {
 
     Services services() {
         return services;
+    }
+
+    /** The time since the first start of the services. */
+    Duration age() {
+        return Duration.ofNanos(System.nanoTime() - started);
+    }
+
+    /** Adds a figure to the row of the current cell. */
+    void report(Measurement measurement) {
+        measurements.add(measurement);
+    }
+
+    /** The figures that were reported since the last call. */
+    List<Measurement> takeMeasurements() {
+        List<Measurement> taken = List.copyOf(measurements);
+        measurements.clear();
+        return taken;
+    }
+
+    /** Records a step of the test next to the daemons' logs. */
+    void log(String event) throws IOException {
+        Files.writeString(
+                hosts.scratch().file("cells.log"),
+                Instant.now() + " " + event + "\n",
+                StandardOpenOption.CREATE,
+                StandardOpenOption.APPEND);
+    }
+
+    /** Waits, and restarts exited services meanwhile. */
+    void runFor(Duration time) throws IOException, InterruptedException {
+        long deadline = System.nanoTime() + time.toNanos();
+        for (long left = time.toNanos(); left > 0; left = deadline - System.nanoTime()) {
+            services.restartExited();
+            TimeUnit.NANOSECONDS.sleep(Math.min(left, POLL_INTERVAL.toNanos()));
+        }
     }
 
     /** Polls until there is a result or the time is over. Restarts exited services meanwhile. */

@@ -35,6 +35,9 @@ interface HaSoftware {
     /** The length of the leader lease. */
     Duration lease();
 
+    /** The name of the directory with the Raft log, on each host's disk. */
+    String raftDirectory();
+
     /** The distribution whose {@code matriarchctl} generates the configuration files. */
     Path generator();
 
@@ -50,4 +53,17 @@ interface HaSoftware {
      * @return empty if it now leads two healthy voters, and otherwise the reason
      */
     Optional<String> moveRaftLeader(String host) throws IOException, InterruptedException;
+
+    /** Something that a test does to the cluster. */
+    interface Action {
+        void run() throws InterruptedException;
+    }
+
+    /**
+     * Runs the action, which may stop a daemon, and waits for a Raft leader.
+     *
+     * @return the longest time without a Raft leader; empty if the daemon is not a voter
+     */
+    Optional<Duration> timeWithoutRaftLeader(Action action)
+            throws IOException, InterruptedException;
 }

@@ -55,7 +55,13 @@ final class HostDisk {
     }
 
     void delayFsync(Duration delay) throws IOException {
-        Path next = Files.writeString(Path.of(delayFile + ".new"), delay.toMillis() + "\n");
+        delayFsync(delay, Path.of("/"));
+    }
+
+    /** Affects only the files whose real path begins with {@code prefix}. */
+    void delayFsync(Duration delay, Path prefix) throws IOException {
+        String setting = delay.toMillis() + " " + prefix + "\n";
+        Path next = Files.writeString(Path.of(delayFile + ".new"), setting);
         Files.move(next, delayFile, StandardCopyOption.ATOMIC_MOVE);
     }
 

@@ -5,6 +5,7 @@ import java.util.List;
 
 /** A fault of one host. */
 interface HostFault {
+    /** The faults that run on the host of each role. {@link ChosenCells} has the others. */
     List<HostFault> ALL =
             List.of(
                     NetworkFault.Drop.ALL_PACKETS,
@@ -27,11 +28,14 @@ interface HostFault {
     /** The part of a cell's name. */
     String label();
 
-    /** Starts the fault, and asserts that it is in effect. */
+    /**
+     * Starts the fault, and asserts that it is in effect. A fault that ends by itself, such as a
+     * pause, is over when this returns.
+     */
     void inject(GeneratedCluster cluster, Topology topology, String host) throws Exception;
 
     /** Ends the fault, also after a failed {@link #inject}. */
-    void heal(GeneratedCluster cluster, String host) throws Exception;
+    void heal(GeneratedCluster cluster, Topology topology, String host) throws Exception;
 
     /** How much the fault itself can delay a commit that needs this host. */
     default Duration commitDelay() {

@@ -72,12 +72,43 @@ class HostFaultsTest {
         return cells(Role.PRIMARY, LocalFault.class);
     }
 
+    @TestFactory
+    @Tag("long")
+    Stream<DynamicTest> lostHost() {
+        return cells(ChosenCells.LOST_HOST);
+    }
+
+    @TestFactory
+    @Tag("long")
+    Stream<DynamicTest> cpuQuota() {
+        return cells(ChosenCells.CPU_QUOTA);
+    }
+
+    @TestFactory
+    @Tag("long")
+    Stream<DynamicTest> interruptions() {
+        return cells(ChosenCells.INTERRUPTIONS);
+    }
+
+    @TestFactory
+    @Tag("long")
+    Stream<DynamicTest> daemonStops() {
+        return cells(ChosenCells.DAEMON_STOPS);
+    }
+
     private Stream<DynamicTest> cells(Role target, Class<? extends HostFault> kind) {
+        return cells(
+                Cell.singleFaults().stream()
+                        .filter(cell -> cell.target() == target && kind.isInstance(cell.fault()))
+                        .toList());
+    }
+
+    private Stream<DynamicTest> cells(List<Cell> suite) {
         List<Cell> selected =
                 Cell.all().stream().filter(cell -> selection.matcher(cell.name()).find()).toList();
         assertThat(selected).as("cells that match \"%s\"", selection).isNotEmpty();
-        return selected.stream()
-                .filter(cell -> cell.target() == target && kind.isInstance(cell.fault()))
+        return suite.stream()
+                .filter(selected::contains)
                 .map(cell -> DynamicTest.dynamicTest(cell.name(), () -> run(cell)));
     }
 
@@ -86,6 +117,9 @@ class HostFaultsTest {
         boolean usable = false;
         Outcome outcome;
         try {
+            if (cell.fault() instanceof MachineFault.FirstStart) {
+                removeCluster();
+            }
             if (cluster.isEmpty()) {
                 startCluster(cell);
                 started = Instant.now();
@@ -122,6 +156,9 @@ class HostFaultsTest {
         cluster =
                 Optional.of(
                         new GeneratedCluster(hosts, HaSoftware.install(software, hosts), binaries));
+        if (first.fault() instanceof MachineFault.FirstStart start) {
+            start.quota().apply(hosts);
+        }
         cluster.get().start();
         runner = new CellRunner(cluster.get());
     }

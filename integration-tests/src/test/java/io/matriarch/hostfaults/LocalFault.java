@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.matriarch.lab.Signals;
 import java.io.IOException;
 import java.math.BigDecimal;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
@@ -20,18 +22,13 @@ interface LocalFault extends HostFault {
         @Override
         public void inject(GeneratedCluster cluster, Topology topology, String host)
                 throws Exception {
-            cluster.hosts().disk(host).delayFsync(delay);
-            long start = System.nanoTime();
-            assertThat(cluster.hosts().startTestWrite(host).waitFor())
-                    .as("exit code of a write")
-                    .isZero();
-            assertThat(Duration.ofNanos(System.nanoTime() - start))
-                    .as("duration of a write")
-                    .isGreaterThan(delay);
+            HostDisk disk = cluster.hosts().disk(host);
+            disk.delayFsync(delay);
+            assertSlowWrite(cluster, host, disk.directory(), delay);
         }
 
         @Override
-        public void heal(GeneratedCluster cluster, String host) throws IOException {
+        public void heal(GeneratedCluster cluster, Topology topology, String host) throws IOException {
             cluster.hosts().disk(host).delayFsync(Duration.ZERO);
         }
 
@@ -39,6 +36,29 @@ interface LocalFault extends HostFault {
         @Override
         public Duration commitDelay() {
             return delay.multipliedBy(2);
+        }
+    }
+
+    /** Like {@link SlowFsync}, but only in the directory of embedded Raft or of etcd. */
+    record SlowVoter(Duration delay) implements LocalFault {
+        @Override
+        public String label() {
+            return "slow-voter";
+        }
+
+        @Override
+        public void inject(GeneratedCluster cluster, Topology topology, String host)
+                throws Exception {
+            HostDisk disk = cluster.hosts().disk(host);
+            Path directory = disk.directory().resolve(cluster.software().raftDirectory());
+            disk.delayFsync(delay, directory.toRealPath());
+            assertSlowWrite(cluster, host, directory, delay);
+        }
+
+        @Override
+        public void heal(GeneratedCluster cluster, Topology topology, String host)
+                throws IOException {
+            cluster.hosts().disk(host).delayFsync(Duration.ZERO);
         }
     }
 
@@ -59,7 +79,7 @@ interface LocalFault extends HostFault {
         }
 
         @Override
-        public void heal(GeneratedCluster cluster, String host) throws IOException {
+        public void heal(GeneratedCluster cluster, Topology topology, String host) throws IOException {
             cluster.hosts().disk(host).resume();
         }
     }
@@ -81,7 +101,7 @@ interface LocalFault extends HostFault {
         }
 
         @Override
-        public void heal(GeneratedCluster cluster, String host) throws IOException {
+        public void heal(GeneratedCluster cluster, Topology topology, String host) throws IOException {
             cluster.hosts().disk(host).free();
         }
     }
@@ -103,8 +123,76 @@ interface LocalFault extends HostFault {
         }
 
         @Override
-        public void heal(GeneratedCluster cluster, String host) throws Exception {
+        public void heal(GeneratedCluster cluster, Topology topology, String host) throws Exception {
             Signals.thaw(cluster.services().daemon(host).pid());
         }
+    }
+
+    /** The daemon gets SIGTERM, as from {@code systemctl stop}. etcd keeps running. */
+    record StoppedDaemon() implements LocalFault {
+        /** A Raft election takes longer, because it begins with a timeout. */
+        private static final Duration LONGEST_TRANSFER = Duration.ofMillis(500);
+
+        @Override
+        public String label() {
+            return "stopped-daemon";
+        }
+
+        @Override
+        public void inject(GeneratedCluster cluster, Topology topology, String host)
+                throws Exception {
+            cluster.software()
+                    .timeWithoutRaftLeader(() -> stopDaemon(cluster, host))
+                    .map(time -> Measurement.of("no Raft leader", time, LONGEST_TRANSFER))
+                    .ifPresent(cluster::report);
+        }
+
+        @Override
+        public void heal(GeneratedCluster cluster, Topology topology, String host)
+                throws IOException {
+            cluster.services().start(host);
+        }
+    }
+
+    /** The daemon is stopped and started at once, as by {@code systemctl restart}. */
+    record RestartedDaemon() implements LocalFault {
+        @Override
+        public String label() {
+            return "restarted-daemon";
+        }
+
+        @Override
+        public void inject(GeneratedCluster cluster, Topology topology, String host)
+                throws Exception {
+            stopDaemon(cluster, host);
+            cluster.services().start(host);
+        }
+
+        @Override
+        public void heal(GeneratedCluster cluster, Topology topology, String host)
+                throws IOException {
+            cluster.services().start(host);
+        }
+    }
+
+    private static void stopDaemon(GeneratedCluster cluster, String host)
+            throws InterruptedException {
+        long start = System.nanoTime();
+        cluster.services().stopDaemon(host);
+        cluster.report(Measurement.of("daemon stop", Duration.ofNanos(System.nanoTime() - start)));
+    }
+
+    private static void assertSlowWrite(
+            GeneratedCluster cluster, String host, Path directory, Duration delay)
+            throws IOException, InterruptedException {
+        Path file = directory.resolve("test-write");
+        long start = System.nanoTime();
+        assertThat(cluster.hosts().startTestWrite(host, file).waitFor())
+                .as("exit code of a write")
+                .isZero();
+        assertThat(Duration.ofNanos(System.nanoTime() - start))
+                .as("duration of a write")
+                .isGreaterThan(delay);
+        Files.delete(file);
     }
 }

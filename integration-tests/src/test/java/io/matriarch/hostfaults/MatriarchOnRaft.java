@@ -31,13 +31,18 @@ final class MatriarchOnRaft implements HaSoftware {
     }
 
     @Override
+    public String raftDirectory() {
+        return "raft";
+    }
+
+    @Override
     public Path generator() {
         return home;
     }
 
     @Override
     public List<String> generatorOptions(String commonSettings) throws IOException {
-        String raft = "raft: {data_dir: %s/raft}\n".formatted(GeneratedCluster.HOST_DISK);
+        String raft = "raft: {data_dir: %s/%s}\n".formatted(GeneratedCluster.HOST_DISK, raftDirectory());
         Path settings = hosts.scratch().write("settings.yml", commonSettings + raft, "rw-------");
         return List.of("--settings", settings.toString());
     }
@@ -54,18 +59,33 @@ final class MatriarchOnRaft implements HaSoftware {
 
     @Override
     public Optional<String> moveRaftLeader(String host) throws IOException {
+        return Optional.of(request(host)).filter(text -> !text.equals(RaftLeaderTransfer.DONE));
+    }
+
+    @Override
+    public Optional<Duration> timeWithoutRaftLeader(Action action)
+            throws IOException, InterruptedException {
+        String response = request(RaftLeaderTransfer.WATCH);
+        if (!response.equals(RaftLeaderTransfer.DONE)) {
+            throw new IOException("could not watch the Raft leader: " + response);
+        }
+        action.run();
+        return Optional.of(Duration.parse(request(RaftLeaderTransfer.END_WATCH)));
+    }
+
+    private String request(String line) throws IOException {
         if (transfers == null) {
             transfers = startTransfers();
         }
         BufferedWriter requests = transfers.outputWriter(StandardCharsets.UTF_8);
-        requests.write(host + "\n");
+        requests.write(line + "\n");
         requests.flush();
         String response = transfers.inputReader(StandardCharsets.UTF_8).readLine();
         if (response == null) {
             throw new IOException(
-                    "could not move the Raft leader: " + hosts.scratch().tail(LOG, 20));
+                    "the Raft client has exited: " + hosts.scratch().tail(LOG, 20));
         }
-        return Optional.of(response).filter(text -> !text.equals(RaftLeaderTransfer.DONE));
+        return response;
     }
 
     /** One process serves all cells, because its start takes seconds. It ends with the network. */

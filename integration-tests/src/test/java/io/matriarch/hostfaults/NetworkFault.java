@@ -11,7 +11,7 @@ import java.util.Optional;
 /** A fault of a host's network. It also affects the clients, except for a cut link. */
 interface NetworkFault extends HostFault {
     @Override
-    default void heal(GeneratedCluster cluster, String host) {
+    default void heal(GeneratedCluster cluster, Topology topology, String host) {
         cluster.hosts().firewall().clear();
     }
 
@@ -97,6 +97,35 @@ interface NetworkFault extends HostFault {
         @Override
         public Duration commitDelay() {
             return Duration.ofMillis(6200);
+        }
+    }
+
+    /** The host's link is down for 3 s and up for 2 s, six times. */
+    record FlappingLink() implements NetworkFault {
+        private static final int FLAPS = 6;
+
+        /** Longer than the election timeouts of Raft and etcd, and shorter than the lease. */
+        private static final Duration DOWN = Duration.ofSeconds(3);
+
+        private static final Duration UP = Duration.ofSeconds(2);
+
+        @Override
+        public String label() {
+            return "flapping-link";
+        }
+
+        @Override
+        public void inject(GeneratedCluster cluster, Topology topology, String host)
+                throws Exception {
+            Firewall firewall = cluster.hosts().firewall();
+            for (int flap = 0; flap < FLAPS; flap++) {
+                cluster.runFor(flap == 0 ? Duration.ZERO : UP);
+                long start = System.nanoTime();
+                firewall.isolate(host);
+                firewall.assertConnects(Network.HUB, host, false);
+                cluster.runFor(DOWN.minusNanos(System.nanoTime() - start));
+                firewall.clear();
+            }
         }
     }
 

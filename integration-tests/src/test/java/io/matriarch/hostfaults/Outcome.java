@@ -23,7 +23,8 @@ record Outcome(
         EndOfFault endOfFault,
         Optional<Recovery> recovery,
         List<String> safetyViolations,
-        int serviceRestarts) {
+        int serviceRestarts,
+        List<Measurement> measurements) {
 
     enum Primary {
         /** Another member can connect to it, which makes a majority. */
@@ -57,6 +58,16 @@ record Outcome(
         if (recovery.isEmpty()) {
             violations.add("the cluster did not recover");
         }
+        measurements.forEach(it -> it.violation().ifPresent(violations::add));
+        if (cell.limits().isPresent()) {
+            if (!endOfFault.writing()) {
+                violations.add("writes did not resume");
+            }
+            if (cell.limits().get().keepsPrimary()) {
+                lossOfPrimary().ifPresent(violations::add);
+            }
+            return violations;
+        }
         if (cell.target() == Role.PRIMARY) {
             boolean reported =
                     endOfFault.primary() == Primary.UNREACHABLE
@@ -67,11 +78,7 @@ record Outcome(
             }
             return violations;
         }
-        if (failedOver()) {
-            violations.add("the leader changed");
-        } else if (primaryRestarted()) {
-            violations.add("the primary was stopped");
-        }
+        lossOfPrimary().ifPresent(violations::add);
         if (cell.target() == Role.REPLICA && !stops().isEmpty()) {
             violations.add("writes stopped for more than " + seconds(cell.longestPause()) + " s");
         }
@@ -116,11 +123,19 @@ record Outcome(
         if (serviceRestarts > 0) {
             events.add("service restarts: " + serviceRestarts);
         }
+        measurements.forEach(it -> events.add(it.text()));
         return String.join("; ", events);
     }
 
     static String seconds(Duration time) {
         return String.format(Locale.ROOT, "%.1f", time.toMillis() / 1000.0);
+    }
+
+    private Optional<String> lossOfPrimary() {
+        if (failedOver()) {
+            return Optional.of("the leader changed");
+        }
+        return primaryRestarted() ? Optional.of("the primary was stopped") : Optional.empty();
     }
 
     private boolean failedOver() {

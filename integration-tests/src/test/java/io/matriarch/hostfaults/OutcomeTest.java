@@ -70,6 +70,40 @@ class OutcomeTest {
     }
 
     @Test
+    void writesAreSteadyAfterTheLastLongPause() {
+        Duration limit = Duration.ofSeconds(2);
+        assertThat(pauses(1, 12, 1, 3, 2, 1).untilSteady(limit)).hasSeconds(17);
+        assertThat(pauses(1, 2).untilSteady(limit)).isZero();
+    }
+
+    @Test
+    void limitsReplaceTheChecksOfTheRole() {
+        Cell any = new Cell(DROP, Role.REPLICA, Role.SYNC).with(Limits.ANY_PRIMARY);
+        assertThat(outcome(any, FAILOVER, WRITING, List.of(), 20, 9).violations()).isEmpty();
+        assertThat(outcome(any, SAME, end(Primary.NONE), List.of(), 80).violations())
+                .containsExactly("writes did not resume");
+        assertThat(outcome(any.with(Limits.SAME_PRIMARY), FAILOVER, WRITING, List.of(), 9).violations())
+                .containsExactly("the leader changed");
+    }
+
+    @Test
+    void aMeasurementAboveItsLimitFailsTheCell() {
+        List<Measurement> measurements =
+                List.of(
+                        Measurement.of("fast", Limits.RESUME, Limits.RESUME),
+                        Measurement.of("slow", Duration.ofSeconds(61), Limits.RESUME));
+        Outcome outcome =
+                outcome(new Cell(DROP, Role.SYNC, Role.SYNC), SAME, WRITING, measurements, 1);
+        assertThat(outcome.summary()).isEqualTo("same primary; fast: 60.0 s; slow: 61.0 s");
+        assertThat(outcome.violations()).containsExactly("slow: more than 60.0 s");
+    }
+
+    @Test
+    void eachCellHasItsOwnName() {
+        assertThat(Cell.all()).map(Cell::name).doesNotHaveDuplicates();
+    }
+
+    @Test
     void theTableKeepsTheLatestRowOfEachCell(@TempDir Path directory) throws IOException {
         ResultTable table = new ResultTable(directory.resolve("table.md"));
         Outcome slow = outcome(SLOW, Role.REPLICA, SAME, WRITING, 3);
@@ -90,13 +124,23 @@ class OutcomeTest {
 
     private static Outcome outcome(
             HostFault fault, Role target, List<Role> primaries, EndOfFault end, long... pauses) {
+        return outcome(new Cell(fault, target, target), primaries, end, List.of(), pauses);
+    }
+
+    private static WritePauses pauses(long... seconds) {
+        return new WritePauses(LongStream.of(seconds).mapToObj(Duration::ofSeconds).toList());
+    }
+
+    private static Outcome outcome(
+            Cell cell, List<Role> primaries, EndOfFault end, List<Measurement> measurements, long... pauses) {
         return new Outcome(
-                new Cell(fault, target, target),
+                cell,
                 primaries,
-                new WritePauses(LongStream.of(pauses).mapToObj(Duration::ofSeconds).toList()),
+                pauses(pauses),
                 end,
                 Optional.of(new Recovery(Duration.ZERO, primaries.equals(SAME))),
                 List.of(),
-                0);
+                0,
+                measurements);
     }
 }

@@ -48,6 +48,11 @@ final class PatroniOnEtcd implements HaSoftware {
     }
 
     @Override
+    public String raftDirectory() {
+        return "etcd";
+    }
+
+    @Override
     public Path generator() {
         return generator;
     }
@@ -71,7 +76,7 @@ final class PatroniOnEtcd implements HaSoftware {
                 List.of(
                         "etcd",
                         "--name=" + host,
-                        "--data-dir=" + hosts.disk(host).directory().resolve("etcd"),
+                        "--data-dir=" + hosts.disk(host).directory().resolve(raftDirectory()),
                         "--listen-client-urls=" + url("0.0.0.0", NetworkCluster.ETCD),
                         "--advertise-client-urls=" + url(host, NetworkCluster.ETCD),
                         "--listen-peer-urls=" + url("0.0.0.0", PEER_PORT),
@@ -94,6 +99,12 @@ final class PatroniOnEtcd implements HaSoftware {
         return followers == members.size()
                 ? Optional.empty()
                 : Optional.of("only " + followers + " members of etcd name the new leader");
+    }
+
+    @Override
+    public Optional<Duration> timeWithoutRaftLeader(Action action) throws InterruptedException {
+        action.run();
+        return Optional.empty();
     }
 
     /** The members that respond, in the order of the hosts. */

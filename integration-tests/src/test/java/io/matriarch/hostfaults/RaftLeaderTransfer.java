@@ -40,6 +40,8 @@ import org.slf4j.LoggerFactory;
  */
 final class RaftLeaderTransfer {
     static final String DONE = "done";
+    static final String WATCH = "watch";
+    static final String END_WATCH = "end watch";
 
     private static final RaftGroupId GROUP =
             RaftGroupId.valueOf(
@@ -52,19 +54,29 @@ final class RaftLeaderTransfer {
     /**
      * Takes the directory of a generated cluster, and reads host names from standard input. Prints
      * {@link #DONE} when a host leads and all voters have caught up, and otherwise the error.
+     *
+     * <p>The line {@link #WATCH} starts a {@link RaftLeaderWatch}, and {@link #END_WATCH} prints its
+     * result.
      */
-    public static void main(String[] arguments) throws IOException, GeneralSecurityException {
+    public static void main(String[] arguments) throws IOException, GeneralSecurityException, InterruptedException {
         Security.setProperty("networkaddress.cache.ttl", "0");
         // By default, Logback would write to standard output.
         ((LoggerContext) LoggerFactory.getILoggerFactory()).getLogger("ROOT").setLevel(Level.OFF);
         Parameters tls = tls(Path.of(arguments[0]));
-        Scanner hosts = new Scanner(System.in, StandardCharsets.UTF_8);
-        while (hosts.hasNextLine()) {
-            RaftPeer leader = peer(hosts.nextLine());
+        Scanner requests = new Scanner(System.in, StandardCharsets.UTF_8);
+        while (requests.hasNextLine()) {
+            String request = requests.nextLine();
             String response = DONE;
             // New connections, because a fault may have broken the old ones.
             try (RaftClient client = connect(tls)) {
-                transfer(client, leader);
+                if (request.equals(WATCH)) {
+                    RaftLeaderWatch watch = new RaftLeaderWatch(host -> leads(info(client, peer(host))));
+                    System.out.println(DONE);
+                    requests.nextLine();
+                    response = watch.end().toString();
+                } else {
+                    transfer(client, peer(request));
+                }
             } catch (IOException | StatusRuntimeException | ConditionTimeoutException e) {
                 response = e.toString().replace('\n', ' ');
             }

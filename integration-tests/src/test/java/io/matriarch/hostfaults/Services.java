@@ -24,6 +24,7 @@ final class Services {
         private final List<String> command;
         private Process process;
         private Optional<Long> restartAt = Optional.empty();
+        private boolean stopped;
 
         Service(String host, String name, List<String> command) {
             this.host = host;
@@ -33,7 +34,9 @@ final class Services {
 
         void start() throws IOException {
             process = hosts.start(host, command, host + "-" + name + ".log");
+            hosts.cgroup(host).add(process);
             restartAt = Optional.empty();
+            stopped = false;
         }
     }
 
@@ -54,10 +57,10 @@ final class Services {
         }
     }
 
-    /** Starts the services of a host after {@link #stop}. */
+    /** Starts the services of a host that were stopped or killed. */
     void start(String host) throws IOException {
         for (Service service : services) {
-            if (service.host.equals(host)) {
+            if (service.host.equals(host) && service.stopped) {
                 service.start();
             }
         }
@@ -66,36 +69,57 @@ final class Services {
     /** Stops the daemons on these hosts, and then their DCS. */
     void stop(List<String> names) throws InterruptedException {
         for (boolean daemons : List.of(true, false)) {
-            List<Process> processes =
+            terminate(
                     services.stream()
-                            .filter(
-                                    it ->
-                                            names.contains(it.host)
-                                                    && it.name.equals(DAEMON) == daemons)
-                            .map(service -> service.process)
-                            .toList();
-            processes.forEach(Process::destroy);
-            long deadline = System.nanoTime() + STOP_TIMEOUT.toNanos();
-            for (Process process : processes) {
-                process.waitFor(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
-                process.destroyForcibly().waitFor();
+                            .filter(it -> names.contains(it.host))
+                            .filter(it -> it.name.equals(DAEMON) == daemons)
+                            .toList());
+        }
+    }
+
+    void stopDaemon(String host) throws InterruptedException {
+        terminate(List.of(daemonService(host)));
+    }
+
+    private static void terminate(List<Service> selected) throws InterruptedException {
+        for (Service service : selected) {
+            service.stopped = true;
+            service.process.destroy();
+        }
+        long deadline = System.nanoTime() + STOP_TIMEOUT.toNanos();
+        for (Service service : selected) {
+            service.process.waitFor(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+            service.process.destroyForcibly().waitFor();
+        }
+    }
+
+    /** Kills the services of a host, and all processes that they have started. */
+    void kill(String host) throws IOException, InterruptedException {
+        hosts.cgroup(host).kill();
+        for (Service service : services) {
+            if (service.host.equals(host)) {
+                service.stopped = true;
+                service.process.waitFor();
             }
         }
     }
 
     Process daemon(String host) {
+        return daemonService(host).process;
+    }
+
+    private Service daemonService(String host) {
         return services.stream()
                 .filter(service -> service.host.equals(host) && service.name.equals(DAEMON))
                 .findFirst()
-                .orElseThrow()
-                .process;
+                .orElseThrow();
     }
 
     /** Call this regularly, from a thread that lives as long as the services. */
     void restartExited() throws IOException {
         long now = System.nanoTime();
         for (Service service : services) {
-            if (service.process.isAlive()) {
+            if (service.stopped || service.process.isAlive()) {
                 continue;
             }
             if (service.restartAt.isEmpty()) {

@@ -22,4 +22,8 @@ record Topology(String primary, String sync, String replica, String primaryStart
                 .findFirst()
                 .orElseThrow();
     }
+
+    String describe() {
+        return "primary " + primary + ", sync " + sync + ", replica " + replica;
+    }
 }

@@ -31,4 +31,17 @@ record WritePauses(List<Duration> pauses) {
     List<Duration> longerThan(Duration limit) {
         return pauses.stream().filter(pause -> pause.compareTo(limit) > 0).toList();
     }
+
+    /** The time from the start of the period to the end of the last pause that exceeds the limit. */
+    Duration untilSteady(Duration limit) {
+        Duration elapsed = Duration.ZERO;
+        Duration steady = Duration.ZERO;
+        for (Duration pause : pauses) {
+            elapsed = elapsed.plus(pause);
+            if (pause.compareTo(limit) > 0) {
+                steady = elapsed;
+            }
+        }
+        return steady;
+    }
 }

@@ -1,8 +1,9 @@
 /*
  * slow-fsync DELAY_FILE COMMAND...
  *
- * Runs the command, and delays each fsync and fdatasync of it and of its descendants by the number
- * of milliseconds in the file. The file is read at each call. Needs root and Linux 5.19.
+ * Runs the command, and delays the fsync and fdatasync calls of it and of its descendants. The file
+ * has the line "MILLISECONDS PREFIX", and is read at each call. Only a call on a path that begins
+ * with the prefix is delayed. Needs root and Linux 5.19.
  *
  * This uses seccomp_unotify(2) rather than LD_PRELOAD, because etcd does not call the C library.
  * The process that serves the calls outlives the command, and must be killed.
@@ -10,12 +11,14 @@
 #define _GNU_SOURCE
 #include <err.h>
 #include <errno.h>
+#include <limits.h>
 #include <linux/filter.h>
 #include <linux/seccomp.h>
 #include <pthread.h>
 #include <stddef.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/ioctl.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
@@ -42,16 +45,27 @@ static void intercept_calls(void) {
     }
 }
 
+/* False if the caller was killed, or if it has passed a bad descriptor. */
+static int has_prefix(const struct seccomp_notif *call, const char *prefix) {
+    char link[64];
+    char path[PATH_MAX] = "";
+    snprintf(link, sizeof link, "/proc/%u/fd/%d", call->pid, (int) call->data.args[0]);
+    return readlink(link, path, sizeof path - 1) > 0 && strncmp(path, prefix, strlen(prefix)) == 0;
+}
+
 static void *delay_call(void *argument) {
     struct seccomp_notif *call = argument;
     long millis;
+    char prefix[1024];
     FILE *file = fopen(delay_file, "r");
-    if (file == NULL || fscanf(file, "%ld", &millis) != 1) {
+    if (file == NULL || fscanf(file, "%ld %1023[^\n]", &millis, prefix) != 2) {
         err(1, "could not read \"%s\"", delay_file);
     }
     fclose(file);
-    struct timespec delay = {millis / 1000, millis % 1000 * 1000000};
-    nanosleep(&delay, NULL);
+    if (millis > 0 && has_prefix(call, prefix)) {
+        struct timespec delay = {millis / 1000, millis % 1000 * 1000000};
+        nanosleep(&delay, NULL);
+    }
     struct seccomp_notif_resp response = {.id = call->id, .flags = SECCOMP_USER_NOTIF_FLAG_CONTINUE};
     /* ENOENT means that the caller was killed. */
     if (ioctl(listener, SECCOMP_IOCTL_NOTIF_SEND, &response) != 0 && errno != ENOENT) {
