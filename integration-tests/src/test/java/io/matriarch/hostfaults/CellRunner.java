@@ -1,5 +1,7 @@
 package io.matriarch.hostfaults;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.matriarch.election.Commit;
 import io.matriarch.election.CommitHistory;
 import io.matriarch.hostfaults.Outcome.EndOfFault;
@@ -43,6 +45,7 @@ final class CellRunner {
 
     Outcome run(Cell cell) throws Exception {
         Topology before = prepare(cell);
+        assertServersAreInCgroups();
         String host = before.host(cell.target());
         int restarts = cluster.services().restarts();
         Map<Role, Long> connections = countConnections(before);
@@ -88,6 +91,16 @@ final class CellRunner {
                 safetyViolations,
                 cluster.services().restarts() - restarts,
                 cluster.takeMeasurements());
+    }
+
+    /** Otherwise a quota, a pause or a power loss would miss them. */
+    private void assertServersAreInCgroups() throws IOException {
+        for (String host : FaultyHosts.NAMES) {
+            assertThat(cluster.hosts().cgroup(host).processes())
+                    .as("processes in the control group of %s", host)
+                    .contains(cluster.services().daemon(host).toHandle())
+                    .anyMatch(it -> it.info().command().orElse("").endsWith("/postgres"));
+        }
     }
 
     private Map<Role, Long> countConnections(Topology topology) throws Exception {

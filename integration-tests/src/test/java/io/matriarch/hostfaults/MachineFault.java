@@ -1,10 +1,7 @@
 package io.matriarch.hostfaults;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 
 /** A fault of all processes of a host. */
 interface MachineFault extends HostFault {
@@ -41,7 +38,6 @@ interface MachineFault extends HostFault {
         public void inject(GeneratedCluster cluster, Topology topology, String host)
                 throws Exception {
             HostCgroup cgroup = cluster.hosts().cgroup(host);
-            assertContainsServers(cluster, host);
             cgroup.freeze();
             cluster.runFor(time);
             cgroup.thaw();
@@ -65,9 +61,6 @@ interface MachineFault extends HostFault {
         public void inject(GeneratedCluster cluster, Topology topology, String host)
                 throws IOException {
             apply(cluster.hosts());
-            for (String each : FaultyHosts.NAMES) {
-                assertContainsServers(cluster, each);
-            }
         }
 
         void apply(FaultyHosts hosts) throws IOException {
@@ -114,14 +107,5 @@ interface MachineFault extends HostFault {
         public Duration commitDelay() {
             return quota.commitDelay();
         }
-    }
-
-    private static void assertContainsServers(GeneratedCluster cluster, String host)
-            throws IOException {
-        List<ProcessHandle> processes = cluster.hosts().cgroup(host).processes();
-        assertThat(processes)
-                .as("processes in the control group of %s", host)
-                .contains(cluster.services().daemon(host).toHandle())
-                .anyMatch(it -> it.info().command().orElse("").endsWith("/postgres"));
     }
 }
