@@ -16,6 +16,6 @@ record Limits(boolean keepsPrimary, OptionalInt connections) {
     static final Limits ANY_PRIMARY = new Limits(false, OptionalInt.empty());
     static final Limits SAME_PRIMARY = new Limits(true, OptionalInt.empty());
 
-    /** Enough to open each connection of a host again a few times. */
-    static final Limits NO_CONNECTION_STORM = new Limits(false, OptionalInt.of(30));
+    /** Patroni opens up to 35 without a storm. With a storm, embedded Raft opened more than 110. */
+    static final Limits NO_CONNECTION_STORM = new Limits(false, OptionalInt.of(50));
 }
