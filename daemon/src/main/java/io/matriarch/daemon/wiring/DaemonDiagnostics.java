@@ -40,7 +40,12 @@ final class DaemonDiagnostics implements DiagnosticsPort {
         this.poolers = poolers;
         this.certificates = certificates;
         this.probe = new DcsProbe(dcs, embedded, ticker);
-        this.raftVoter = embedded && section.text("self_addr").isPresent();
+        this.raftVoter = isRaftVoter(section);
+    }
+
+    /** Whether a member with this DCS section runs a voter of embedded Raft. */
+    static boolean isRaftVoter(Section dcs) {
+        return dcs.name().equals("raft") && dcs.text("self_addr").isPresent();
     }
 
     @Override

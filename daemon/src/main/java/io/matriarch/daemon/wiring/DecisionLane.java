@@ -21,6 +21,7 @@ public final class DecisionLane implements Scheduler, AutoCloseable {
     /** Starts no thread before the first task. */
     public DecisionLane() {
         thread.setRemoveOnCancelPolicy(true);
+        thread.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
     /** Runs this after each task: whatever a task changed can be seen by then. */
@@ -69,6 +70,20 @@ public final class DecisionLane implements Scheduler, AutoCloseable {
                 LOG.error("unexpected error in the HA loop", e);
             }
         };
+    }
+
+    /**
+     * Runs the tasks that are due, and no others from now on. Waits for them for up to a second.
+     */
+    void finish() {
+        thread.shutdown();
+        try {
+            if (!thread.awaitTermination(1, TimeUnit.SECONDS)) {
+                LOG.debug("the HA loop has not finished its last tasks");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     @Override

@@ -27,6 +27,7 @@ import io.matriarch.spi.DcsConfig;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.DcsSettings;
 import io.matriarch.spi.ErrorText;
+import io.matriarch.spi.Ticker;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -40,6 +41,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Predicate;
@@ -58,7 +60,7 @@ public final class MemberProcess {
     /** A store that is well answers a process that has just begun within this. */
     private static final Duration FIRST_ANSWER = Duration.ofSeconds(3);
 
-    /** How long the REST API waits for the first response of the DCS. */
+    /** How long the HA loop waits for the first response of the DCS. */
     private static final Duration STARTUP_WAIT = Duration.ofSeconds(5);
 
     /** The start is over by then, and nobody has to wait long for a quick change of leader. */
@@ -77,9 +79,15 @@ public final class MemberProcess {
     private volatile RestClient diagnosticClient;
 
     private volatile Optional<Running> running = Optional.empty();
+    private volatile Optional<SuccessorQuorum> successorQuorum = Optional.empty();
     private Optional<StoreSection> store = Optional.empty();
 
-    private record Running(HaMember member, RestServer rest, Poolers poolers) {}
+    /** Whether the first read of the DCS has ended without a reason to exit. */
+    private volatile boolean joined;
+
+    private record Backend(NameCheckedDcs dcs, DcsShutdown shutdown, ClusterStore store) {}
+
+    private record Running(HaMember member, RestServer rest, Poolers poolers, Backend backend) {}
 
     /**
      * @param local the configuration
@@ -119,7 +127,7 @@ public final class MemberProcess {
 
     /** The member never came to look after a server that ran before. */
     private void tellOfServer() {
-        if (running.isEmpty() && serverRuns()) {
+        if (!joined && serverRuns()) {
             LOG.warn(
                     "PostgreSQL keeps running in {} without this daemon; unless another daemon"
                             + " manages it, it will not be stopped when another member becomes primary",
@@ -149,12 +157,22 @@ public final class MemberProcess {
         Dcs backend = providers.open(store(config, first, decision), relay);
         Predicate<String> isOtherDaemon = url -> isDuplicate(config, url);
         NameCheckedDcs dcs =
-                closing(new NameCheckedDcs(backend, config.name(), isOtherDaemon, serverRuns()));
+                new NameCheckedDcs(backend, config.name(), isOtherDaemon, serverRuns());
+        DcsShutdown shutdown = closing(new DcsShutdown(dcs, decision));
+        closing(() -> successorQuorum.ifPresent(SuccessorQuorum::awaitTakeover));
+        // Otherwise the HA loop would report the closed DCS, and the cluster without its leader.
+        closing(decision::finish);
         reloadable(new StoreSection(dcs::reload, config.dcs()));
         ClusterStore store =
                 new ClusterStore(dcs, config.scope(), decision, () -> retryTimeout(first));
+        return stopped.getCount() == 0
+                ? 0
+                : serve(decision, relay, postgres, new Backend(dcs, shutdown, store), poolers);
+    }
+
+    /** If the DCS responds, a duplicate name ends the daemon before it starts PostgreSQL. */
+    private void readFirst(ClusterStore store) {
         try {
-            // If the DCS responds, a duplicate name ends the daemon before it touches anything.
             store.read();
         } catch (DcsException.NotApplied | DcsException.OutcomeUnknown e) {
             // Embedded Raft often needs longer. That is urgent only if PostgreSQL already runs.
@@ -163,7 +181,7 @@ public final class MemberProcess {
                             "Can not get cluster from dcs: {}; starting without it, and retrying",
                             e.getMessage());
         }
-        return stopped.getCount() == 0 ? 0 : serve(decision, relay, postgres, dcs, store, poolers);
+        joined = true;
     }
 
     /**
@@ -209,24 +227,25 @@ public final class MemberProcess {
             DecisionLane decision,
             Relay relay,
             LocalPostgres postgres,
-            NameCheckedDcs dcs,
-            ClusterStore store,
+            Backend backend,
             Poolers poolers)
             throws StartFailure {
         LocalConfig config = local.config();
+        NameCheckedDcs dcs = backend.dcs();
+        ClusterStore store = backend.store();
         StoreLanes lanes = closing(new StoreLanes(dcs, config.scope(), decision, store::changed));
         MemberMetrics metrics = new MemberMetrics(decision, lanes);
         metrics.guardian(postgres::guardianProtects);
         PeerProbe peers = new PeerProbe(decision, () -> client);
-        JournalFile journal = openJournal(postgres);
+        GatedStore gate = new GatedStore(metrics.store());
         HaMember member =
                 new HaMember(
                         local.pausedWhile(postgres.procedures()::isHeld),
                         decision,
-                        metrics.store(),
+                        gate,
                         postgres.ports(),
                         peers,
-                        journal);
+                        openJournal(postgres));
         metrics.problems(member::problems);
         poolers.configure(config.poolers());
         member.usePoolers(poolers, poolers);
@@ -261,16 +280,27 @@ public final class MemberProcess {
                                 metrics));
         relay.tell(rest);
         rest.serve(closing(upgrade), closing(restore));
-        running = Optional.of(new Running(member, rest, poolers));
+        start(new Running(member, rest, poolers, backend), gate, postgres, decision);
+        return awaitEnd(member, postgres, dcs);
+    }
+
+    private void start(
+            Running parts, GatedStore gate, LocalPostgres postgres, DecisionLane decision) {
+        HaMember member = parts.member();
+        Dcs dcs = parts.backend().dcs();
         member.start();
-        member.monitorProblems(diagnostics(postgres, dcs, running.get(), decision));
+        synchronized (this) {
+            running = Optional.of(parts);
+            if (stopped.getCount() == 0) {
+                end(parts);
+            }
+        }
+        readFirst(parts.backend().store());
+        decision.execute(gate::open);
+        member.monitorProblems(diagnostics(postgres, dcs, parts, decision));
         closing(StoreWarnings.begin(dcs, decision));
         new Practice(member.insight(), decision, PRACTICE).begin();
         manager.running(decision);
-        if (stopped.getCount() == 0) {
-            end(running.get());
-        }
-        return awaitEnd(member, postgres, dcs);
     }
 
     private DaemonDiagnostics diagnostics(
@@ -357,7 +387,7 @@ public final class MemberProcess {
     private Duration retryTimeout(Settings first) {
         Duration configured =
                 running.map(r -> r.member().report().settings()).orElse(first).retryTimeout();
-        if (running.isPresent()) {
+        if (joined) {
             return configured;
         }
         return Collections.min(List.of(configured, serverRuns() ? FIRST_ANSWER : STARTUP_WAIT));
@@ -379,7 +409,28 @@ public final class MemberProcess {
         }
     }
 
+    /** A primary keeps its lease and its clients while the backend prepares for the stop. */
     private void end(Running r) {
+        CompletableFuture<Void> prepared = r.backend().shutdown().prepare();
+        Runnable afterwards =
+                () -> {
+                    prepared.join();
+                    shutDown(r);
+                };
+        Threads.named("shutdown").newThread(afterwards).start();
+    }
+
+    private synchronized void shutDown(Running r) {
+        LocalConfig config = local.config();
+        if (r.member().report().holdsLease() && DaemonDiagnostics.isRaftVoter(config.dcs())) {
+            successorQuorum =
+                    Optional.of(
+                            new SuccessorQuorum(
+                                    r.backend().dcs(),
+                                    config.scope(),
+                                    config.name(),
+                                    Ticker.system()));
+        }
         if (local.config().poolers().isPresent()) {
             DeferredRestClose.begin(r.member(), r.rest());
         } else {

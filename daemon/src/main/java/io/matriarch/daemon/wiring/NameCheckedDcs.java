@@ -148,6 +148,11 @@ final class NameCheckedDcs implements Dcs {
     }
 
     @Override
+    public void prepareToClose(Deadline deadline) {
+        dcs.prepareToClose(deadline);
+    }
+
+    @Override
     public void close() {
         dcs.close();
     }

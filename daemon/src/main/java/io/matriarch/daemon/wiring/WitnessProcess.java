@@ -5,7 +5,6 @@ import io.matriarch.engine.config.LogConfig;
 import io.matriarch.engine.config.load.ConfigLoader;
 import io.matriarch.engine.config.value.ConfigException;
 import io.matriarch.engine.plugin.DcsProviders;
-import io.matriarch.spi.Dcs;
 import io.matriarch.spi.DcsConfig;
 import io.matriarch.spi.DcsException;
 import io.matriarch.spi.DcsSettings;
@@ -73,7 +72,7 @@ public final class WitnessProcess {
                         section,
                         DcsSettings.defaults(),
                         Ticker.system());
-        Dcs witness = providers.open(store, hint -> {});
+        DcsShutdown witness = new DcsShutdown(providers.open(store, hint -> {}), store.ticker());
         try {
             LOG.info("the witness is running");
             stopped.await();

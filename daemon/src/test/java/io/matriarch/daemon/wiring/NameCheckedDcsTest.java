@@ -60,6 +60,17 @@ class NameCheckedDcsTest {
         assertThat(calls).containsExactly("read", "touch");
     }
 
+    /** A method that a wrapper inherits would never reach the backend. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "io.matriarch.daemon.wiring.NameCheckedDcs",
+                "io.matriarch.engine.plugin.PluginDcs"
+            })
+    void aWrapperInheritsNoDefaultMethod(String wrapper) throws ClassNotFoundException {
+        assertThat(Class.forName(wrapper).getMethods()).noneMatch(Method::isDefault);
+    }
+
     @Test
     void aDuplicateNameIsFinal() {
         NameCheckedDcs dcs = open(true);

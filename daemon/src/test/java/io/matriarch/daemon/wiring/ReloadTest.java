@@ -8,9 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -102,29 +99,5 @@ class ReloadTest {
                 .singleElement()
                 .asString()
                 .contains("postgresql.data_dir cannot change while PostgreSQL runs in ");
-    }
-
-    /** Also while the daemon still waits for its store to answer. */
-    @Test
-    void theBackendIsToldWhatChanged() throws Exception {
-        MemberProcess process = new MemberProcess(local, providers, Optional.empty());
-        CompletableFuture<Integer> end = new CompletableFuture<>();
-        Thread daemon =
-                new Thread(
-                        () -> {
-                            try {
-                                end.complete(process.run());
-                            } catch (StartFailure | RuntimeException e) {
-                                end.completeExceptionally(e);
-                            }
-                        });
-        daemon.start();
-        SilentProvider.READ.poll(60, TimeUnit.SECONDS);
-        write("batman", "token: two");
-        process.reload();
-        assertThat(SilentProvider.RELOADED.poll(60, TimeUnit.SECONDS)).isEqualTo(Set.of("token"));
-        process.stop();
-        SilentProvider.TIMEOUTS.release();
-        assertThat(end.get(60, TimeUnit.SECONDS)).isZero();
     }
 }

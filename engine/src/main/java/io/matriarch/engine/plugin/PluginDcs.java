@@ -79,6 +79,11 @@ record PluginDcs(Dcs backend, ContextLoader context) implements Dcs {
     }
 
     @Override
+    public void prepareToClose(Deadline deadline) {
+        context.run(() -> backend.prepareToClose(deadline));
+    }
+
+    @Override
     public void close() {
         context.run(backend::close);
     }
